@@ -8,9 +8,11 @@ import type {
   AuditFinding,
   AuditInput,
   AuditItem,
+  Confirmations,
   DeleteStreamInput,
   LeaderStatus,
   PurgePage,
+  PurgeStatus,
   SessionLeaseEnd,
   Stream,
   StreamEventType,
@@ -22,7 +24,7 @@ import type {
   HeldSession,
   LeaseHolder,
   NamedStream,
-  OtherSessions,
+  NodeSessions,
   SessionPort,
 } from '../../../src/parseable/session-keeper.js';
 import type { ParseableSyncDeps } from '../../../src/parseable/sync/parseable-sync.js';
@@ -165,8 +167,15 @@ export class FakeCatalog {
     return this.change('DRAINED', { name, state: 'PURGING', purge });
   }
 
+  /** The prefix is empty, and the nodes must confirm the returned revision. */
+  emptied(name: string, fields: Partial<PurgeStatus> = {}): number {
+    const emptiedRevision = this.revision + 1;
+    const purge = purgeOf({ phase: 'VERIFYING', beginTimeMs: VIRTUAL_EPOCH_MS, emptiedRevision, ...fields });
+    return this.change('EMPTIED', { name, state: 'PURGING', deleteTimeMs: VIRTUAL_EPOCH_MS, purge });
+  }
+
   purged(name: string, reusableAfterMs: number): number {
-    return this.change('PURGED', { name, state: 'PURGED', reusableAfterMs });
+    return this.change('PURGED', { name, state: 'PURGED', deleteTimeMs: VIRTUAL_EPOCH_MS, reusableAfterMs });
   }
 
   /** A sweep has found data without metadata. */
@@ -221,20 +230,20 @@ export class FakeSessions implements SessionPort {
   /** By node: what the leader knows of its session. */
   readonly reported = new Map<string, number>();
   readonly named = new Map<string, readonly NamedStream[]>();
-  /** A lease sends its first frame before it is handed out. */
-  reportsAtOpen = false;
   /** Frames that renewed the lease alone. */
   renewals = 0;
-  /** By node: expired sessions that are there still. */
-  readonly expired = new Map<string, number>();
-  settleProblem: SextonError | undefined;
+  readonly released = new Set<string>();
+  /** False: the cluster is below the level of `markEmptied`. */
+  knowsNodeKinds = true;
+  onOpened: (nodeId: string) => void = () => undefined;
   readonly opened: string[] = [];
   /** Reports that were asked for before their time. */
   nudges = 0;
-  /** Above 0: a session that an earlier run has left behind, with the names that it reported. */
+  /** Drains up to this revision do not wait for a new session. */
   initialDrainWatermark = 0;
   leaseRemainingMs = 3_600_000;
   refuse: SextonError | undefined;
+  readonly #confirmations = new Map<string, Confirmations | undefined>();
   readonly #ends = new Map<string, Deferred<SessionLeaseEnd>>();
 
   /** A frame as the lease sends it now; what the leader has then. */
@@ -242,6 +251,8 @@ export class FakeSessions implements SessionPort {
     const before = this.reported.get(nodeId) ?? this.initialDrainWatermark;
     const holder = this.holders.get(nodeId);
     const drainedRevision = holder?.drainedRevision(before);
+    holder?.problems();
+    this.#confirmations.set(nodeId, drainedRevision === undefined ? undefined : holder?.confirmations());
     if (drainedRevision === undefined) {
       this.renewals += 1;
       return before;
@@ -258,6 +269,21 @@ export class FakeSessions implements SessionPort {
     return !isDrained || (this.named.get(nodeId) ?? []).some((name) => name.incarnation === incarnation);
   }
 
+  /** P15, after one more frame: what the node says about the stream that was emptied at this revision. */
+  answer(nodeId: string, revision: number): keyof Confirmations | undefined {
+    this.drained(nodeId);
+    const answers = this.#confirmations.get(nodeId);
+    return (['forgotten', 'occupied'] as const).find((answer) => answers?.[answer].includes(revision));
+  }
+
+  /** The leader answers a frame at this revision. */
+  confirm(nodeId: string, revision: number): void {
+    const { knowsNodeKinds } = this;
+    this.holders
+      .get(nodeId)
+      ?.onConfirmed({ drainedRevision: 0, awaitedRevision: 0, revision, knowsNodeKinds });
+  }
+
   /** Somebody closes it, or it expires. */
   end(nodeId: string, reason: 'EXPIRED' | 'REFUSED' = 'EXPIRED'): void {
     this.holders.delete(nodeId);
@@ -272,10 +298,11 @@ export class FakeSessions implements SessionPort {
     const end = deferred<SessionLeaseEnd>();
     this.holders.set(nodeId, holder);
     this.#ends.set(nodeId, end);
-    if (this.reportsAtOpen) this.drained(nodeId);
+    this.released.delete(nodeId);
+    this.onOpened(nodeId);
     return {
-      sessionId: String(this.opened.length),
-      resumed: this.initialDrainWatermark > 0,
+      sessionId: this.#newestId(nodeId),
+      nodeKind: this.knowsNodeKinds ? holder.nodeKind : undefined,
       initialDrainWatermark: this.initialDrainWatermark,
       ended: end.promise,
       leaseRemainingMs: () => this.leaseRemainingMs,
@@ -284,10 +311,17 @@ export class FakeSessions implements SessionPort {
     };
   }
 
-  async settleOlder(nodeId: string): Promise<OtherSessions> {
-    if (this.settleProblem !== undefined) throw this.settleProblem;
-    const closed = this.expired.get(nodeId) ?? 0;
-    this.expired.delete(nodeId);
-    return { closed, stillOpen: 0, isNewestAbandoned: false };
+  async list(nodeId: string): Promise<NodeSessions> {
+    const isOpen = this.holders.has(nodeId);
+    return {
+      openIds: isOpen ? [this.#newestId(nodeId)] : [],
+      isRenewed: isOpen,
+      isReleased: this.released.has(nodeId),
+    };
+  }
+
+  /** The sessions of each node are counted from 1. */
+  #newestId(nodeId: string): string {
+    return String(this.opened.filter((each) => each === nodeId).length);
   }
 }

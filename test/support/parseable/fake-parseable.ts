@@ -7,6 +7,7 @@ import {
   type HttpPort,
   type HttpRequest,
 } from '../../../src/parseable/http-call.js';
+import { IMPOSSIBLE_NAME } from '../../../src/parseable/node-answers.js';
 import type { Clock } from '../../../src/shared/clock.js';
 import { ParseableModel, type Mode, type NodeAnswer, type NodeRequest } from './parseable-model.js';
 
@@ -33,6 +34,8 @@ export class FakeParseable extends ParseableModel {
   aboutFault: Fault = NONE;
   /** Only for the list of streams. */
   listFault: Fault | undefined;
+  /** Only for the check of the permission to delete. */
+  probeFault: Fault = NONE;
   /** Sees each request on the port before its body is read. True: it has taken over the request. */
   handler: (request: http.IncomingMessage, response: http.ServerResponse) => boolean = () => false;
   onUpgrade: (socket: Socket, head: Buffer) => void = (socket) => socket.destroy();
@@ -60,8 +63,11 @@ export class FakeParseable extends ParseableModel {
       .map(({ method, target }) => `${method} ${target}`);
   }
 
+  /** Without the checks of the permission. */
   get deletes(): readonly string[] {
-    return this.requests.filter(({ method }) => method === 'DELETE').map(({ path }) => path);
+    return this.requests
+      .filter(({ method, path }) => method === 'DELETE' && !path.includes(IMPOSSIBLE_NAME))
+      .map(({ path }) => path);
   }
 
   /** How often the node was asked whether it holds a stream. */
@@ -158,7 +164,8 @@ export class FakeParseable extends ParseableModel {
     const request = { ...received, path: new URL(received.target, this.url).pathname };
     this.requests.push(request);
     const listFault = request.path === '/api/v1/logstream' ? this.listFault : undefined;
-    const fault = listFault ?? (request.method === 'DELETE' ? this.fault : this.aboutFault);
+    const deleteFault = request.path.includes(IMPOSSIBLE_NAME) ? this.probeFault : this.fault;
+    const fault = listFault ?? (request.method === 'DELETE' ? deleteFault : this.aboutFault);
     if (fault.kind === 'status')
       return { answer: { status: fault.status, body: fault.body ?? 'as ordered' }, fault };
     return { answer: fault.kind === 'hang' ? { status: 0, body: '' } : this.execute(request), fault };

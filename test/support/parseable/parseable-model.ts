@@ -50,10 +50,12 @@ export abstract class ParseableModel {
   /** Deletes of these names alone are answered with 500. */
   readonly poisoned = new Set<string>();
   clusterInfo: unknown = [];
+  hasHotTier = false;
   /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
   tenant: string | undefined;
   /** By stream: the time of creation that the node reports. Default: long ago. */
   readonly createdAt = new Map<string, string>();
+  readonly firstEventAt = new Map<string, string>();
   /** The node in the keys of its objects. */
   protected abstract readonly id: string;
 
@@ -111,6 +113,7 @@ export abstract class ParseableModel {
           version,
           mode,
           deploymentId,
+          hotTier: this.hasHotTier ? 'Enabled, Path: /hot' : 'Disabled',
           staging: '/staging',
           store: this.store && { path: this.store },
         });
@@ -144,7 +147,10 @@ export abstract class ParseableModel {
     if (!this.streams.has(stream)) return notFound(name);
     if (method === 'POST' && below === '') return this.post(stream, body);
     if (below !== '/info') return json({ name, below });
-    return json({ createdAt: this.createdAt.get(stream) ?? '2020-01-01T00:00:00.123456789+00:00' });
+    return json({
+      createdAt: this.createdAt.get(stream) ?? '2020-01-01T00:00:00.123456789+00:00',
+      firstEventAt: this.firstEventAt.get(stream),
+    });
   }
 
   /** An ingest node only forgets the stream. The others also empty its prefix. */

@@ -59,7 +59,17 @@ describe('any log', () => {
           const incarnations = model.incarnations.map((record) => {
             const { incarnation, state, prefix, revision, paused, sweeps, drain, discards } = record;
             if (state === 'FORGOTTEN') return [incarnation];
-            return [incarnation, state, prefix, revision, paused, sweeps, unlessZero(drain), discards];
+            return [
+              incarnation,
+              state,
+              prefix,
+              revision,
+              paused,
+              sweeps,
+              unlessZero(drain),
+              discards,
+              record.emptied,
+            ];
           });
           const streams = model.incarnations.map(({ incarnation }) => {
             const stream = readStreamByIncarnation(store, incarnation);
@@ -76,6 +86,7 @@ describe('any log', () => {
               sweep.done,
               drainRevision,
               discardNewWrites,
+              purge.emptied?.revision,
             ];
           });
           if (JSON.stringify(streams) !== JSON.stringify(incarnations)) expect(streams).toEqual(incarnations);

@@ -69,7 +69,11 @@ it.each([
     new SextonError('PURGE_STARTED', "stream 'web' is being purged"),
     'stream hold web --reason recovery',
   ],
-  ['stream undelete web', new SextonError('PURGE_STARTED', "stream 'web' is PURGED"), 'purge list'],
+  [
+    'stream undelete web',
+    new SextonError('PURGE_STARTED', "stream 'web' is PURGED", { metadata: { state: 'PURGED' } }),
+    'purge list',
+  ],
   ['adopt web --as deleted', unknown, 'stream list --all'],
   [
     'adopt web --as deleted',

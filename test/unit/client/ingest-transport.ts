@@ -49,6 +49,7 @@ export class FakeLink {
       drainedRevision: 0,
       awaitedRevision: 0,
       revision: 0,
+      knowsNodeKinds: true,
       ...fields,
     });
   }

@@ -1,7 +1,6 @@
-/** The meaning of catalog changes for Parseable, and the window in which a query node may be asked. */
+/** The meaning of catalog changes for Parseable. */
 import { describe, expect, it } from 'vitest';
 import { stepOf } from '../../../src/parseable/catalog-step.js';
-import { queryWindowEndMs } from '../../../src/parseable/sync/forget-permission.js';
 import { purgeOf, streamOf } from '../../support/parseable/fixtures.js';
 
 const record = streamOf({ name: 'web', incarnation: 40, revision: 90 });
@@ -42,16 +41,19 @@ describe('a stream', () => {
     });
   });
 
-  it('that is purged leaves its prefix free after a certain time', () => {
-    const purged = streamOf({ ...record, state: 'PURGED', drainRevision: 80, reusableAfterMs: 5_000 });
-    expect(stepOf(purged)).toEqual({ kind: 'purged', tombstone, reusableAfterMs: 5_000 });
-    expect(stepOf(purged, { type: 'PURGED', revision: 90 })).toMatchObject({ kind: 'purged' });
-    expect(stepOf({ ...purged, reusableAfterMs: undefined })).toMatchObject({ reusableAfterMs: 0 });
+  it('is emptied while its purge waits for confirmations', () => {
+    const purge = purgeOf({ phase: 'VERIFYING', beginTimeMs: 2_000, emptiedRevision: 85 });
+    expect(stepOf({ ...record, state: 'PURGING', drainRevision: 80, purge })).toEqual({
+      kind: 'emptied',
+      tombstone,
+      revision: 85,
+    });
   });
 
-  it('is stale when a sweep has found data without metadata below its prefix', () => {
-    const purged = streamOf({ ...record, state: 'PURGED', drainRevision: 80, reusableAfterMs: 5_000 });
-    expect(stepOf(purged, { type: 'RESIDUE_SWEPT', revision: 95 })).toEqual({ kind: 'stale', tombstone });
+  it('is purged with the time of its delete, also after a sweep', () => {
+    const purged = streamOf({ ...record, state: 'PURGED', drainRevision: 80, deleteTimeMs: 5_000 });
+    expect(stepOf(purged)).toEqual({ kind: 'purged', tombstone, deletedMs: 5_000 });
+    expect(stepOf(purged, { type: 'RESIDUE_SWEPT', revision: 95 })).toEqual(stepOf(purged));
   });
 
   it.each(['web/40/', 'other/', 'acme/web/', 'web/date=2026-01-01/'])(
@@ -92,27 +94,5 @@ describe('a stream', () => {
 
   it('in an unknown state is ignored', () => {
     expect(stepOf({ ...record, state: 'UNKNOWN' })).toBeUndefined();
-  });
-});
-
-describe('the window of a query node', () => {
-  const window = {
-    nowMs: 1_000,
-    clusterTimeMs: 500_000,
-    reportAgeMs: 0,
-    reusableAfterMs: 560_000,
-    callTimeoutMs: 10_000,
-  };
-
-  it('closes early enough for each call to end 5 s before another incarnation may own the prefix', () => {
-    expect(queryWindowEndMs(window)).toBe(1_000 + 60_000 - 10_000 - 5_000);
-  });
-
-  it('closes earlier when the time that the cluster reported is old', () => {
-    expect(queryWindowEndMs({ ...window, reportAgeMs: 20_000 })).toBe(1_000 + 60_000 - 20_000 - 15_000);
-  });
-
-  it('is closed while the time of the cluster is unknown', () => {
-    expect(queryWindowEndMs({ ...window, clusterTimeMs: undefined })).toBe(-Infinity);
   });
 });

@@ -44,7 +44,7 @@ async function identified(
 }
 
 function cleared(name: string) {
-  const stream = streamOf({ name, state: 'PURGED' });
+  const stream = streamOf({ name, state: 'PURGING' });
   const facts = {
     target: stream,
     stream,
@@ -235,6 +235,7 @@ describe('the identity of a node', () => {
       mode: 'Distributed (Ingest)',
       deploymentId: fake.deploymentId,
       version: 'v2.9.5',
+      hasHotTier: false,
     });
   });
 
@@ -275,10 +276,10 @@ describe('the identity of a node', () => {
       'nonsense',
     ];
     expect(await nodeOf(fake, 'query').listNodes(never)).toEqual([
-      { address: 'http://ingest-1:8000/', type: 'ingestor' },
+      { address: 'http://ingest-1:8000/', type: 'ingestor', isReachable: true },
       // Whoever asks must see that there is a node that it cannot know.
-      { address: '', type: 'ingestor' },
-      { address: '', type: '' },
+      { address: '', type: 'ingestor', isReachable: false },
+      { address: '', type: '', isReachable: false },
     ]);
     fake.clusterInfo = { error: 'no' };
     await expect(nodeOf(fake, 'query').listNodes(never)).rejects.toThrow(NodeProblem);

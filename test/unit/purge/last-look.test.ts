@@ -164,13 +164,12 @@ describe('the last look', () => {
   });
 
   it("waits for a session's objection, even if new writes are discarded", async () => {
-    const { world, stream, result, untilBlocked } = deleted('web/', {}, 0);
+    const { world, stream, result } = deleted('web/', {}, 0);
     world.catalog.sessionObjection = () => 'the node uses another store';
     world.catalog.retry('web', true);
     world.lead();
-    await world.clock.advance(20_000);
-    expect(result()?.blockedReason).toBe('NONE');
-    expect(await untilBlocked()).toBe('the node uses another store');
+    await world.clock.advance(25 * MINUTE_MS);
+    expect([world.state(stream), result()]).toEqual(['DELETED', undefined]);
     world.catalog.sessionObjection = () => undefined;
     for (const listener of world.catalog.listeners) listener(undefined);
     await world.until(stream, 'PURGED', 5_000);

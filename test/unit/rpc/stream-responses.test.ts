@@ -42,6 +42,7 @@ const purge = fc.option(
     graceEnd: fc.constant(null),
     pause: fc.option(fc.record({ reason: text, pausedBy: text, pauseTime: time })),
     versionsDeleted: number,
+    emptiedRevision: number,
   }),
 );
 

@@ -158,6 +158,15 @@ describe('a receipt', () => {
       expect(remainsAfter(act)).toEqual([]);
     });
 
+    it('not of a query node, but its hot tier, unless it has returned', () => {
+      const openQuery = (catalog: TestCatalog) =>
+        catalog.session(openSession('http://query-1', { coversEarlier: true, nodeKind: 'QUERY' })).id;
+      expect(remainsAfter((catalog) => giveUp(catalog, openQuery(catalog)))).toEqual(['HOT_TIER']);
+      expect(remainsAfter((catalog) => [giveUp(catalog, openQuery(catalog)), openQuery(catalog)])).toEqual(
+        [],
+      );
+    });
+
     it('not of a node that was given up before the stream was created', () => {
       const catalog = TestCatalog.guarded();
       giveUp(catalog, open(catalog));

@@ -217,6 +217,17 @@ export function commands(baseMs: number): fc.Arbitrary<Command> {
         programVersion: fc.constant('1.2.3'),
       }),
     },
+    {
+      weight: 3,
+      arbitrary: fc.record({
+        kind: fc.constant('markEmptied' as const),
+        incarnation,
+        objectsDeleted: small,
+        bytesDeleted: small,
+        uploadsAborted: fc.constant(0),
+        countsExact: fc.boolean(),
+      }),
+    },
     { weight: 5, arbitrary: guardCommands },
     { weight: 3, arbitrary: fc.record({ kind: fc.constant('forgetStream' as const), incarnation }) },
     {
@@ -266,6 +277,7 @@ const AIMS: Readonly<Partial<Record<Command['kind'], ModelCatalog['incarnations'
   beginPurge: 'DRAINING',
   beginPurgeUndrained: 'DELETED',
   recordPurgeProgress: 'PURGING',
+  markEmptied: 'PURGING',
   markPurged: 'PURGING',
   forgetStream: 'PURGED',
   retryPurge: 'PURGING',

@@ -18,6 +18,7 @@ interface Incarnation {
   paused: boolean;
   tombstone: number;
   drain: number;
+  emptied: number | undefined;
   discards: boolean;
   progress: string;
   totals: [objects: number, bytes: number, attempts: number];
@@ -207,6 +208,7 @@ export class ModelCatalog {
       purgeAfterMs: 0,
       tombstone: 0,
       drain: 0,
+      emptied: undefined,
       discards: false,
       nextSweepMs: 0,
       sweeps: 0,
@@ -312,15 +314,25 @@ export class ModelCatalog {
         if (stream.state === 'DELETED' || stream.state === 'DRAINING') return 'PURGE_PENDING';
         if (stream.state === 'PURGED') return 'PURGE_STARTED';
         const nextMs = command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs;
-        const before = JSON.stringify([stream.progress, stream.totals]);
+        const before = JSON.stringify([stream.progress, stream.totals, stream.emptied]);
+        stream.emptied = undefined;
         stream.progress = `${command.phase},${command.lastError ?? ''},${nextMs ?? 0}`;
         stream.totals = [
           Math.max(stream.totals[0], command.objectsDeleted),
           Math.max(stream.totals[1], command.bytesDeleted),
           Math.max(stream.totals[2], command.attempts),
         ];
-        return done(JSON.stringify([stream.progress, stream.totals]) !== before);
+        return done(JSON.stringify([stream.progress, stream.totals, stream.emptied]) !== before);
       }
+      case 'markEmptied':
+        if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
+        if (stream.state === 'DELETED' || stream.state === 'DRAINING') return 'PURGE_PENDING';
+        if (stream.state === 'PURGED') return 'PURGE_STARTED';
+        stream.emptied = index;
+        stream.progress = 'RUNNING,,0';
+        stream.totals[0] = Math.max(stream.totals[0], command.objectsDeleted);
+        stream.totals[1] = Math.max(stream.totals[1], command.bytesDeleted);
+        return moveTo('PURGING');
       case 'markPurged':
         if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (stream.state === 'DELETED' || stream.state === 'DRAINING') return 'PURGE_PENDING';
@@ -328,6 +340,7 @@ export class ModelCatalog {
         if (isHeld) return 'STREAM_HELD';
         stream.reusableAfterMs = command.reusableAfterMs;
         stream.nextSweepMs = command.nextSweepTimeMs ?? 0;
+        stream.emptied = undefined;
         return moveTo('PURGED');
       case 'beginSweep': {
         if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';

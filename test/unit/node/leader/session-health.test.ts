@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { sessionAlarms } from '../../../../src/node/status/session-alarms.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
+import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
 import { World } from './session-world.js';
 
 const NODE = 'http://ingest-1:8000';
@@ -16,13 +17,35 @@ describe('objections', () => {
   it('last until the helper has reported to this leader that it has none', async () => {
     const stream = world.draining('web');
     const id = world.open({ coversEarlier: true }, NODE);
-    expect(world.service.objectionTo(stream)).toContain(`not yet reported which store ${NODE} uses`);
+    expect(world.service.objectionTo(stream)).toContain(`waits for a report of the helper about ${NODE}`);
     await world.keepAlive(id, 0, { renewOnly: true, objection: 'another store' });
     expect([world.service.objectionTo(stream), world.freed]).toEqual(['another store', []]);
     await world.keepAlive(id, 0);
     expect([world.service.objectionTo(stream), world.freed]).toEqual([undefined, ['(any)']]);
     await world.lead();
-    expect(world.service.objectionTo(stream)).toContain('not yet reported');
+    expect(world.service.objectionTo(stream)).toContain('waits for a report');
+  });
+
+  it('begin again when the helper has been silent for 30 s', async () => {
+    const stream = world.draining('web');
+    const id = world.open({ coversEarlier: true }, NODE);
+    await world.keepAlive(id, 0);
+    await world.clock.advance(29_000);
+    expect(world.service.objectionTo(stream)).toBeUndefined();
+    await world.clock.advance(1_000);
+    expect(world.service.objectionTo(stream)).toContain('waits for a report');
+    await world.keepAlive(id, 0);
+    expect([world.service.objectionTo(stream), world.freed]).toEqual([undefined, ['(any)']]);
+  });
+
+  it.each([
+    ['INGEST', true],
+    ['STANDALONE', true],
+    [undefined, true],
+    ['QUERY', false],
+  ] as const)('are made for a node of the kind %s that is down: %s', async (nodeKind, objects) => {
+    await world.keepAlive(world.open({ coversEarlier: true, nodeKind }, NODE), 0, { nodeDown: true });
+    expect(world.service.objectionTo(world.draining('web'))).toBe(objects ? `${NODE} is down` : undefined);
   });
 
   it('end with the session', async () => {
@@ -72,14 +95,51 @@ describe('alarms', () => {
     expect(alarms()).toEqual([]);
   });
 
-  it('show a helper that is gone, also after its sessions have expired', async () => {
-    world.open({ ...HELPER, ttlMs: 40_000 }, NODE);
+  it('show a helper that is gone under every leader, until it is back', async () => {
+    world.apply(RAISE_LEVEL);
+    const id = world.open({ ...HELPER, ttlMs: 40_000 }, NODE);
     await world.clock.advance(31_000);
     expect(alarms()).toEqual([expect.stringMatching(/^HELPER_GONE: .* 30 s, and purges wait/)]);
-    await world.clock.advance(20_000);
-    expect(alarms()).toEqual([expect.stringMatching(/^HELPER_GONE: .* no longer wait/)]);
-    world.open(HELPER, NODE);
+    await world.clock.advance(60_000);
+    expect(world.proposed).toMatchObject([{ kind: 'recordAbsences' }]);
+    await world.lead();
+    expect(alarms()).toEqual([expect.stringMatching(/^HELPER_GONE: .* purges wait/)]);
+    await reportFor(10_000, id);
+    await world.clock.advance(1_000);
+    await world.lead();
     expect(alarms()).toEqual([]);
+  });
+
+  it('show a node that is down under a new leader, before any report', async () => {
+    world.apply(RAISE_LEVEL);
+    const id = world.open(HELPER, NODE);
+    await reportFor(20_000, id, 0, { nodeDown: true });
+    await world.lead();
+    expect(alarms()).toEqual([expect.stringContaining(`INGEST_NODE_DOWN: ${NODE}`)]);
+    await world.keepAlive(id, 0);
+    expect(alarms()).toEqual([]);
+  });
+
+  it('show a missing gateway under every leader, until it is released', async () => {
+    world.apply(RAISE_LEVEL);
+    const id = world.open({ nodeKind: 'GATEWAY' });
+    await world.keepAlive(id, id);
+    await world.clock.advance(120_000);
+    await world.lead();
+    expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE: .* 'sexton parseable release gateway'/)]);
+    await world.service.releaseGateways();
+    await world.lead();
+    await world.clock.advance(31_000);
+    expect(alarms()).toEqual([]);
+  });
+
+  it('explain an objection that has no alarm of its own after a minute', async () => {
+    const id = world.open(HELPER, NODE);
+    world.service.objectionTo(world.draining('web'));
+    await reportFor(50_000, id, 0, { objection: 'an upgrade' });
+    expect(alarms()).toEqual([]);
+    await reportFor(20_000, id, 0, { objection: 'an upgrade' });
+    expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: an upgrade`]);
   });
 
   it('show that the last gateway is gone, however it has ended', async () => {

@@ -37,6 +37,7 @@ describe('a purge', () => {
       drainedRevision: dead.drainRevision,
       awaitedRevision: undefined,
       revision: readSummary(world.catalog.store).revision,
+      knowsNodeKinds: false,
     });
     expect(world.freed).toEqual(['app']);
     expect(service.readyToBegin(dead)).toBe(true);

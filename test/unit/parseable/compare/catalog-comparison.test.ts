@@ -276,7 +276,7 @@ describe('nothing is concluded', () => {
   it('without a node that can list the streams', async () => {
     const ingest = await node();
     catalog.change('CREATED', { name: 'web' });
-    const sync = run({ ingestNodes: [ingest.url], comparison: FOLLOWING });
+    const sync = run({ ingestNodes: [ingest.url], queryNodes: [], comparison: FOLLOWING });
     await clock.advance(60 * MINUTE_MS);
     expect(comparison(sync)).toMatchObject({ missingCount: 0, unlistedCount: 0 });
     expect(comparison(sync).problem).toMatch(/only query nodes and standalone nodes can list streams/);

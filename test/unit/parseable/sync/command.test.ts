@@ -147,7 +147,8 @@ const status: SyncStatus = {
       ...up,
       node: 'http://query-1:8000',
       kind: 'query',
-      session: 'NONE',
+      session: 'STANDBY',
+      drainedRevision: 0,
       settling: 0,
       takenUp: 0,
       heldAgainTotal: 0,
@@ -165,7 +166,7 @@ describe('the table', () => {
       NODE                  KIND    STATE  SESSION  PENDING  SETTLING  TAKEN UP  DRAINED  LAST ACK              NEXT TRY  ERROR
       http://ingest-1:8000  ingest  UP     OPEN           0         2         1     4711  2027-01-15T07:59:55Z  -
       http://ingest-2:8000  ingest  DOWN   OPEN       1,234         0         0        -  -                     in 42s    connect ECONNREFUSED\\x1b[31m
-      http://query-1:8000   query   UP     -              0         0         0        -  2027-01-15T07:59:55Z  -
+      http://query-1:8000   query   UP     STANDBY        0         0         0        -  2027-01-15T07:59:55Z  -
       "
     `);
   });

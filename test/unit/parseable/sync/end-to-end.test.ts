@@ -20,6 +20,7 @@ import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { run as runCommand } from '../../cli/run.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
@@ -32,6 +33,8 @@ const OBJECTS = 50;
 let cluster: NodeCluster;
 let store: MemoryObjectStore;
 let client: SextonClient;
+/** Beside ingest nodes, unless the test names the query nodes. */
+let defaultQueryNode: FakeParseable;
 /** For audits, this key or folder is a symbolic link. */
 let link: string | undefined;
 const servers = new Map<string, { readonly server: GrpcServer; readonly address: string }>();
@@ -63,6 +66,8 @@ beforeEach(async () => {
     servers.set(`host-${id}:7401`, { server, address: `127.0.0.1:${await server.listen('127.0.0.1:0')}` });
   }
   client = newClient();
+  defaultQueryNode = await node('Distributed (Query)');
+  await until(async () => ((await client.leaderStatus()).featureLevel === NEWEST_LEVEL ? true : undefined));
 });
 
 afterEach(async () => {
@@ -139,7 +144,7 @@ interface Helper {
 
 function help(
   ingest: readonly FakeParseable[],
-  query: readonly FakeParseable[] = [],
+  query: readonly FakeParseable[] = [defaultQueryNode],
   sessionTtlMs = 3_600_000,
   standalone: readonly FakeParseable[] = [],
 ): Helper {
@@ -191,9 +196,13 @@ const untilHeld = (fakes: readonly FakeParseable[]): Promise<true> =>
     return held.every(([session]) => session?.state === 'OPEN') ? true : undefined;
   });
 
-/** No stream passes its point of no return before the helper knows the store of every node. */
-const untilIdentified = (sync: ParseableSync): Promise<true> =>
-  until(() => (sync.status().nodes.every(({ state }) => state === 'UP') ? true : undefined));
+/** No stream passes its point of no return before the helper has reported every node as usable. */
+const untilConsent = (sync: ParseableSync): Promise<true> =>
+  until(async () => {
+    const sessions = (await cluster.leader()).sessions.asLeader();
+    if (sessions?.list().length !== sync.status().nodes.length) return undefined;
+    return sessions.objectionTo({ tenant: '', name: 'web' } as StreamRecord) === undefined ? true : undefined;
+  });
 
 const untilPurged = (name = 'web'): Promise<true> =>
   until(async () => ((await client.getStream({ name })).stream.state === 'PURGED' ? true : undefined));
@@ -203,7 +212,7 @@ describe('sexton parseable sync', () => {
     const [up, down, query] = [await node(), await node(), await node('Distributed (Query)')];
     const { sync } = help([up, down], [query]);
     await untilHeld([up, down]);
-    await untilIdentified(sync);
+    await untilConsent(sync);
     await down.stop();
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
@@ -229,7 +238,6 @@ describe('sexton parseable sync', () => {
     await until(() => (down.streams.size === 0 ? true : undefined));
     await untilPurged();
     expect(store.keys('web/')).toEqual([]);
-    await until(() => (query.streams.size === 0 ? true : undefined));
     expect(query.deletes).toEqual(['/api/v1/logstream/web']);
   });
 
@@ -249,14 +257,14 @@ describe('sexton parseable sync', () => {
     await untilPurged('Größe');
     expect(store.keys('Gr')).toEqual([]);
     expect(ingest.streams.has('Größe')).toBe(false);
-    await until(() => (query.streams.has('Größe') ? undefined : true));
+    expect(query.streams.has('Größe')).toBe(false);
   });
 
-  it('resumes the session of an earlier run, and asks the nodes again', async () => {
+  it('replaces the session of an earlier run, and asks the nodes again', async () => {
     const [ingest, down] = [await node(), await node()];
     const first = help([ingest, down]);
     await untilHeld([ingest, down]);
-    await untilIdentified(first.sync);
+    await untilConsent(first.sync);
     await down.stop();
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
@@ -268,7 +276,9 @@ describe('sexton parseable sync', () => {
     const { sync } = help([ingest, down]);
     await until(() => (ingest.infoRequests > asked ? true : undefined));
     await until(() => (sync.status().nodes[0]?.session === 'OPEN' ? true : undefined));
-    expect(await sessionsOf(ingest)).toMatchObject([{ state: 'OPEN', sessionId: before?.sessionId }]);
+    const after = await sessionsOf(ingest);
+    expect(after).toMatchObject([{ state: 'OPEN', nodeKind: 'INGEST' }]);
+    expect(after[0]?.sessionId).not.toBe(before?.sessionId);
     await down.listen();
     await untilPurged();
   });
@@ -323,7 +333,7 @@ describe('sexton parseable sync', () => {
   it('raises an alarm about a node that is down before any purge is due', async () => {
     const [up, down] = [await node(), await node()];
     await down.stop();
-    const { sync } = help([up, down], [], 5_000);
+    const { sync } = help([up, down], undefined, 5_000);
     await untilHeld([up, down]);
     await until(() => (sync.status().nodes[1]?.state === 'DOWN' ? true : undefined));
     const alarm = async () =>
@@ -331,6 +341,9 @@ describe('sexton parseable sync', () => {
     expect((await until(alarm)).message).toContain(`'sexton parseable release ${down.url}'`);
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+    const [waiting] = (await client.listPurgesPage()).purges;
+    expect(waiting?.stream).toMatchObject({ state: 'DELETED', purge: { phase: 'WAITING' } });
+    expect(waiting?.stream.purge?.lastError).not.toBe('');
     await down.listen();
     await untilPurged();
     expect(await alarm()).toBeUndefined();
@@ -338,7 +351,6 @@ describe('sexton parseable sync', () => {
 
   it('counts the objects for the receipt before a standalone node deletes them', async () => {
     const logs = await node('Standalone');
-    await until(async () => ((await client.leaderStatus()).featureLevel === NEWEST_LEVEL ? true : undefined));
     help([], [], undefined, [logs]);
     await untilHeld([logs]);
     await createWeb();
@@ -385,10 +397,38 @@ describe('sexton parseable sync', () => {
     });
   });
 
+  it('empties the prefix while the query node is away, and keeps the name until it is released', async () => {
+    const query = defaultQueryNode;
+    await query.stop();
+    await untilConsent(help([await node()]).sync);
+    await createWeb();
+    await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+    const { stream } = await until(async () =>
+      (await client.listPurgesPage()).purges.find(
+        (purge) =>
+          purge.stream.purge?.emptiedRevision !== undefined && purge.waitingNodeIds.join() === query.url,
+      ),
+    );
+    expect(stream).toMatchObject({ state: 'PURGING', purge: { phase: 'VERIFYING' } });
+    expect(store.keys('web/')).toEqual([]);
+    const leader = at(`host-${(await cluster.leader()).memberId}:7401`);
+    const released = await runCommand(['parseable', 'release', query.url, 'gateway', '--endpoints', leader]);
+    expect(released).toMatchObject({
+      status: 0,
+      stdout: `released ${query.url}\nreleased gateway\n`,
+      stderr: '',
+    });
+    await untilPurged();
+    const [receipt] = (await client.guards.listReceiptsPage()).receipts;
+    expect(receipt).toMatchObject({ objectsDeleted: OBJECTS + 1, countsExact: true });
+    expect(receipt?.mayRemain).toContain('HOT_TIER');
+    expect(receipt?.mayRemain).not.toContain('STAGED_EVENTS');
+  });
+
   it('no longer waits for a node that an operator has released', async () => {
     const gone = await node();
     await gone.stop();
-    const { sync } = help([gone], [], 3_600_000);
+    const { sync } = help([gone]);
     await untilHeld([gone]);
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
@@ -399,6 +439,7 @@ describe('sexton parseable sync', () => {
     await untilPurged();
     await until(() => (sync.status().nodes[0]?.session === 'RELEASED' ? true : undefined));
     expect(sync.status().nodes[0]?.state).toBe('DOWN');
+    expect((await client.sessions.listPage()).releasedNodeIds).toEqual([gone.url]);
     const again = await runCommand(['parseable', 'release', gone.url, '--endpoints', leader]);
     expect(again.status).toBe(4);
     expect(again.stderr).toContain('there is no open session with node id');

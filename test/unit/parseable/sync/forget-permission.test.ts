@@ -11,6 +11,7 @@ import {
   DEADLINE_MS,
   MINUTE_MS,
   node,
+  problemsOf,
   run,
   sessions,
   statusOf,
@@ -43,13 +44,16 @@ const GUARDS: Record<string, (isOn: boolean) => void> = {
   'a hold': (isOn) =>
     setSilently({ hold: isOn ? { reason: 'audit', heldBy: '', holdTimeMs: 1 } : undefined }),
   'a pause of the cluster': (isOn) => (catalog.isPaused = isOn),
-  'a pause of the stream': (isOn) => setSilently({ purge: purgeOf({ pauseTimeMs: isOn ? 1 : undefined }) }),
+  'a pause of the stream': (isOn) =>
+    setSilently({
+      purge: purgeOf({ ...catalog.streams.get('/web')?.purge, pauseTimeMs: isOn ? 1 : undefined }),
+    }),
 };
 
 describe('a later incarnation with another prefix', () => {
   it.each(Object.keys(FLAGS) as Mode[])('does not keep a node in mode %s from forgetting', async (mode) => {
     const fake = await holding(mode);
-    if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+    if (mode === 'Distributed (Query)') catalog.emptied('web');
     else catalog.drain('web');
     catalog.shadows.set('/web', streamOf({ name: 'web', incarnation: 8, prefix: 'elsewhere/' }));
     help(fake);
@@ -63,7 +67,7 @@ describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
     'keeps every delete from a node in mode %s until it ends',
     async (mode) => {
       const fake = await holding(mode);
-      if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+      if (mode === 'Distributed (Query)') catalog.emptied('web');
       else catalog.drain('web');
       guard(true);
       const sync = help(fake);
@@ -91,7 +95,6 @@ describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
 
 describe('a node with another store', () => {
   const [OURS, OTHER] = ['http://minio:9000/logs', 'http://minio:9000/original'];
-  const problemsOf = (fake: FakeParseable) => sessions.holders.get(fake.url)?.problems();
 
   it.each(Object.keys(FLAGS) as Mode[])(
     'gets no delete in mode %s, even right after it has moved',
@@ -102,7 +105,7 @@ describe('a node with another store', () => {
       await clock.advance(2_000);
       expect(statusOf(sync, fake).state).toBe('UP');
       fake.store = OTHER;
-      if (mode === 'Distributed (Query)') catalog.purged('web', clock.wallMs() + MINUTE_MS);
+      if (mode === 'Distributed (Query)') catalog.emptied('web');
       else catalog.drain('web');
       await clock.advance(2 * DEADLINE_MS);
       expect(fake.deletes).toEqual([]);
@@ -144,14 +147,17 @@ describe('a node with another store', () => {
     await ingest.listen();
     await query.stop();
     await clock.advance(MINUTE_MS);
-    expect(problemsOf(ingest)?.objection).toContain(`${query.url} stores its data in ${OTHER}`);
+    expect(problemsOf(query)?.objection).toContain(`${query.url} stores its data in ${OTHER}`);
     query.store = OURS;
     await query.listen();
     await clock.advance(2 * MINUTE_MS);
-    expect(problemsOf(ingest)).toEqual({});
+    expect([ingest, query].map(problemsOf)).toEqual([{}, {}]);
     await query.stop();
     await clock.advance(MINUTE_MS);
-    expect(problemsOf(ingest)).toEqual({ nodeProblem: expect.stringContaining(query.url) as string });
+    expect(problemsOf(query)).toEqual({
+      nodeFault: 'AWAY',
+      nodeProblem: expect.stringContaining(query.url) as string,
+    });
   });
 });
 
@@ -207,42 +213,56 @@ describe('a later incarnation of a draining stream', () => {
   });
 });
 
-describe('a purged stream that no node lists', () => {
-  it.each([
-    ['Größe', 'Gr%C3%B6%C3%9Fe/', MINUTE_MS],
-    ['Größe', 'Gr%C3%B6%C3%9Fe/', -MINUTE_MS],
-  ])(
-    '%s is deleted on a query node only if an audit finds only residue in %s',
-    async (name, prefix, reusableInMs) => {
-      const fake = await holding('Distributed (Query)', name);
-      catalog.findings.set(prefix, findingOf('UNKNOWN_STREAM', name, { prefix, objectCount: 1 }));
-      catalog.purged(name, clock.wallMs() + reusableInMs);
-      help(fake);
-      await clock.advance(DEADLINE_MS);
-      expect(fake.deletes).toEqual([]);
-      catalog.findings.set(
-        prefix,
-        findingOf('PURGED_PREFIX', name, { prefix, objectCount: 1, leftover: true }),
-      );
-      catalog.auditProblem = 'a listing failed';
-      catalog.swept(name);
-      await clock.advance(DEADLINE_MS);
-      expect(fake.deletes).toEqual([]);
-      catalog.auditProblem = '';
-      await clock.advance(MINUTE_MS + 1_000);
-      expect(fake.deletes).toHaveLength(1);
-    },
-  );
+describe('an emptied stream that no node lists', () => {
+  it('is deleted on a query node only if a complete audit finds no object', async () => {
+    const [name, prefix] = ['Größe', 'Gr%C3%B6%C3%9Fe/'];
+    const fake = await holding('Distributed (Query)', name);
+    catalog.findings.set(prefix, findingOf('USAGE', name, { prefix, objectCount: 1 }));
+    const revision = catalog.emptied(name);
+    help(fake);
+    await clock.advance(DEADLINE_MS + 1_000);
+    expect([fake.deletes, sessions.answer(fake.url, revision)]).toEqual([[], 'occupied']);
+    catalog.findings.clear();
+    catalog.auditProblem = 'a listing failed';
+    catalog.emptied(name);
+    await clock.advance(DEADLINE_MS);
+    expect(fake.deletes).toEqual([]);
+    catalog.auditProblem = '';
+    await clock.advance(MINUTE_MS + 1_000);
+    expect(fake.deletes).toHaveLength(1);
+  });
 });
 
-describe('a purged stream whose prefix has a new owner with another name', () => {
-  it.each(['web/', 'web/app/12/'])('is not deleted on a query node: %s', async (prefix) => {
-    const fake = await holding('Distributed (Query)');
-    catalog.change('DELETED', { name: 'evidence', state: 'DELETED', prefix });
-    catalog.purged('web', clock.wallMs() - MINUTE_MS);
+describe('the permission to delete', () => {
+  it.each([
+    [403, 'privilege admin or editor'],
+    [404, 'not that of a gateway or proxy'],
+  ])(
+    'is checked before any purge is due, and a bare %i objects until it is corrected',
+    async (status, advice) => {
+      const fake = await node('Distributed (Query)');
+      fake.probeFault = { kind: 'status', status };
+      help(fake);
+      await clock.advance(1_000);
+      const problems = problemsOf(fake);
+      expect(problems?.nodeFault).toBe('REFUSES_HELPER');
+      expect(problems?.objection).toContain(advice);
+      await clock.advance(DEADLINE_MS);
+      expect(problemsOf(fake)).toEqual(problems);
+      fake.probeFault = { kind: 'none' };
+      await clock.advance(2 * MINUTE_MS);
+      expect(problemsOf(fake)).toEqual({});
+    },
+  );
+
+  it('is checked every five minutes, with a name that no stream can have', async () => {
+    const fake = await node();
     help(fake);
-    await clock.advance(DEADLINE_MS);
-    expect([fake.infoRequests, fake.deletes]).toEqual([1, []]);
+    await clock.advance(4 * MINUTE_MS);
+    expect(fake.calls('DELETE')).toEqual(['DELETE /api/v1/logstream/sexton.permission.probe/sync']);
+    fake.probeFault = { kind: 'status', status: 403 };
+    await clock.advance(2 * MINUTE_MS);
+    expect(problemsOf(fake)?.nodeFault).toBe('REFUSES_HELPER');
   });
 });
 

@@ -15,7 +15,6 @@ const DEADLINE_MS = 1_000;
 const AGAIN_MS = DEADLINE_MS / 4;
 const BACKOFF = { initialMs: 10, maxMs: 100 };
 const TOMBSTONES_MAX = 2;
-const DRAIN = { kind: 'drain' } as const;
 
 /** One stream that drains, as the node and its uploads really are. */
 interface Fact {
@@ -161,7 +160,7 @@ class World {
         };
         this.facts.set(prefix, fact);
         this.notBeforeMs.delete(prefix);
-        this.plan.require(tombstoneOfFact(fact), DRAIN, this.nowMs);
+        this.plan.require(tombstoneOfFact(fact), this.nowMs);
         return;
       }
       case 'takeUp':
@@ -188,7 +187,7 @@ class World {
         const fact = this.purged.get(prefix);
         if (fact === undefined) return;
         this.revision += 1;
-        this.plan.require(tombstoneOfFact(fact), { kind: 'stale' }, this.nowMs);
+        this.plan.release(prefix, fact.incarnation);
       }
     }
   }
@@ -207,7 +206,7 @@ class World {
     const ask = this.plan.due(this.nowMs);
     if (ask === undefined) return false;
     const { prefix } = ask.tombstone;
-    if (ask.kind === 'drain') expect(this.notBeforeMs.get(prefix) ?? 0).toBeLessThanOrEqual(this.nowMs);
+    expect(this.notBeforeMs.get(prefix) ?? 0).toBeLessThanOrEqual(this.nowMs);
     this.plan.sent(ask);
     this.requests.push({ ask, sentMs: this.nowMs, held: undefined });
     return true;
@@ -233,7 +232,7 @@ class World {
 
   relist(): void {
     this.plan.beginListing();
-    for (const fact of this.facts.values()) this.plan.require(tombstoneOfFact(fact), DRAIN, this.nowMs);
+    for (const fact of this.facts.values()) this.plan.require(tombstoneOfFact(fact), this.nowMs);
     this.plan.endListing();
   }
 

@@ -11,13 +11,10 @@ const OPTIONS = {
   tombstonesMax: 2,
 };
 const fixed = { next: () => 0.5 };
-const DRAIN = { kind: 'drain' } as const;
-const STALE = { kind: 'stale' } as const;
 
 function planWith(...tombstones: readonly [prefix: string, drainRevision: number][]): ForgetPlan {
   const plan = new ForgetPlan(OPTIONS, fixed);
-  for (const [prefix, drainRevision] of tombstones)
-    plan.require(tombstoneOf(prefix, drainRevision), DRAIN, 0);
+  for (const [prefix, drainRevision] of tombstones) plan.require(tombstoneOf(prefix, drainRevision), 0);
   return plan;
 }
 
@@ -48,9 +45,9 @@ function stayQuiet(plan: ForgetPlan, untilMs: number): number {
 const drained = (plan: ForgetPlan): number | undefined => plan.report(90, 0)?.drainedRevision;
 
 describe('a stream that drains', () => {
-  it('is not replaced by an earlier, purged incarnation of its prefix', () => {
+  it('is not replaced by an earlier incarnation of its prefix', () => {
     const plan = planWith(['web/', 50]);
-    plan.require(tombstoneOf('web/', 4, 3), STALE, 0);
+    plan.require(tombstoneOf('web/', 4, 3), 0);
     expect(drained(plan)).toBe(49);
   });
 
@@ -86,7 +83,7 @@ describe('a stream that drains', () => {
     expect(plan.nextTimeMs()).toBe(AGAIN_MS);
     expect(plan.due(AGAIN_MS - 1)).toBeUndefined();
     const short = new ForgetPlan({ ...OPTIONS, uploadDeadlineMs: 1_000 }, fixed);
-    short.require(tombstoneOf('web/', 50), DRAIN, 0);
+    short.require(tombstoneOf('web/', 50), 0);
     answer(short, 0, false);
     expect(short.nextTimeMs()).toBe(250);
   });
@@ -143,6 +140,17 @@ describe('a stream that drains', () => {
     expect(plan.counts()).toMatchObject({ takenUp: 0, heldAgain: 0, settling: 1 });
   });
 
+  it('restarts its deadline after a failure of the node, which may have been frozen with an upload', () => {
+    const plan = planWith(['web/', 50]);
+    answer(plan, 0, true);
+    plan.nodeFailed();
+    answer(plan, DEADLINE_MS, false);
+    stayQuiet(plan, 2 * DEADLINE_MS - 1);
+    expect(drained(plan)).toBe(49);
+    stayQuiet(plan, 2 * DEADLINE_MS);
+    expect(drained(plan)).toBe(90);
+  });
+
   it('keeps its deadline when the request was never sent', () => {
     const plan = planWith(['web/', 50]);
     answer(plan, 0, true);
@@ -157,7 +165,7 @@ describe('answers', () => {
     const plan = planWith(['web/', 50]);
     const old = ask(plan, 0);
     plan.release('web/');
-    plan.require(tombstoneOf('web/', 70, 60), DRAIN, 5);
+    plan.require(tombstoneOf('web/', 70, 60), 5);
     plan.acknowledged(old, true, { askedMs: 0, answeredMs: 6, wallMs: 6 });
     expect(plan.counts()).toMatchObject({ pending: 1, settling: 0 });
     answer(plan, 10, true);
@@ -175,7 +183,7 @@ describe('answers', () => {
     expect(plan.due(750 + 1_499)).toBeUndefined();
     expect(plan.counts().failing).toEqual(['web/']);
     expect(answer(plan, 750 + 1_500, true).tombstone.prefix).toBe('web/');
-    expect(plan.hasFailing).toBe(false);
+    expect(plan.counts().failing).toEqual([]);
   });
 
   it('that did not arrive because the node failed are requested again without a delay of their own', () => {
@@ -189,9 +197,9 @@ describe('a tombstone', () => {
   it('that is listed again changes nothing; one of the next incarnation starts from the beginning', () => {
     const plan = planWith(['web/', 50]);
     answer(plan, 0, true);
-    plan.require(tombstoneOf('web/', 50), DRAIN, 1);
+    plan.require(tombstoneOf('web/', 50), 1);
     expect(plan.due(1)).toBeUndefined();
-    plan.require(tombstoneOf('web/', 70, 60), DRAIN, 2);
+    plan.require(tombstoneOf('web/', 70, 60), 2);
     expect(ask(plan, 2).tombstone.incarnation).toBe(60);
   });
 
@@ -205,63 +213,16 @@ describe('a tombstone', () => {
     expect(drained(plan)).toBe(90);
   });
 
-  it('that a listing does not contain is removed, except a stale one, which listings never contain', () => {
+  it('that a listing does not contain is removed', () => {
     const plan = new ForgetPlan({ ...OPTIONS, tombstonesMax: 3 }, fixed);
-    plan.require(tombstoneOf('web/', 50), DRAIN, 0);
-    plan.require(tombstoneOf('app/', 60), DRAIN, 0);
-    plan.require(tombstoneOf('old/', 40), STALE, 0);
+    plan.require(tombstoneOf('web/', 50), 0);
+    plan.require(tombstoneOf('app/', 60), 0);
     plan.beginListing();
-    plan.require(tombstoneOf('app/', 60), DRAIN, 0);
+    plan.require(tombstoneOf('app/', 60), 0);
     plan.endListing();
-    expect(plan.counts().pending).toBe(2);
+    expect(plan.counts().pending).toBe(1);
     expect(drained(plan)).toBe(59);
-    expect([ask(plan, 0), ask(plan, 0)].map(({ tombstone }) => tombstone.prefix)).toEqual(['app/', 'old/']);
-  });
-});
-
-describe('a query node', () => {
-  const inWindow = (plan: ForgetPlan, expiresMs: number): void =>
-    plan.require(tombstoneOf('web/', 50), { kind: 'window', expiresMs }, 0);
-
-  it('is asked within its window, and delays no purge', () => {
-    const plan = new ForgetPlan(OPTIONS, fixed);
-    inWindow(plan, 1_000);
-    expect(drained(plan)).toBe(90);
-    const first = ask(plan, 0);
-    expect(first.kind).toBe('window');
-    expect([plan.isWanted(first, 999), plan.isWanted(first, 1_000)]).toEqual([true, false]);
-    plan.acknowledged(first, true, { askedMs: 0, answeredMs: 1, wallMs: 0 });
-    expect(plan.counts()).toMatchObject({ pending: 0, settling: 0, missed: 0 });
-  });
-
-  it('that was not reached in its window counts as missed once, and is then checked for a stale entry', () => {
-    const plan = new ForgetPlan(OPTIONS, fixed);
-    inWindow(plan, 100);
-    plan.failed(ask(plan, 0), 0, 'answered 500');
-    expect(plan.nextTimeMs()).toBe(100);
-    expect(ask(plan, 100).kind).toBe('stale');
-    expect(plan.counts()).toMatchObject({ missed: 1, pending: 0 });
-  });
-
-  it('counts as missed once when its window ends during the read of the catalog', () => {
-    const plan = new ForgetPlan(OPTIONS, fixed);
-    inWindow(plan, 1_000);
-    const first = ask(plan, 0);
-    plan.missed(first, 2_000);
-    plan.missed(first, 2_000);
-    expect(plan.counts()).toMatchObject({ pending: 0, missed: 1 });
-    expect(ask(plan, 2_000).kind).toBe('stale');
-  });
-
-  it('keeps its window when the stream is listed again or swept', () => {
-    const plan = new ForgetPlan(OPTIONS, fixed);
-    inWindow(plan, 1_000);
-    const first = ask(plan, 0);
-    plan.require(tombstoneOf('web/', 50), STALE, 1);
-    inWindow(plan, 5_000);
-    expect(plan.isWanted(first, 999)).toBe(true);
-    plan.require(tombstoneOf('web/', 90, 70), STALE, 2);
-    expect(plan.isWanted(first, 999)).toBe(false);
+    expect(ask(plan, 0).tombstone.prefix).toBe('app/');
   });
 });
 
@@ -269,24 +230,24 @@ describe('a full plan', () => {
   it('does not store a stream again that has drained on this node and still waits for others', () => {
     const plan = planWith(['a/', 50], ['b/', 51]);
     stayQuiet(plan, DEADLINE_MS);
-    plan.require(tombstoneOf('c/', 52), DRAIN, DEADLINE_MS);
+    plan.require(tombstoneOf('c/', 52), DEADLINE_MS);
     plan.beginListing();
     for (const [prefix, revision] of [
       ['a/', 50],
       ['b/', 51],
       ['c/', 52],
     ] as const) {
-      plan.require(tombstoneOf(prefix, revision), DRAIN, DEADLINE_MS);
+      plan.require(tombstoneOf(prefix, revision), DEADLINE_MS);
     }
     plan.endListing();
     expect(plan.counts().pending).toBe(1);
     expect(plan.report(90, 51)).toEqual({ drainedRevision: 51, takenUp: [] });
     // The next incarnation of the name is another matter, and so is this one once it was released.
-    plan.require(tombstoneOf('a/', 80, 70), DRAIN, DEADLINE_MS);
+    plan.require(tombstoneOf('a/', 80, 70), DEADLINE_MS);
     expect(plan.counts().pending).toBe(2);
     plan.release('a/');
     plan.release('b/', 7);
-    plan.require(tombstoneOf('b/', 51), DRAIN, DEADLINE_MS);
+    plan.require(tombstoneOf('b/', 51), DEADLINE_MS);
     expect(plan.counts().pending).toBe(2);
   });
 
@@ -298,7 +259,7 @@ describe('a full plan', () => {
     expect(drained(plan)).toBe(51);
     expect(plan.wantsListing).toBe(true);
     plan.beginListing();
-    plan.require(tombstoneOf('c/', 52), DRAIN, DEADLINE_MS);
+    plan.require(tombstoneOf('c/', 52), DEADLINE_MS);
     expect(drained(plan)).toBe(51);
     plan.endListing();
     expect(plan.wantsListing).toBe(false);
@@ -310,9 +271,9 @@ describe('a full plan', () => {
   it('keeps it down for streams of a listing that do not fit, during and after the listing', () => {
     const plan = planWith();
     plan.beginListing();
-    plan.require(tombstoneOf('c/', 52), DRAIN, 0);
-    plan.require(tombstoneOf('d/', 53), DRAIN, 0);
-    plan.require(tombstoneOf('a/', 40), DRAIN, 0); // Does not fit.
+    plan.require(tombstoneOf('c/', 52), 0);
+    plan.require(tombstoneOf('d/', 53), 0);
+    plan.require(tombstoneOf('a/', 40), 0); // Does not fit.
     expect(drained(plan)).toBe(39);
     plan.endListing();
     stayQuiet(plan, DEADLINE_MS);
@@ -324,17 +285,5 @@ describe('a full plan', () => {
     const plan = planWith(['a/', 50], ['b/', 51], ['c/', 52]);
     expect(plan.report(90, 51)?.takenUp).toHaveLength(2);
     expect(plan.report(90, 52)).toBeUndefined();
-  });
-
-  it('removes a stale entry for a draining stream, but nothing for a stale entry', () => {
-    const plan = new ForgetPlan(OPTIONS, fixed);
-    plan.require(tombstoneOf('old/', 10), STALE, 0);
-    plan.require(tombstoneOf('a/', 50), DRAIN, 0);
-    plan.require(tombstoneOf('older/', 9), STALE, 0);
-    expect(plan.counts()).toMatchObject({ pending: 2, missed: 1 });
-    plan.require(tombstoneOf('b/', 51), DRAIN, 0);
-    expect(plan.counts()).toMatchObject({ pending: 2, missed: 2 });
-    expect([ask(plan, 0), ask(plan, 0)].map(({ tombstone }) => tombstone.prefix)).toEqual(['a/', 'b/']);
-    expect(drained(plan)).toBe(49);
   });
 });

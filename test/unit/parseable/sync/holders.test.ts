@@ -1,4 +1,4 @@
-/** Stale entries of ingest nodes, and standalone nodes. */
+/** Nodes that still have purged streams, and standalone nodes. */
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { findingOf, streamOf } from '../../../support/parseable/fixtures.js';
@@ -11,6 +11,7 @@ import {
   DELETED,
   MINUTE_MS,
   node,
+  problemsOf,
   run,
   sessions,
   statusOf,
@@ -19,103 +20,41 @@ import {
 
 useSyncWorld();
 
-describe('an ingest node with a stale entry', () => {
-  /** A node that has loaded a purged stream after the helper's last request, and what it has uploaded since was swept. */
-  async function staleWorld(withQueryNode: boolean) {
-    const [ingest, query] = [await node(), await node('Distributed (Query)')];
-    catalog.purged('web', clock.wallMs());
-    const sync = run({ ingestNodes: [ingest.url], queryNodes: withQueryNode ? [query.url] : [] });
-    await clock.runUntil(() => statusOf(sync, ingest).state === 'UP' && sync.status().revision !== undefined);
-    if (withQueryNode) await clock.runUntil(() => statusOf(sync, query).state === 'UP');
-    await clock.advance(1_000);
-    ingest.streams.add('web');
-    ingest.requests.length = 0;
-    return { ingest, query, sync };
-  }
-
-  it('is asked to forget it after a sweep, and delays no purge', async () => {
-    const { ingest, sync } = await staleWorld(true);
+describe.each([
+  ['Distributed (Ingest)', 'ingestNodes'],
+  ['Distributed (Query)', 'queryNodes'],
+] as const)('a node in mode %s that has a purged stream', (mode, flag) => {
+  it('gets no delete, delays no purge, and has an alarm until its restart', async () => {
+    const fake = await node(mode);
+    fake.streams.add('web');
+    catalog.purged('web', clock.wallMs() + DAY_MS);
+    const sync = run({ [flag]: [fake.url] });
     await clock.advance(MINUTE_MS);
-    expect(ingest.deletes).toEqual([]);
-    const revision = catalog.swept('web');
-    await clock.runUntil(() => ingest.streams.size === 0);
-    expect(ingest.deletes).toEqual(['/api/v1/logstream/web/sync']);
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 0);
-    expect(sessions.drained(ingest.url)).toBe(revision);
-  });
-
-  it('is not asked when the bucket has an incarnation of the name, whatever the catalog contains', async () => {
-    const { ingest, sync } = await staleWorld(true);
-    bucket.set('web/.stream/.stream.json', '1');
-    catalog.swept('web');
-    await clock.runUntil(() => ingest.requests.some(({ path }) => path.endsWith('/info')));
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 0);
-    expect(ingest.deletes).toEqual([]);
-  });
-
-  it('is not asked when it holds nothing, and causes no other requests', async () => {
-    const { ingest, query, sync } = await staleWorld(true);
-    ingest.streams.clear();
-    query.requests.length = 0;
-    catalog.swept('web');
-    await clock.runUntil(() => ingest.requests.some(({ path }) => path.endsWith('/info')));
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 0);
-    expect(ingest.deletes).toEqual([]);
-    expect(query.requests.filter(({ path }) => path === '/api/v1/logstream')).toEqual([]);
-  });
-
-  it('is not asked when the catalog has another incarnation of the name', async () => {
-    const { ingest, sync } = await staleWorld(true);
-    catalog.swept('web');
-    catalog.streams.set('/web', streamOf({ name: 'web', incarnation: 999, state: 'ACTIVE' }));
-    await clock.runUntil(() => ingest.requests.some(({ path }) => path.endsWith('/info')));
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 0);
-    expect(ingest.deletes).toEqual([]);
-  });
-
-  it('waits and reports the reason while no query node answers', async () => {
-    const { ingest, query, sync } = await staleWorld(true);
-    await query.stop();
-    await clock.runUntil(() => statusOf(sync, query).state === 'DOWN');
-    catalog.swept('web');
-    await clock.advance(10 * MINUTE_MS);
-    expect(ingest.deletes).toEqual([]);
-    expect(statusOf(sync, ingest)).toMatchObject({ state: 'UP', pending: 1 });
-    expect(statusOf(sync, ingest).lastError).toMatch(/^no query node answers, and .* \(web\/\)$/);
-    await query.listen();
-    await clock.runUntil(() => ingest.streams.size === 0);
-  });
-
-  it('waits while no query node of its deployment is known', async () => {
-    const { ingest, query, sync } = await staleWorld(true);
-    query.deploymentId = '01BX5ZZKBKACTAV9WEVGEMMVS0';
-    await clock.advance(MINUTE_MS);
-    catalog.swept('web');
-    await clock.advance(10 * MINUTE_MS);
-    expect(ingest.deletes).toEqual([]);
-    expect(statusOf(sync, ingest).pending).toBe(1);
-  });
-
-  it('waits when no query node is configured', async () => {
-    const { ingest, sync } = await staleWorld(false);
-    catalog.swept('web');
-    await clock.advance(10 * MINUTE_MS);
-    expect(ingest.deletes).toEqual([]);
-    expect(statusOf(sync, ingest).lastError).toMatch(/^no query node answers/);
-  });
-
-  it('keeps its pending entry during a new listing', async () => {
-    const { ingest, query, sync } = await staleWorld(true);
-    await query.stop();
-    await clock.runUntil(() => statusOf(sync, query).state === 'DOWN');
-    catalog.swept('web');
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 1);
+    const alarm = { nodeProblem: expect.stringMatching(/in memory \(web\).* Restart this node$/) as string };
+    expect(problemsOf(fake)).toEqual(alarm);
+    // The next listing no longer shows the purged stream.
+    catalog.change('CREATED', { name: 'web', incarnation: 999, state: 'ACTIVE' });
     catalog.breakWatch(new SextonError('REVISION_COMPACTED', 'too old'));
-    await clock.runUntil(() => catalog.listings === 2);
+    await clock.advance(DEADLINE_MS);
+    expect(problemsOf(fake)).toEqual(alarm);
+    expect(sessions.drained(fake.url)).toBe(catalog.revision);
+    fake.streams.clear();
     await clock.advance(MINUTE_MS);
-    expect(statusOf(sync, ingest).pending).toBe(1);
-    await query.listen();
-    await clock.runUntil(() => ingest.streams.size === 0);
+    expect([problemsOf(fake), fake.deletes, statusOf(sync, fake).missedTotal]).toEqual([{}, [], 1]);
+  });
+
+  it.each([
+    ['a later stream', 'createdAt', DAY_MS],
+    ['a stream that was copied back', 'firstEventAt', -DAY_MS],
+  ] as const)('is not assumed for %s', async (_name, field, offsetMs) => {
+    const fake = await node(mode);
+    fake.streams.add('web');
+    fake[field].set('web', new Date(clock.wallMs() + offsetMs).toISOString());
+    catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web'));
+    catalog.purged('web', clock.wallMs());
+    run({ [flag]: [fake.url] });
+    await clock.advance(DEADLINE_MS);
+    expect([problemsOf(fake), fake.deletes, fake.infoRequests]).toEqual([{}, [], 1]);
   });
 });
 
@@ -176,12 +115,14 @@ describe('a standalone node', () => {
     const logs = await node('Standalone');
     logs.streams.add('web').add('app').add('api');
     for (const name of ['web', 'app', 'api']) catalog.purged(name, clock.wallMs());
+    for (const name of ['web', 'app'])
+      logs.createdAt.set(name, new Date(clock.wallMs() + DAY_MS).toISOString());
     catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web', { leftover: false }));
     run({ standaloneNodes: [logs.url] });
     await clock.advance(MINUTE_MS);
     const reported = () => sessions.holders.get(logs.url)?.problems().nodeProblem;
     expect(logs.deletes).toEqual([]);
-    expect(reported()).toMatch(/still has purged streams .* \(2 in all\): ap[pi]\/, ap[pi]\/$/);
+    expect(reported()).toMatch(/still has purged streams in memory \(ap[pi], ap[pi]\)/);
     logs.streams.clear();
     await clock.advance(2 * MINUTE_MS);
     expect(reported()).toBeUndefined();
@@ -196,7 +137,7 @@ describe('a standalone node', () => {
     catalog.swept('web');
     await clock.advance(MINUTE_MS);
     expect(logs.deletes).toEqual([]);
-    expect(sessions.holders.get(logs.url)?.problems().nodeProblem).toMatch(/\(1 in all\): web\/$/);
+    expect(sessions.holders.get(logs.url)?.problems().nodeProblem).toMatch(/in memory \(web\)/);
     logs.streams.clear();
     await clock.advance(2 * MINUTE_MS);
     expect(statusOf(sync, logs).lastError).toBe('');

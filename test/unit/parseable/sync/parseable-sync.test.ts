@@ -1,4 +1,4 @@
-/** The complete helper: ingest nodes, the catalog, settings. For query nodes see query-node.test.ts. */
+/** The complete helper: ingest nodes, the catalog, settings. For query nodes see confirmations.test.ts. */
 import { describe, expect, it } from 'vitest';
 import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
 import { deferred } from '../../../../src/shared/deferred.js';
@@ -242,7 +242,7 @@ describe('an ingest node', () => {
     sessions.leaseRemainingMs = 3_600_000;
     ingest.streams.add('web');
     await ingest.listen();
-    await clock.runUntil(() => statusOf(sync, ingest).pending === 0);
+    await clock.advance(DEADLINE_MS);
     expect(ingest.deletes).toEqual([]);
     expect([...ingest.streams]).toEqual(['web']);
   });
@@ -292,40 +292,22 @@ describe('clients that never stop', () => {
     expect(statusOf(sync, ingest)).toMatchObject({ takenUp: 0, settling: 0 });
   });
 
-  it('still delay the purge after another run of the helper has resumed the session', async () => {
+  it('still delay the purge after another run of the helper has taken over', async () => {
     const ingest = await node();
     const web = catalog.drain('web');
-    // An earlier run has reported everything, and named the stream.
-    sessions.initialDrainWatermark = catalog.revision;
-    sessions.named.set(ingest.url, [{ incarnation: 7, lastSeenTimeMs: VIRTUAL_EPOCH_MS }]);
     const listing = deferred<void>();
     catalog.listingMayBegin = listing.promise;
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sessions.holders.has(ingest.url));
-    // Until the catalog was seen only the lease is renewed, and what was named stays so.
+    // Until the catalog was seen only the lease is renewed.
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
     expect(sessions.renewals).toBe(1);
     listing.resolve();
     await clock.runUntil(() => sync.status().revision !== undefined);
     expect(sessions.holdsUp(ingest.url, web)).toBe(true);
     expect(sessions.renewals).toBe(1);
-    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: undefined }]);
     await clock.advance(DEADLINE_MS + 1_000);
     expect(sessions.holdsUp(ingest.url, web)).toBe(false);
-  });
-
-  it('are named in the first report when the catalog was listed before the session opened', async () => {
-    const ingest = await node();
-    const web = catalog.drain('web');
-    sessions.initialDrainWatermark = catalog.revision;
-    sessions.refuse = new SextonError('NO_LEADER', 'nobody leads');
-    const sync = run({ ingestNodes: [ingest.url] });
-    await clock.runUntil(() => sync.status().revision !== undefined);
-    sessions.refuse = undefined;
-    sessions.reportsAtOpen = true;
-    await clock.runUntil(() => sessions.holders.has(ingest.url));
-    expect(sessions.named.get(ingest.url)).toEqual([{ incarnation: 7, lastSeenTimeMs: undefined }]);
-    expect(sessions.holdsUp(ingest.url, web)).toBe(true);
   });
 
   it('are named for up to 1,000 streams; more streams keep the revision down', async () => {

@@ -1,8 +1,8 @@
-/** The complete helper: what it adds to receipts, and the nodes that it asks again after PURGED. */
+/** The complete helper: what it adds to receipts. */
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { findingOf } from '../../../support/parseable/fixtures.js';
-import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, useSyncWorld } from './sync-world.js';
+import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, sessions, useSyncWorld } from './sync-world.js';
 
 useSyncWorld();
 
@@ -49,57 +49,26 @@ describe('the delete of a standalone node', () => {
 });
 
 describe('the hot tier of a query node', () => {
-  const FENCE_MS = 3 * MINUTE_MS;
-
   it.each([
-    { downMs: 0, holds: true, isNamed: false },
-    { downMs: 0, holds: false, isNamed: false },
-    { downMs: 5_000, holds: true, isNamed: false },
-    { downMs: 5_000, holds: false, isNamed: true },
-    { downMs: Infinity, holds: true, isNamed: true },
+    { hasHotTier: true, holds: true, isNamed: false },
+    { hasHotTier: true, holds: false, isNamed: true },
+    { hasHotTier: false, holds: false, isNamed: false },
   ])(
-    'down for $downMs ms and then holding the stream: $holds, is named: $isNamed',
-    async ({ downMs, holds, isNamed }) => {
+    'is named before the confirmation only if no delete has cleared it: %j',
+    async ({ hasHotTier, holds, isNamed }) => {
       const fake = await node('Distributed (Query)');
+      fake.hasHotTier = hasHotTier;
       if (holds) fake.streams.add('web');
       run({ queryNodes: [fake.url] });
       await clock.advance(1_000);
-      if (downMs > 0) await fake.stop();
-      catalog.purged('web', clock.wallMs() + FENCE_MS);
-      if (downMs > 0 && downMs < Infinity) {
-        await clock.advance(downMs);
-        await fake.listen();
-      }
       catalog.amendProblem = new SextonError('NO_LEADER', 'none');
-      await clock.advance(2 * FENCE_MS);
+      const revision = catalog.emptied('web');
+      await clock.advance(MINUTE_MS);
+      expect(sessions.answer(fake.url, revision)).toBe(isNamed ? undefined : 'forgotten');
       catalog.amendProblem = undefined;
       await clock.advance(2 * MINUTE_MS);
+      expect(sessions.answer(fake.url, revision)).toBe('forgotten');
       expect(catalog.amendments).toEqual(isNamed ? [{ ...WEB, mayRemain: ['HOT_TIER'] }] : []);
     },
   );
-});
-
-describe('an ingest node that holds a PURGED stream', () => {
-  async function purge(reusableInMs: number) {
-    const [ingest, query] = [await node(), await node('Distributed (Query)')];
-    ingest.streams.add('web');
-    catalog.purged('web', clock.wallMs() + reusableInMs);
-    return { ingest, start: () => run({ ingestNodes: [ingest.url], queryNodes: [query.url] }) };
-  }
-
-  it.each([MINUTE_MS, -MINUTE_MS])('forgets it when the fence ends in %i ms', async (reusableInMs) => {
-    const { ingest, start } = await purge(reusableInMs);
-    start();
-    await clock.advance(10_000);
-    expect(ingest.streams).toEqual(new Set());
-    expect(catalog.amendments).toEqual([]);
-  });
-
-  it('keeps it if a client has created it again', async () => {
-    const { ingest, start } = await purge(MINUTE_MS);
-    ingest.bucket.set('web/.stream/.ingestor.a.stream.json', '{}');
-    start();
-    await clock.advance(DEADLINE_MS);
-    expect(ingest.deletes).toEqual([]);
-  });
 });

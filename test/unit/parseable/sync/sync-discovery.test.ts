@@ -1,7 +1,18 @@
 /** How the complete helper finds the nodes of Parseable. */
 import { describe, expect, it } from 'vitest';
 import { deferred } from '../../../../src/shared/deferred.js';
-import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, sessions, useSyncWorld } from './sync-world.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import {
+  catalog,
+  clock,
+  DEADLINE_MS,
+  MINUTE_MS,
+  node,
+  problemsOf,
+  run,
+  sessions,
+  useSyncWorld,
+} from './sync-world.js';
 
 useSyncWorld();
 
@@ -32,8 +43,8 @@ describe('discovery', () => {
     await clock.advance(DEADLINE_MS + MINUTE_MS);
     expect(sessions.drained(ingest.url)).toBe(catalog.revision);
     expect(sync.status().nodes.map(({ kind, session }) => [kind, session])).toEqual([
+      ['query', 'OPEN'],
       ['ingest', 'OPEN'],
-      ['query', 'NONE'],
     ]);
     query.clusterInfo = [];
     await clock.advance(10 * MINUTE_MS);
@@ -60,8 +71,9 @@ describe('discovery', () => {
     const sync = run({ discover: query.url });
     await clock.runUntil(() => sync.status().discoveryError.startsWith('lists a node'));
     expect(sync.status().discoveryError).toMatch(message);
-    expect(sync.status().nodes.map(({ node: url }) => url)).toEqual([ingest.url]);
-    await clock.runUntil(() => sessions.holders.has(ingest.url));
+    expect(sync.status().nodes.map(({ node: url }) => url)).toEqual([query.url, ingest.url]);
+    await clock.advance(1_000);
+    expect(problemsOf(ingest)?.objection).toMatch(message);
   });
 
   it('ignores nodes that hold no streams', async () => {
@@ -69,6 +81,90 @@ describe('discovery', () => {
     query.clusterInfo = ['prism', 'indexer'].map((type) => ({ domain_name: 'http://b:1/', node_type: type }));
     const sync = run({ discover: query.url });
     await clock.runUntil(() => sync.status().discoveryError === '');
-    expect(sync.status().nodes).toEqual([]);
+    expect(sync.status().nodes).toMatchObject([{ node: query.url }]);
+  });
+});
+
+describe('a helper that may not know all nodes', () => {
+  const row = (url: string, reachable = true) => ({
+    domain_name: `${url}/`,
+    node_type: 'ingestor',
+    reachable,
+  });
+  const doubt = (text: RegExp) => ({
+    nodeProblem: expect.stringMatching(text) as string,
+    objection: expect.stringMatching(text) as string,
+  });
+
+  it('vouches for nothing without a query node', async () => {
+    const ingest = await node();
+    const [drain, emptied] = [catalog.drain('web'), catalog.emptied('app')];
+    run({ ingestNodes: [ingest.url], queryNodes: [] });
+    await clock.advance(2 * DEADLINE_MS);
+    expect(problemsOf(ingest)).toEqual(doubt(/no query node/));
+    expect([sessions.holdsUp(ingest.url, drain), sessions.answer(ingest.url, emptied)]).toEqual([
+      true,
+      undefined,
+    ]);
+  });
+
+  it('objects until its first list, and when the list is refused, but not while the query node is away', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    query.aboutFault = { kind: 'hang' };
+    run({ discover: query.url, ingestNodes: [ingest.url], queryNodes: [] });
+    await clock.advance(1_000);
+    expect(problemsOf(ingest)).toEqual({ objection: "the helper has not listed Parseable's nodes yet" });
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(ingest)).toEqual(doubt(/may not know all .* no answer/));
+    for (const kind of ['none', 'hang'] as const) {
+      query.aboutFault = { kind };
+      await clock.advance(DEADLINE_MS);
+      expect(problemsOf(ingest)).toEqual({});
+    }
+    query.aboutFault = { kind: 'status', status: 403 };
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(ingest)).toEqual(doubt(/may not know all .* refuses the credentials/));
+  });
+
+  it('objects without --discover while more nodes run than it was given, whatever their addresses are', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    query.clusterInfo = [row('http://a:1'), row('http://b:1', false)];
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    expect(problemsOf(ingest)).toEqual({});
+    query.clusterInfo = [row('http://a:1'), row('http://b:1')];
+    const revision = catalog.emptied('web');
+    await clock.advance(1_000);
+    expect(problemsOf(ingest)).toEqual(doubt(/more ingest nodes \(2\) than the helper has \(1\)/));
+    expect(sessions.answer(query.url, revision)).toBeUndefined();
+    query.clusterInfo = [row('http://a:1')];
+    await clock.advance(10_000);
+    expect([problemsOf(ingest), sessions.answer(query.url, revision)]).toEqual([{}, 'forgotten']);
+  });
+
+  it('confirms a stream only when a node that has just joined has a session', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    run({ discover: query.url });
+    await clock.advance(1_000);
+    query.clusterInfo = [row(ingest.url)];
+    sessions.refuse = new SextonError('NO_LEADER', 'nobody leads');
+    const revision = catalog.emptied('web');
+    await clock.advance(5_000);
+    expect(sessions.answer(query.url, revision)).toBeUndefined();
+    sessions.refuse = undefined;
+    await clock.advance(MINUTE_MS);
+    expect(sessions.answer(query.url, revision)).toBe('forgotten');
+  });
+
+  it('asks another query node for the list when that of --discover is gone', async () => {
+    const [first, second] = [await node('Distributed (Query)'), await node('Distributed (Query)')];
+    first.clusterInfo = [{ ...row(second.url), node_type: 'querier' }];
+    run({ discover: first.url });
+    await clock.advance(1_000);
+    await first.stop();
+    sessions.end(first.url);
+    const revision = catalog.emptied('web');
+    await clock.advance(2 * DEADLINE_MS);
+    expect(sessions.answer(second.url, revision)).toBe('forgotten');
   });
 });

@@ -7,6 +7,7 @@ import {
   DEADLINE_MS,
   MINUTE_MS,
   node,
+  problemsOf,
   run,
   sessions,
   statusOf,
@@ -14,6 +15,13 @@ import {
 } from './sync-world.js';
 
 useSyncWorld();
+
+/** Sends the reports that end the objections of a starting helper. */
+async function settleStart(): Promise<void> {
+  await clock.advance(1_000);
+  for (const nodeId of sessions.holders.keys()) sessions.drained(nodeId);
+  sessions.nudges = 0;
+}
 
 describe('a session', () => {
   it('that an operator closes releases the node until it answers again', async () => {
@@ -24,7 +32,7 @@ describe('a session', () => {
     sessions.end(ingest.url);
     await clock.advance(10 * MINUTE_MS);
     expect(statusOf(sync, ingest)).toMatchObject({ session: 'RELEASED', state: 'DOWN', sessionId: '' });
-    expect(sessions.opened).toHaveLength(1);
+    expect(sessions.holders.has(ingest.url)).toBe(false);
     await ingest.listen();
     await clock.runUntil(() => sessions.holders.has(ingest.url));
     expect(statusOf(sync, ingest)).toMatchObject({ session: 'OPEN', state: 'UP', sessionId: '2' });
@@ -51,7 +59,7 @@ describe('a session', () => {
     await clock.runUntil(() => sessions.holders.has(ingest.url));
   });
 
-  it('that refuses a report is resumed', async () => {
+  it('that refuses a report is replaced', async () => {
     const ingest = await node();
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sessions.holders.has(ingest.url));
@@ -63,9 +71,7 @@ describe('a session', () => {
   it('reports early only for changes that a purge waits for', async () => {
     const ingest = await node();
     const sync = run({ ingestNodes: [ingest.url] });
-    await clock.runUntil(
-      () => statusOf(sync, ingest).session === 'OPEN' && sync.status().revision !== undefined,
-    );
+    await settleStart();
     const revision = catalog.drain('web');
     await clock.runUntil(() => statusOf(sync, ingest).settling === 1);
     await clock.advance(DEADLINE_MS);
@@ -83,7 +89,7 @@ describe('a session', () => {
   it('reports at once that a stream was taken up again and that this has ended, and nothing in between', async () => {
     const ingest = await node();
     const sync = run({ ingestNodes: [ingest.url] });
-    await clock.runUntil(() => sessions.holders.has(ingest.url) && sync.status().revision !== undefined);
+    await settleStart();
     catalog.drain('web');
     await clock.runUntil(() => statusOf(sync, ingest).settling === 1);
     sessions.drained(ingest.url);
@@ -98,26 +104,52 @@ describe('a session', () => {
     expect(statusOf(sync, ingest)).toMatchObject({ takenUp: 0, settling: 0, heldAgainTotal: 2 });
   });
 
-  it('closes expired sessions of the same node after it has opened', async () => {
-    const ingest = await node();
-    sessions.expired.set(ingest.url, 2);
-    sessions.refuse = new SextonError('NO_LEADER', 'nobody leads');
-    run({ ingestNodes: [ingest.url] });
-    await clock.advance(10 * MINUTE_MS);
-    expect(sessions.expired.get(ingest.url)).toBe(2);
-    sessions.refuse = undefined;
-    await clock.runUntil(() => !sessions.expired.has(ingest.url));
-    expect(sessions.holders.has(ingest.url)).toBe(true);
+  it('reports a confirmation at once', async () => {
+    run({ queryNodes: [(await node('Distributed (Query)')).url] });
+    await settleStart();
+    catalog.emptied('web');
+    await clock.advance(100);
+    expect(sessions.nudges).toBeGreaterThan(0);
   });
 
-  it('is kept when older ones cannot be closed', async () => {
+  it('is not opened by a starting helper for a released node, until that answers', async () => {
     const ingest = await node();
-    sessions.settleProblem = new SextonError('NO_LEADER', 'nobody leads');
+    await ingest.stop();
+    sessions.released.add(ingest.url);
     const sync = run({ ingestNodes: [ingest.url] });
+    await clock.advance(10 * MINUTE_MS);
+    expect(statusOf(sync, ingest).session).toBe('RELEASED');
+    expect(sessions.opened).not.toContain(ingest.url);
+    await ingest.listen();
+    await clock.advance(2 * MINUTE_MS);
+    expect(statusOf(sync, ingest).session).toBe('OPEN');
+  });
+});
+
+describe('a cluster that cannot record the kinds of nodes yet', () => {
+  it('makes purges wait beside a distributed Parseable, and they continue when it can', async () => {
+    const ingest = await node();
+    sessions.knowsNodeKinds = false;
     const revision = catalog.drain('web');
-    await clock.runUntil(() => statusOf(sync, ingest).settling === 1);
-    await clock.advance(DEADLINE_MS);
+    const sync = run({ ingestNodes: [ingest.url] });
+    await clock.advance(2 * DEADLINE_MS);
+    expect(problemsOf(ingest)).toEqual({ objection: expect.stringContaining('feature level 35') as string });
+    expect(sessions.holdsUp(ingest.url, revision)).toBe(true);
+    sessions.knowsNodeKinds = true;
+    sessions.confirm(ingest.url, catalog.revision);
+    await clock.advance(1_000);
+    catalog.progress();
+    await clock.advance(DEADLINE_MS + MINUTE_MS);
+    expect([problemsOf(ingest), statusOf(sync, ingest).sessionId]).toEqual([{}, '2']);
     expect(sessions.holdsUp(ingest.url, revision)).toBe(false);
-    expect(statusOf(sync, ingest)).toMatchObject({ session: 'OPEN' });
+  });
+
+  it('delays nothing beside a standalone node', async () => {
+    const logs = await node('Standalone');
+    sessions.knowsNodeKinds = false;
+    const revision = catalog.drain('web');
+    run({ standaloneNodes: [logs.url] });
+    await clock.advance(DEADLINE_MS + 1_000);
+    expect([problemsOf(logs), sessions.holdsUp(logs.url, revision)]).toEqual([{}, false]);
   });
 });

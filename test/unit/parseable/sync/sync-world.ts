@@ -1,6 +1,6 @@
 /**
  * The complete helper between a catalog that the test controls and Parseable nodes that produce faults, all in memory
- * and in virtual time. Backoffs, deadlines and windows therefore cost nothing. parseable-node.test.ts tests the faults
+ * and in virtual time. Backoffs and deadlines therefore cost nothing. parseable-node.test.ts tests the faults
  * of real connections.
  */
 import { afterEach, beforeEach, expect } from 'vitest';
@@ -22,18 +22,22 @@ export let catalog: FakeCatalog;
 export let sessions: FakeSessions;
 /** All nodes of the world share it. Objects by key. */
 export let bucket: Map<string, string>;
+/** Beside ingest nodes, unless the test names the query nodes. */
+let defaultQueryNode: FakeParseable;
 const ends: (() => unknown)[] = [];
 const nodes: FakeParseable[] = [];
 
 /** Once a file: everything anew before each of its tests, and stopped after it. */
 export function useSyncWorld(): void {
-  beforeEach(() => {
+  beforeEach(async () => {
     clock = new VirtualClock();
     catalog = new FakeCatalog();
     catalog.timeMs = () => VIRTUAL_EPOCH_MS + clock.monotonicMs();
     sessions = new FakeSessions();
     bucket = new Map();
     nodes.length = 0;
+    sessions.onOpened = (nodeId) => clock.setTimer(0, () => sessions.confirm(nodeId, catalog.revision));
+    defaultQueryNode = await node('Distributed (Query)');
   });
 
   afterEach(async () => {
@@ -58,7 +62,7 @@ export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
   const sync = new ParseableSync(
     {
       ingestNodes: [],
-      queryNodes: [],
+      queryNodes: settings.ingestNodes === undefined ? [] : [defaultQueryNode.url],
       standaloneNodes: [],
       discover: undefined,
       credentials: USER,
@@ -86,3 +90,5 @@ export function statusOf(sync: ParseableSync, fake: FakeParseable): NodeStatus {
 }
 
 export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + DAY_MS } as const;
+
+export const problemsOf = (fake: FakeParseable) => sessions.holders.get(fake.url)?.problems();

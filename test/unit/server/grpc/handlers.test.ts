@@ -25,6 +25,6 @@ describe('the type of a handler', () => {
   it('leaves the answer to the leader only if the row of the method says so', () => {
     expectTypeOf<Handler<'StartScan'>>(async () => undefined);
     // @ts-expect-error: any node answers this method.
-    expectTypeOf<Handler<'CloseSession'>>(async () => undefined);
+    expectTypeOf<Handler<'CreateStream'>>(async () => undefined);
   });
 });

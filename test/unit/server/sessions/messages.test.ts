@@ -19,6 +19,9 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     libraryLevel: 0,
     countsDeletes: false,
     countsDeletesUpTo: 0,
+    nodeFault: 'NODE_FAULT_UNSPECIFIED' as const,
+    forgotten: [],
+    occupied: [],
   };
   return Object.assign(empty, fields);
 }

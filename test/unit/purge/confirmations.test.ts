@@ -1,0 +1,88 @@
+/** P15: the purge of a stream that nodes must confirm. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { NodesVerdict } from '../../../src/purge/purge-cluster.js';
+import { MINUTE_MS, once } from './new-incarnation-scene.js';
+import { PurgeWorld, stagedKey } from './purge-world.js';
+
+let world: PurgeWorld;
+let dead: StreamRecord;
+
+/** The answer counts only for the current round. */
+function answer(verdict: NodesVerdict): void {
+  const round = world.catalog.stream(dead.incarnation)?.revision;
+  world.catalog.nodesVerdict = ({ purge }) => (purge.emptied?.revision === round ? verdict : 'awaited');
+}
+
+async function expectWaitInRound(round: number): Promise<void> {
+  await world.clock.advance(5 * MINUTE_MS);
+  expect([world.state(dead), world.catalog.count('markEmptied')]).toEqual(['PURGING', round]);
+  expect(world.store.keys('app/')).toEqual([]);
+}
+
+async function purgedAfter(verdict: NodesVerdict) {
+  answer(verdict);
+  await world.until(dead, 'PURGED', MINUTE_MS);
+  return world.catalog.log.find(({ kind }) => kind === 'markPurged');
+}
+
+beforeEach(async () => {
+  world = new PurgeWorld();
+  world.catalog.enableGuards();
+  world.catalog.nodesVerdict = () => 'awaited';
+  dead = world.stream('app', 0, 'app/');
+  world.store.put(stagedKey(0));
+  world.catalog.markDeleted('app');
+  world.lead();
+  await expectWaitInRound(1);
+});
+afterEach(() => world.assertClean());
+
+describe('an emptied stream', () => {
+  it('waits without a slot, and keeps its exact counts under the next leader', async () => {
+    expect(world.terms[0]?.purger.status().active).toEqual([]);
+    world.terms[0]?.leader.depose();
+    world.lead();
+    await expectWaitInRound(1);
+    expect(await purgedAfter('forgotten')).toMatchObject({ objectsDeleted: 3, countsExact: true });
+  });
+
+  it('is purged and confirmed again if an object has appeared', async () => {
+    world.store.put(stagedKey(1));
+    answer('forgotten');
+    await expectWaitInRound(2);
+    expect(await purgedAfter('forgotten')).toMatchObject({ objectsDeleted: 4 });
+  });
+
+  it('is confirmed again if a node has kept it, although the prefix is empty', async () => {
+    answer('occupied');
+    await expectWaitInRound(2);
+  });
+
+  it('waits for a session that begins during the last listing', async () => {
+    once(
+      world,
+      (request) => request.kind === 'listObjects' && request.prefix === 'app/',
+      () => answer('awaited'),
+    );
+    answer('forgotten');
+    await expectWaitInRound(1);
+    await purgedAfter('forgotten');
+  });
+
+  it('spares a new stream, which ends the purge only when all nodes have answered', async () => {
+    const keys = world.recreate('app/');
+    await world.clock.advance(5 * MINUTE_MS);
+    expect(world.state(dead)).toBe('PURGING');
+    await purgedAfter('occupied');
+    expect(world.store.keys('app/')).toEqual(keys);
+  });
+
+  it('stays PURGING while it is held', async () => {
+    world.catalog.hold('app');
+    answer('forgotten');
+    await expectWaitInRound(1);
+    world.catalog.release('app');
+    await world.until(dead, 'PURGED', MINUTE_MS);
+  });
+});
