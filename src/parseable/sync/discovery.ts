@@ -29,6 +29,7 @@ const KIND_OF_TYPE: ReadonlyMap<string, NodeKind | undefined> = new Map([
   ['prism', undefined],
 ]);
 const AFTER_FAILURE_MS = 5_000;
+const NO_QUERIER_LEFT = 'is released, and no other query node answers. Start one, and name it in --discover';
 
 export interface DiscoveryDeps {
   readonly addsNodes: boolean;
@@ -123,6 +124,8 @@ export class Discovery {
     } catch (error) {
       if (signal.aborted || !(error instanceof NodeProblem)) throw error;
       if (!addsNodes) logger.debug({ node: node.url, problem: error.message }, 'cannot count the nodes');
+      else if (this.#deps.knownNodes().some(({ url, isReleased }) => isReleased && url === node.url))
+        this.#setProblem(node, NO_QUERIER_LEFT);
       // A query node that is away delays no drain. The confirmations wait for the next list.
       else if (this.#hasListed && error.isTemporary) this.#error = error.message;
       else this.#setProblem(node, error.message);

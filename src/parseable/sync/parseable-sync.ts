@@ -94,10 +94,7 @@ export class ParseableSync {
     }
     this.#discovery = new Discovery({
       addsNodes: discover !== undefined,
-      querier: () =>
-        discover === undefined
-          ? this.#queryWorkers.find(({ state }) => state === 'UP')?.node
-          : this.#members.get(discover)?.worker.node,
+      querier: () => this.#querier(),
       knownNodes: () =>
         Array.from(this.#members, ([url, { worker, keeper }]) => ({
           url,
@@ -278,6 +275,13 @@ export class ParseableSync {
     this.#comparison?.diff.onStep(step);
     if (step.kind === 'emptied') this.#discovery.refresh(step.revision);
     this.#each(({ worker }) => worker.onStep(step));
+  }
+
+  /** The node of `--discover` may be gone for good, and every query node has the same list. */
+  #querier(): ParseableNode | undefined {
+    const named = this.#queryWorkers.find(({ node }) => node.url === this.#settings.discover);
+    if (named !== undefined && named.state !== 'DOWN') return named.node;
+    return (this.#queryWorkers.find(({ state }) => state === 'UP') ?? named)?.node;
   }
 
   /** Only a node of the same deployment can list the streams of its bucket. */

@@ -167,4 +167,18 @@ describe('a helper that may not know all nodes', () => {
     await clock.advance(2 * DEADLINE_MS);
     expect(sessions.answer(second.url, revision)).toBe('forgotten');
   });
+
+  it('says so when its only query node is released, whose own alarm ends then', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    query.clusterInfo = [row(ingest.url)];
+    run({ discover: query.url });
+    await clock.advance(1_000);
+    await query.stop();
+    sessions.end(query.url);
+    await clock.advance(DEADLINE_MS);
+    expect(problemsOf(ingest)).toEqual(doubt(/is released, and no other query node answers/));
+    await query.listen();
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(ingest)).toEqual({});
+  });
 });
