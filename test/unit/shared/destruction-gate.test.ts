@@ -8,11 +8,11 @@ import {
   type StreamFacts,
 } from '../../../src/shared/destruction-gate.js';
 
-const at = (state: string, phase: string, beginTimeMs?: number): GatedStream => ({
+const at = (state: string, phase: string, beginTimeMs?: number, emptiedRevision?: number): GatedStream => ({
   incarnation: 7,
   prefix: 'web/',
   state,
-  purge: { phase, beginTimeMs, pauseTimeMs: undefined },
+  purge: { phase, beginTimeMs, emptiedRevision, pauseTimeMs: undefined },
 });
 const STEPS = {
   active: { ...at('ACTIVE', 'NONE'), purge: undefined },
@@ -20,6 +20,7 @@ const STEPS = {
   draining: at('PURGING', 'DRAINING'),
   running: at('PURGING', 'RUNNING', 1),
   blocked: at('PURGING', 'BLOCKED', 1),
+  emptied: at('PURGING', 'VERIFYING', 1, 9),
   purged: at('PURGED', 'DONE', 1),
   unknown: at('UNKNOWN', 'UNKNOWN'),
   forgotten: undefined,
@@ -40,7 +41,7 @@ function verdict(act: StreamAct, stream: GatedStream | undefined, more: Partial<
 describe('P13: the gate', () => {
   it.each([
     ['order', ['active']],
-    ['forget', ['draining', 'purged']],
+    ['forget', ['draining', 'emptied']],
     ['purge', ['running', 'blocked']],
     ['sweep', ['purged']],
   ] as const)('permits %s only at %j', (act, steps) => {

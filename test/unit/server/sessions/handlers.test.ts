@@ -105,6 +105,8 @@ describe('OpenSession', () => {
     [{ ttl: { nanos: 1 } }, ['ttl']],
     [{ uploadDeadline: { nanos: 999_000_000 } }, ['upload_deadline']],
     [{ uploadDeadline: { seconds: -1 } }, ['upload_deadline']],
+    [{ nodeKind: 'NODE_KIND_INGEST' }, ['node_kind']],
+    [{ nodeKind: 99 }, ['node_kind']],
     [{ requestId: 'nonsense' }, ['request_id']],
     [
       { nodeId: '', ttl: { seconds: 1 }, uploadDeadline: { seconds: 9999 } },
@@ -350,17 +352,7 @@ describe('KeepAlive', () => {
 describe('CloseSession', () => {
   it('returns CLOSED if settled, EXPIRED if not, and no session if it is no longer known', async () => {
     for (const [, at] of both()) {
-      // The fake has no consensus: a follower applies its proposals to its own catalog.
-      const node = at === atLeader ? leader : follower;
-      const openOn = (nodeId: string): number =>
-        node.apply({
-          kind: 'openSession',
-          nodeId,
-          ttlMs: 30_000,
-          uploadDeadlineMs: 60_000,
-          coversEarlier: false,
-        }).index;
-      const [one, two] = [openOn('a'), openOn('b')];
+      const [one, two] = [await opened(at, 'a'), await opened(at, 'b')];
       const closed = await close(at, String(one), true);
       expect(closed.session).toMatchObject({ state: 'SESSION_STATE_CLOSED', leaseRemaining: null });
       const expired = await close(at, String(two), false);
@@ -371,6 +363,20 @@ describe('CloseSession', () => {
       }
     }
     expect(await failure(close(atLeader, '', true))).toMatchObject({ fields: ['session_id'] });
+  });
+
+  it('releases all sessions of a node id, and then takes neither a session id nor settled', async () => {
+    for (const nodeId of ['a', 'a', 'b']) await opened(atLeader, nodeId);
+    const release = (fields = {}) =>
+      unary(atFollower.ingest, atFollower.ingest.CloseSession, { nodeId: 'a', ...fields });
+    for (const fields of [{ sessionId: '1' }, { settled: true }])
+      expect(await failure(release(fields))).toMatchObject({ fields: ['node_id'] });
+    await release();
+    expect((await list(atLeader)).sessions.map(({ state }) => state)).toEqual([
+      'SESSION_STATE_EXPIRED',
+      'SESSION_STATE_EXPIRED',
+      'SESSION_STATE_OPEN',
+    ]);
   });
 });
 

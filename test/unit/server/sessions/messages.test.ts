@@ -78,7 +78,17 @@ describe('a keep-alive', () => {
       libraryLevel: 0,
       countsDeletes: false,
       countsDeletesUpTo: 0,
+      forgotten: [],
+      occupied: [],
     });
+  });
+
+  it('answers for at most 10,000 emptied streams', () => {
+    const forgotten = Array.from({ length: 10_000 }, (_, at) => at + 1);
+    expect([fieldsOf({ forgotten }), fieldsOf({ forgotten, occupied: [10_001] })]).toEqual([
+      [],
+      ['forgotten'],
+    ]);
   });
 
   it('has at most a thousand streams', () => {
