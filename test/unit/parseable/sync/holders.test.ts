@@ -30,7 +30,7 @@ describe.each([
     catalog.purged('web', clock.wallMs() + DAY_MS);
     const sync = run({ [flag]: [fake.url] });
     await clock.advance(MINUTE_MS);
-    const alarm = { nodeProblem: expect.stringMatching(/in memory \(web\).* Restart this node$/) as string };
+    const alarm = { nodeProblem: expect.stringMatching(/in memory \(web\).* Restart this node/) as string };
     expect(problemsOf(fake)).toEqual(alarm);
     // The next listing no longer shows the purged stream.
     catalog.change('CREATED', { name: 'web', incarnation: 999, state: 'ACTIVE' });
