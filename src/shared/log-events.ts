@@ -77,7 +77,7 @@ export const LOG_EVENTS = {
   'parseable.node_down': 'a Parseable node does not answer, or the helper cannot use it',
   'parseable.version_untested': 'a Parseable node runs a version that Sexton was not tested with',
   'parseable.session_expired':
-    'the lease for a Parseable node was not renewed in time; purges did not wait for it',
+    'a session ended while the gateway or the helper could not renew it; purges did not wait for that session',
   'parseable.catalog_lost': 'the helper or the gateway cannot follow the catalog',
 } as const;
 
