@@ -318,6 +318,19 @@ describe('the session of an ingest node', () => {
     const other = await open(tokens.ingest.token, 'node-2');
     expect(await close(tokens.operator.token, other)).toBeUndefined();
   });
+
+  it('is released by its node id under the same rule, and the gateways only by an operator', async () => {
+    const release = (token: string, nodeId: string) =>
+      new Promise((resolve) => {
+        plain.ingest.CloseSession({ nodeId }, bearer(token), (error) => resolve(errorDetails(error)?.reason));
+      });
+    await open(tokens.operator.token, 'node-3');
+    for (const nodeId of ['node-3', 'gateway']) {
+      for (const { token } of [limited, tokens.ingest])
+        expect(await release(token, nodeId)).toBe('PERMISSION_DENIED');
+      expect(await release(tokens.operator.token, nodeId)).toBeUndefined();
+    }
+  });
 });
 
 it('a stream of many calls does not count against the limit of its caller, and each call in it does', async () => {
