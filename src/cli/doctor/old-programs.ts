@@ -28,7 +28,10 @@ export async function examineOldPrograms(client: SextonClient): Promise<Finding[
 }
 
 function judgeOldPrograms(sessions: readonly Session[]): Finding[] {
-  const old = sessions.filter(({ state, libraryLevel }) => state === 'OPEN' && libraryLevel === 0);
+  const old = sessions
+    .filter(({ state, libraryLevel }) => state === 'OPEN' && libraryLevel === 0)
+    // The sessions of the first release's helper do not cover earlier drains, so only the node id shows what it is.
+    .map((session) => ({ ...session, openedRevision: 0 }));
   return PROGRAMS.flatMap(({ name, command }) => {
     const ids = [...new Set(old.filter((session) => holderOf(session) === name).map(({ nodeId }) => nodeId))];
     if (ids.length === 0) return [];
