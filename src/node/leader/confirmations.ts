@@ -4,7 +4,6 @@
  *
  * Answers exist only in the memory of the leader, and each report replaces those of its session. Pure bookkeeping without a clock.
  */
-import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import type { NodesVerdict } from '../../purge/purge-cluster.js';
@@ -69,8 +68,6 @@ export class Confirmations {
 
   /** The sessions that have not answered for the stream. */
   missing(stream: StreamRecord): readonly SessionRecord[] {
-    // Parseable knows a stream only by its name, so the helper ignores every other prefix.
-    if (stream.prefix !== WRITER_LAYOUT.defaultPrefix(stream.tenant, stream.name)) return [];
     return [...this.#sessions.values()].filter((each) => isAwaited(each, stream)).map(({ record }) => record);
   }
 

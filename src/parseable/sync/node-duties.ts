@@ -85,8 +85,14 @@ export class NodeDuties {
     const permission = await this.#deps.permission.whileDraining(tombstone, signal, () =>
       drains.seenHeld(request, clock.wallMs()),
     );
-    if (permission === 'again') return drains.withdrawn(request, clock.monotonicMs());
-    if (permission === 'over') return drains.release(prefix, incarnation);
+    if (permission === 'again') {
+      drains.withdrawn(request, clock.monotonicMs());
+      return;
+    }
+    if (permission === 'over') {
+      drains.release(prefix, incarnation);
+      return;
+    }
     // The answer may have taken long, and the watch may have shown another incarnation meanwhile.
     if (!drains.isWanted(request)) return;
     let held = false;
@@ -118,7 +124,8 @@ export class NodeDuties {
       if (!permission.isDiscarded) {
         // An ingest node that had the stream may be uploading.
         if (node.kind === 'ingest') confirmations.doubt(request);
-        return confirmations.deleted(request, clock.monotonicMs());
+        confirmations.deleted(request, clock.monotonicMs());
+        return;
       }
     } else if (!request.wasDeleted) await this.#noteHotTier(tombstone, signal);
     confirmations.answered(

@@ -13,7 +13,7 @@
  * scheduler starts it again later (P5).
  */
 import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
-import { layoutOf } from '../../bucket-layout/layouts.js';
+import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, Remainder, StreamRecord } from '../../catalog/types.js';
@@ -160,7 +160,9 @@ async function finish(
   const remainders = await env.remainders.of(stream, env.capabilities());
   deletion.assertMayProceed();
   const facts = { ...logFieldsOf(stream), objectsDeleted: progress.totals.objectsDeleted };
-  const verdict = env.cluster.nodesVerdict(stream);
+  // Parseable knows a stream only by its name, so the helper ignores every other prefix.
+  const isKnownToNodes = stream.prefix === WRITER_LAYOUT.defaultPrefix(stream.tenant, stream.name);
+  const verdict = isKnownToNodes ? env.cluster.nodesVerdict(stream) : 'forgotten';
   // A session may have begun since this attempt did. No node is asked to forget a name that a new stream already uses.
   if (
     recreated === undefined

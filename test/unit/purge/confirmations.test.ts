@@ -86,3 +86,10 @@ describe('an emptied stream', () => {
     await world.until(dead, 'PURGED', MINUTE_MS);
   });
 });
+
+it('a stream with a prefix that Parseable cannot know needs no confirmation', async () => {
+  const other = world.stream('other', 1);
+  world.catalog.markDeleted('other');
+  await world.until(other, 'PURGED', MINUTE_MS);
+  expect(world.catalog.count('markEmptied')).toBe(1);
+});

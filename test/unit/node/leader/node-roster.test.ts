@@ -110,7 +110,7 @@ describe('a release', () => {
 
 describe('an emptied stream', () => {
   /** Its revision is that of the round. */
-  function emptied({ incarnation, drainRevision = 0 } = world.draining('web', 'web/')): StreamRecord {
+  function emptied({ incarnation, drainRevision = 0 } = world.draining('web')): StreamRecord {
     world.apply({ kind: 'beginPurge', incarnation, drainRevision });
     const totals = { objectsDeleted: 0, bytesDeleted: 0, uploadsAborted: 0 };
     world.apply({ kind: 'markEmptied', incarnation, ...totals, countsExact: true });
@@ -140,11 +140,10 @@ describe('an emptied stream', () => {
     );
   });
 
-  it('waits for no other session, and for none if Parseable cannot know its prefix', () => {
+  it('waits for no other session', () => {
     for (const kind of ['STANDALONE', 'GATEWAY', undefined] as const) open(kind);
     open('INGEST', NODE, { by: 'team', scope: { namePrefixes: ['api'] } });
     release(open('QUERY'));
     expect(world.service.nodesVerdict(emptied())).toBe('forgotten');
-    expect(world.service.nodesVerdict(emptied(world.draining('api')))).toBe('forgotten');
   });
 });

@@ -49,8 +49,8 @@ export class World {
   }
 
   /** A stream that is deleted at once, and drains. */
-  draining(name: string, prefix?: string): StreamRecord {
-    this.apply(create(name, { prefix }));
+  draining(name: string): StreamRecord {
+    this.apply(create(name));
     const incarnation = this.catalog.index;
     this.apply(markDeleted(name));
     this.apply({ kind: 'beginDrain', incarnation });
