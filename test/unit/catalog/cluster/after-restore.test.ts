@@ -13,5 +13,8 @@ it.each([
   const stream = catalog.stream(retryPurge('app', { discardNewWrites: true }));
   const key = streamKey(stream.incarnation);
   const restored = decodeStream(valueAfterRestore(catalog.store, key, catalog.store.get(key)!));
-  expect(restored).toEqual({ ...stream, purge: { ...stream.purge, discardNewWrites } });
+  expect(restored).toEqual({
+    ...stream,
+    purge: { ...stream.purge, discardNewWrites, discardsDotFolders: undefined },
+  });
 });

@@ -2,7 +2,7 @@
  * The helper between real Sexton nodes (consensus, purger, gRPC on loopback) and Parseable nodes on loopback. No object
  * is deleted before every ingest node has forgotten the stream, and nothing is left in the end.
  */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   SextonClient,
   type ClientTransport,
@@ -62,6 +62,12 @@ beforeEach(async () => {
       random: systemRandom,
       metrics: { auditFinished: () => undefined },
     };
+    // A follower forwards calls to this address, and the members' own names exist only in their transport.
+    const leaderHint = node.cluster.leaderHint.bind(node.cluster);
+    vi.spyOn(node.cluster, 'leaderHint').mockImplementation(() => {
+      const hint = leaderHint();
+      return hint?.address === undefined ? hint : { ...hint, address: at(hint.address) };
+    });
     const server = createGrpcServer({ node, logger: silentLogger, metrics, audits });
     servers.set(`host-${id}:7401`, { server, address: `127.0.0.1:${await server.listen('127.0.0.1:0')}` });
   }
