@@ -35,5 +35,9 @@ const DOT_FILE = /\/\.(?!stream\.json$)[^/]*$/;
 /** Whether Parseable can have written the key, which is `relative` to the prefix. */
 export function isInWritersPlace(keys: KeyRules, relative: string): boolean {
   if (!relative.startsWith(keys.dataFolderStart)) return keys.partOf(relative).kind !== 'other';
-  return (IN_DAY.test(relative) && DAY_FILE.test(relative)) || DOT_FILE.test(relative);
+  return (
+    (IN_DAY.test(relative) && DAY_FILE.test(relative)) ||
+    DOT_FILE.test(relative) ||
+    keys.partOf(relative).kind === 'data'
+  );
 }

@@ -16,6 +16,9 @@ export const UPLOAD_MARGIN_MS = HOUR_MS;
 /** One writer without a session can have so many uploads in flight. */
 export const LATE_OBJECTS_MAX = 9;
 
+/** Follows each sign of use that rests on a time which a node has put into a key or into metadata. */
+export const OR_CLOCK = "(or a node's clock was ahead)";
+
 /** Whether the key, `relative` to its prefix, shows the time of its events. */
 export function hasEventTime(relative: string): boolean {
   return eventTimeMs(relative) !== undefined;

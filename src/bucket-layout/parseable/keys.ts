@@ -8,6 +8,11 @@
  *   <stream>/date=2026-08-08/[ingestor.<host>.<node>.]manifest.json
  *   <stream>/date=2026-08-08/hour=07/minute=05/[key=value/...]<host><node>.data.<ULID>[-n].parquet
  *
+ * A node stages a data file under a name with dots only. At the upload it turns the first dots into slashes: three, and one more for
+ * each custom partition that the stream has by then. After a change of that setting, the key therefore ends in
+ * `key=value.<host>.data.<ULID>.parquet`, or in `<host>/data.<ULID>.parquet`. Old streams can have up to three custom partitions.
+ * With a time partition the date comes from the events, and a year outside 0 to 9999 has a sign.
+ *
  * `<stream>` is the name as Parseable encodes it (`prefix.ts`). On a local directory it is the plain
  * name.
  */
@@ -39,14 +44,15 @@ export const PARSEABLE_KEYS: KeyRules = {
 const OTHER: KeyPart = { kind: 'other' };
 const HIDDEN: KeyPart = { kind: 'hidden' };
 
-const DATE_FOLDER = /^date=\d{4}-\d{2}-\d{2}\/$/;
-const DATA = /^date=\d{4}-\d{2}-\d{2}\/(.+)$/s;
+const DATE_FOLDER = /^date=(?:\d{4}|[+-]\d{4,6})-\d{2}-\d{2}\/$/;
+const DATA = /^date=(?:\d{4}|[+-]\d{4,6})-\d{2}-\d{2}\/(.+)$/s;
 const MINUTE_FOLDER = /^date=([\d-]+)\/hour=(\d{2})\/minute=(\d{2})/;
 /** Depending on the version of Parseable, `.data` is followed by a ULID, by random letters and digits, or by nothing. */
 const DATA_FILE_END = /\.data(?:\.[\w-]+)?\.parquet$/;
 const MANIFEST = /^(?:(?:ingestor\.)?(?:[^/]*\.)?([^./]+)\.)?manifest\.json$/;
+/** Without a unique id, `data.parquet` in a folder is too common a name. */
 const PARQUET =
-  /^hour=\d{2}\/minute=\d{2}(?:-\d{2})?\/(?:[^/=]+=[^/]*\/)*([^/]*)\.data(?:\.([0-9A-HJKMNP-TV-Z]{26})(?:-\d+)?)?\.parquet$/;
+  /^hour=\d{2}\/minute=\d{2}(?:-\d{2})?\/(?:[^/=]*=[^/]*\/)*([^/]*)(?:\.data\.|[./]data[./](?:([0-9A-HJKMNP-TV-Z]{26})(?:-\d+)?|[0-9A-Za-z]{15})[./])parquet$/;
 /** The digits of Crockford's base 32, in the order of their values. */
 const ULID_DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const ULID_TIME_DIGITS = 10;
@@ -89,7 +95,7 @@ function timeOfUlid(ulid: string): number | undefined {
 /** The start of the minute in which a node accepted the events of a data file. Undefined: the key is not a data file. */
 export function eventTimeMs(relative: string): number | undefined {
   const match = MINUTE_FOLDER.exec(relative);
-  if (match === null || !DATA_FILE_END.test(relative)) return undefined;
+  if (match === null || !(DATA_FILE_END.test(relative) || partOf(relative).kind === 'data')) return undefined;
   const timeMs = Date.parse(`${match[1]}T${match[2]}:${match[3]}Z`);
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
@@ -114,10 +120,10 @@ function isOwnName(relative: string): boolean {
   const part = partOf(relative);
   if (part.kind === 'other' || part.kind === 'hidden') return false;
   if (part.kind === 'streamJson' || part.nodeId !== undefined) return true;
-  return part.kind === 'data' ? relative.endsWith('.parquet') : relative === `${METADATA_FOLDER}.schema`;
+  return part.kind === 'data' ? relative.endsWith('parquet') : relative === `${METADATA_FOLDER}.schema`;
 }
 
 function prefixByLooks(key: string): string | undefined {
-  const at = key.search(/\/(?:date=\d{4}-\d{2}-\d{2}|\.stream)\//);
+  const at = key.search(/\/(?:date=(?:\d{4}|[+-]\d{4,6})-\d{2}-\d{2}|\.stream)\//);
   return at >= 0 && isOwnName(key.slice(at + 1)) ? key.slice(0, at + 1) : undefined;
 }

@@ -3,6 +3,9 @@ import { corrupt, isObject, JsonPieces, type JsonObject } from '../json-pieces.j
 import type { FileParser, ManifestFile, Snapshot, SnapshotEntry } from '../live-format.js';
 import { dayPathOf } from './live-keys.js';
 
+/** A year outside 0 to 9999 is valid in a snapshot. Its folder is not compared, but reported because it blocks retention. */
+const IN_FAR_YEAR = /\/date=[+-]\d{4,6}-\d\d-\d\d\/[^/]*$/;
+
 /** `{"snapshot": {"manifest_list": [ENTRY, …]}, "retention": [{"action": "delete", "duration": "30d"}], …}` */
 export function snapshotParser(): FileParser<Snapshot> {
   const json = new JsonPieces(4, entryOf);
@@ -14,7 +17,7 @@ export function snapshotParser(): FileParser<Snapshot> {
       const entries = isObject(snapshot) ? json.itemsOf(snapshot['manifest_list']) : undefined;
       if (!entries?.every((entry) => entry !== undefined)) throw corrupt('has no valid list of manifests');
       return {
-        entries,
+        entries: entries.filter((entry) => entry !== 'farYear'),
         retention: retentionOf(retention),
         ...(schemaVersion !== undefined && { needsSchema: true }),
       };
@@ -35,8 +38,9 @@ export function manifestParser(): FileParser<readonly ManifestFile[]> {
   };
 }
 
-function entryOf(item: JsonObject): SnapshotEntry | undefined {
+function entryOf(item: JsonObject): SnapshotEntry | 'farYear' | undefined {
   const { manifest_path: path } = item;
+  if (typeof path === 'string' && IN_FAR_YEAR.test(path)) return 'farYear';
   const named = dayPathOf(path);
   // Old versions wrote no statistics.
   const { events_ingested: events = 0, storage_size: storedBytes = 0 } = item;

@@ -29,7 +29,8 @@ export function classifyLiveKey(relative: string): LiveKey {
     const isDirectlyInDay = relative.lastIndexOf('/') === folderOfDay(day).length - 1;
     const id = idOf(relative);
     if (isDirectlyInDay && relative.endsWith('manifest.json')) return { kind: 'manifest', day, id };
-    return { kind: relative.endsWith('.parquet') ? 'data' : 'otherInDay', day, id };
+    const isData = relative.endsWith('.parquet') || PARSEABLE_KEYS.partOf(relative).kind === 'data';
+    return { kind: isData ? 'data' : 'otherInDay', day, id };
   }
   if (relative.startsWith(METADATA_FOLDER) && isStreamJson(relative)) {
     const part = PARSEABLE_KEYS.partOf(relative);

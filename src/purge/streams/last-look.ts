@@ -16,6 +16,7 @@ import {
   hasEventTime,
   hasNewEvents,
   LATE_OBJECTS_MAX,
+  OR_CLOCK,
   UPLOAD_MARGIN_MS,
 } from '../../bucket-layout/late-uploads.js';
 import { internalPrefixNote, layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
@@ -158,7 +159,7 @@ async function readSigns(
   }
   if (first.restored !== undefined) signs.use = restoredText(first.restored);
   else if (first.newEvents !== undefined)
-    signs.use = `${shownKey(first.newEvents)} has events from after the delete`;
+    signs.use = `${shownKey(first.newEvents)} has events from after the delete ${OR_CLOCK}`;
   else if (first.late !== undefined && lateObjects > LATE_OBJECTS_MAX)
     signs.use = `at least ${LATE_OBJECTS_MAX + 1} objects, such as ${shownKey(first.late)}, were written over an hour after the delete`;
   if (!isRestored || !env.capabilities().multipartUploads) return signs;
@@ -189,7 +190,7 @@ async function otherIncarnation(deletion: PrefixDeletion): Promise<string | unde
     await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
     return undefined;
   } catch (error) {
-    if (error instanceof StreamRecreated) return error.message;
+    if (error instanceof StreamRecreated) return `${error.message} ${OR_CLOCK}`;
     throw error;
   }
 }

@@ -7,6 +7,8 @@ import { describe, expect, it } from 'vitest';
 import { madeMs } from '../../../src/audit/contents.js';
 import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { nameOfPrefix, ownerByLooks, WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
+import { isInWritersPlace } from '../../../src/bucket-layout/foreign-data.js';
+import { eventTimeMs } from '../../../src/bucket-layout/parseable/keys.js';
 import { Bucket, NOW_MS, OLD_MS } from '../audit/bucket.js';
 import { dataKey, DAY_MS, NODE_A, NODE_B, ulidAt, World } from '../audit/world.js';
 
@@ -37,6 +39,10 @@ describe('the kind of a key', () => {
     ['date=2026-08-08/part-0.parquet', 'other', undefined],
     ['date=2026-08-08/hour=07/part-0.parquet', 'other', undefined],
     ['date=2026-08-08/hour=07/minute=05/part-0.parquet', 'other', undefined],
+    ['date=2026-08-08/hour=07/minute=05/host.data.Ab3dEf7hIj1lM10.parquet', 'data', undefined],
+    ['date=2026-08-08/hour=07/minute=05/export/data.parquet', 'other', undefined],
+    ['date=2026-08-08/hour=07/minute=05/export/data.snappy.parquet', 'other', undefined],
+    [`date=2026-08-08/hour=07/minute=05/copy/host.data.${ULID}.parquet`, 'other', undefined],
     ['date=2026-8-8/manifest.json', 'other', undefined],
     ['.stream/deep/er.stream.json', 'other', undefined],
     ['notes.txt', 'other', undefined],
@@ -46,6 +52,19 @@ describe('the kind of a key', () => {
     const part = keys.partOf(key);
     expect([part.kind, 'nodeId' in part ? part.nodeId : undefined]).toEqual([kind, nodeId]);
   });
+
+  it.each([0, 1, 2, 3].flatMap((staged) => [0, 1, 2, 3].map((now) => [staged, now] as const)))(
+    'knows a file that was staged with %i custom partitions and uploaded with %i',
+    (staged, now) => {
+      let key = `date=2026-08-08.hour=07.minute=05.${'k=a=b.'.repeat(staged)}h${NODE_A}.data.${ulidAt(OLD_MS)}-1.parquet`;
+      for (let dots = 0; dots < 3 + now; dots++) key = key.replace('.', '/');
+      expect(keys.partOf(key)).toEqual({ kind: 'data', nodeId: NODE_A, certain: true, namedMs: OLD_MS });
+      expect(eventTimeMs(key)).toBe(Date.UTC(2026, 7, 8, 7, 5));
+      expect(isInWritersPlace(keys, key)).toBe(true);
+      expect(WRITER_LAYOUT.liveFormat.classify(key).kind).toBe('data');
+      expect(ownerByLooks(`web/${key}`)?.name).toBe('web');
+    },
+  );
 
   it('is certain only for names with a ULID', () => {
     expect(keys.partOf(dataKey('x').slice(2))).toMatchObject({ certain: true });
@@ -211,7 +230,7 @@ describe('random buckets', () => {
           }
           const { findings, summary } = await world.audit();
           expect(summary).toMatchObject({ complete: true, incompleteReason: '' });
-          const residue = findings.filter(({ kind }) => RESIDUE_KINDS.has(kind));
+          const residue = findings.filter(({ kind }) => RESIDUE_KINDS.has(kind) || kind === 'LATE_OBJECTS');
           expect(residue.map(({ kind, prefix }) => `${kind} ${prefix}`).sort()).toEqual(expected.sort());
           expect(bucket.refused).toEqual([]);
         }),

@@ -155,7 +155,7 @@ describe('the last look', () => {
     await world.clock.advance(3 * MINUTE_MS);
     put(file(world.clock.wallMs()));
     const putMs = world.clock.wallMs();
-    expect(await untilBlocked()).toContain('has events from after the delete');
+    expect(await untilBlocked()).toContain("has events from after the delete (or a node's clock was ahead)");
     expect(world.clock.wallMs() - putMs).toBeLessThan(5 * MINUTE_MS);
     const { tenant, name, incarnation } = stream;
     world.catalog.must({ kind: 'undelete', tenant, name, incarnation, ifRevision: undefined });
