@@ -157,6 +157,8 @@ export interface RetainedCopies {
   readonly softDelete: 'never' | 'enabled' | 'default' | 'unknown';
   /** The store's listing may omit unfinished uploads. */
   readonly hidesUploads: boolean;
+  /** Why a setting is unknown, if the request has failed and another one may succeed. */
+  readonly failure?: string;
 }
 
 export interface ObjectStore {

@@ -106,9 +106,13 @@ function judgeLifecycle(
 
 function judgeCopies({ copies, commandToShow }: BucketInspection, again: NextCommand): readonly Finding[] {
   if (copies === undefined) return [];
-  const { replicatedPrefixes, softDelete } = copies;
+  const { replicatedPrefixes, softDelete, failure } = copies;
   const found: Finding[] = [];
-  if (replicatedPrefixes === undefined)
+  if (failure !== undefined)
+    found.push(
+      warning(`it is not known whether the store keeps copies: ${failure}`, 'repeat the check', again),
+    );
+  else if (replicatedPrefixes === undefined)
     found.push(
       ok('the store does not show whether the bucket is replicated; purge receipts record this as unknown'),
     );

@@ -66,6 +66,13 @@ function onNode(command: NextCommand, endpoint: string): NextCommand {
   return `${command} --endpoints ${quoted(endpoint)}`;
 }
 
+/** Nothing listens at any endpoint. A node that hangs, refuses the caller or speaks TLS is a cluster. */
+export function hasNoCluster({ nodes }: Pick<DeploymentLook, 'nodes'>): boolean {
+  return nodes.every(
+    ({ status, speaksTls }) => status instanceof Error && status.reason === 'UNREACHABLE' && !speaksTls,
+  );
+}
+
 /** The findings, by the importance of their subject. A subject without a problem is reported as ok. */
 export function judgeDeployment(look: DeploymentLook): readonly Finding[] {
   const answered = look.nodes.filter((node): node is Answered => !(node.status instanceof Error));

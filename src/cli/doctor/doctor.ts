@@ -6,7 +6,7 @@ import { printable } from '../../shared/text.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { expectedEndpoints } from '../cluster/default-endpoints.js';
 import { retryingText } from '../cluster/verdict.js';
-import { forCaller, PURGES } from '../error-advice.js';
+import { DOCTOR, forCaller, PURGES } from '../error-advice.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { printAnswer } from '../terminal/print.js';
@@ -14,9 +14,9 @@ import { type ReportStep, withStepProgress } from '../terminal/steps.js';
 import { paintFor } from '../terminal/style.js';
 import { judgeBackups } from './backups.js';
 import { examineBucket, judgeBucket } from './bucket.js';
-import { judgeDeployment } from './deployment.js';
+import { hasNoCluster, judgeDeployment } from './deployment.js';
 import type { TlsPaths } from './examine.js';
-import { type Finding, ok, type Severity, warning, worstFirst } from './finding.js';
+import { type Finding, notice, ok, type Severity, warning, worstFirst } from './finding.js';
 import { examineOldPrograms } from './old-programs.js';
 import { examinePolicy } from './policy.js';
 
@@ -40,11 +40,17 @@ A notice does not change the exit status. In JSON, a notice has the severity "ok
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
 .sexton/probe/. The probe uses the credentials in this environment, so set the same credentials as on the nodes.
-Without that flag, doctor knows only whether the leader can use the store, and nothing about the followers.
+It needs no cluster: without --endpoints and TLS flags, it is only a notice if no node runs on this machine.
 
 Examples:
   sexton doctor --endpoints sexton-1:7401,sexton-2:7401,sexton-3:7401
   sexton doctor --object-store s3://logs -o json`;
+
+const ONLY_BUCKET = notice(
+  'only the bucket was checked, because no node answers at the default endpoints',
+  'if you have a cluster, name its nodes',
+  `${DOCTOR} --endpoints HOST:PORT`,
+);
 
 const DOCTOR_FLAGS = [
   flag('--object-store <url>', 'also check this bucket; use the same URL as for --object-store of the nodes'),
@@ -103,7 +109,10 @@ async function examine(
   const endpoints = await expectedEndpoints(client, command, flags.timeout);
   const look = await examineDeployment(client, endpoints, flags.timeout, tls, report);
   const certificates = await examineCertificates(look, tls, report);
-  const findings = [...judgeDeployment(look), ...certificates];
+  // With TLS, a failed handshake looks like a missing node.
+  const isClusterNamed = command.getOptionValueSource('endpoints') !== 'default' || tls.usesTls;
+  const isOnlyBucket = objectStore !== undefined && !isClusterNamed && hasNoCluster(look);
+  const findings = isOnlyBucket ? [ONLY_BUCKET] : [...judgeDeployment(look), ...certificates];
   findings.push(
     ...judgeBackups(look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status]))),
   );

@@ -1,9 +1,10 @@
 /** What `sexton doctor` reports. */
 import type { NextCommand } from '../error-advice.js';
+import type { SextonError } from '../../shared/errors.js';
 
 /**
  * An error stops writes, reads or purges now. A warning will, or hides one. A notice is a risk that may be a choice, or a check that
- * could not be made. It does not change the exit status.
+ * is not open to this caller. It does not change the exit status.
  */
 export type Severity = 'error' | 'warning' | 'notice' | 'ok';
 
@@ -28,6 +29,17 @@ export function warning(message: string, advice: string, next: NextCommand): Fin
 
 export function notice(message: string, advice: string, next: NextCommand): Finding {
   return { severity: 'notice', message, advice, next };
+}
+
+/** A check that this cluster or this caller does not have is a notice. A request that has failed may hide a problem. */
+export function notChecked(
+  { reason }: SextonError,
+  message: string,
+  advice: string,
+  next: NextCommand,
+): Finding {
+  const isRefused = ['UNIMPLEMENTED', 'FEATURE_NOT_ENABLED', 'PERMISSION_DENIED'].includes(reason);
+  return (isRefused ? notice : warning)(message, advice, next);
 }
 
 export function ok(message: string): Finding {

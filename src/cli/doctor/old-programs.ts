@@ -3,7 +3,7 @@ import type { Session, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { holderOf } from '../../shared/session-holders.js';
 import { DOCTOR } from '../error-advice.js';
-import { type Finding, notice, warning } from './finding.js';
+import { type Finding, notChecked, warning } from './finding.js';
 
 const NAMED_MAX = 5;
 const SESSIONS_MAX = 20_000;
@@ -22,7 +22,7 @@ export async function examineOldPrograms(client: SextonClient): Promise<Finding[
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
     const message = `the versions of helpers and gateways were not checked: ${error.message}`;
-    return [notice(message, 'repeat the check', DOCTOR)];
+    return [notChecked(error, message, 'repeat the check', DOCTOR)];
   }
   return judgeOldPrograms(sessions);
 }

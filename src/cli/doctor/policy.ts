@@ -1,7 +1,7 @@
 /** Whether the cluster has a policy. Its absence is a choice, and does not change the exit status. */
 import type { SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { type Finding, notice, ok } from './finding.js';
+import { type Finding, notChecked, notice, ok } from './finding.js';
 
 export async function examinePolicy(client: SextonClient): Promise<Finding> {
   try {
@@ -14,8 +14,8 @@ export async function examinePolicy(client: SextonClient): Promise<Finding> {
     );
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
-    // For example, the leader runs a version without policies.
-    return notice(
+    return notChecked(
+      error,
       `the policy was not checked: ${error.message}`,
       'correct the cause, and then check the policy',
       'sexton policy get',

@@ -186,20 +186,21 @@ export class AzureStore implements ObjectStore {
 
   /** Replication policies are visible only to Azure Resource Manager. */
   async retainedCopies(call: CallOptions): Promise<RetainedCopies> {
-    return { replicatedPrefixes: undefined, softDelete: await this.#softDelete(call), hidesUploads: true };
+    return { replicatedPrefixes: undefined, ...(await this.#softDelete(call)), hidesUploads: true };
   }
 
-  async #softDelete(call: CallOptions): Promise<RetainedCopies['softDelete']> {
+  async #softDelete(call: CallOptions): Promise<Pick<RetainedCopies, 'softDelete' | 'failure'>> {
     try {
       const { deleteRetentionPolicy } = await this.#account.request(
         'reading the properties of the service',
         call,
         (abort) => this.#account.service.getProperties(abort),
       );
-      return deleteRetentionPolicy?.enabled === true ? 'enabled' : 'never';
+      return { softDelete: deleteRetentionPolicy?.enabled === true ? 'enabled' : 'never' };
     } catch (error) {
-      if (error instanceof ObjectStoreError) return 'unknown';
-      throw error;
+      if (!(error instanceof ObjectStoreError)) throw error;
+      const hasFailed = error.kind === 'TRANSIENT' || error.kind === 'THROTTLED';
+      return { softDelete: 'unknown', ...(hasFailed && { failure: error.message }) };
     }
   }
 

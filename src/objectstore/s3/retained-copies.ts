@@ -1,5 +1,5 @@
 /** Finds out what an S3 server may keep of deleted objects. It needs `s3:GetReplicationConfiguration`, and works without it. */
-import { ObjectStoreError, type CallOptions, type RetainedCopies } from '../object-store.js';
+import { isStoreError, ObjectStoreError, type CallOptions, type RetainedCopies } from '../object-store.js';
 import type { S3Config } from './config.js';
 import type { UploadDialect } from './listing.js';
 import type { S3Transport } from './transport.js';
@@ -13,7 +13,7 @@ export async function retainedCopies(
   call: CallOptions,
 ): Promise<RetainedCopies> {
   return {
-    replicatedPrefixes: await replicatedPrefixes(transport, call),
+    ...(await replication(transport, call)),
     softDelete: softDelete === undefined ? softDeleteAt(endpoint) : softDelete ? 'enabled' : 'never',
     hidesUploads: !uploads.isComplete,
   };
@@ -26,16 +26,22 @@ export function softDeleteAt(endpoint: string | undefined): RetainedCopies['soft
   return hostname.endsWith('.googleapis.com') ? 'default' : 'unknown';
 }
 
-async function replicatedPrefixes(transport: S3Transport, call: CallOptions): Promise<string[] | undefined> {
+async function replication(
+  transport: S3Transport,
+  call: CallOptions,
+): Promise<Pick<RetainedCopies, 'replicatedPrefixes' | 'failure'>> {
   try {
     const request = { method: 'GET', query: { replication: '' } } as const;
     const { body } = await transport.call(request, 'reading the replication rules', call);
-    return prefixesOfRules(Buffer.from(body).toString());
+    return { replicatedPrefixes: prefixesOfRules(Buffer.from(body).toString()) };
   } catch (error) {
     if (!(error instanceof ObjectStoreError || error instanceof XmlError)) throw error;
     const isAbsent =
       error instanceof ObjectStoreError && error.code === 'ReplicationConfigurationNotFoundError';
-    return isAbsent ? [] : undefined;
+    return {
+      replicatedPrefixes: isAbsent ? [] : undefined,
+      ...(isStoreError(error, 'TRANSIENT', 'THROTTLED') && { failure: error.message }),
+    };
   }
 }
 

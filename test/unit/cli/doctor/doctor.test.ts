@@ -7,10 +7,11 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { judgeCertificate, judgeExpiry, lookAtCertificate } from '../../../../src/cli/doctor/certificates.js';
 import {
   type DeploymentLook,
+  hasNoCluster,
   judgeDeployment,
   type NodeLook,
 } from '../../../../src/cli/doctor/deployment.js';
-import type { Finding } from '../../../../src/cli/doctor/finding.js';
+import { type Finding, notChecked } from '../../../../src/cli/doctor/finding.js';
 import type { LeaderStatus, NodeStatus } from '../../../../src/client/index.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { packageVersion } from '../../../../src/shared/package-path.js';
@@ -100,6 +101,14 @@ describe('a bucket', () => {
       expect.stringContaining('belongs to the cluster other, and this one is logs'),
       "error: the lifecycle rule 'all' removes everything below '', also the ownership marker",
     ]);
+  });
+
+  it('that fails to answer about replication gets a warning', async () => {
+    const s3 = await endpoint();
+    s3.onRequest = ({ query }) =>
+      query.has('replication') ? { kind: 'error', status: 500, code: 'InternalError' } : undefined;
+    const { status, stdout } = await examine(s3.storeUrl('logs'), s3.environment);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(/^WARNING .* keeps copies/m)]);
   });
 
   it('that has a problem ends the finding with a command for this bucket', async () => {
@@ -203,6 +212,31 @@ describe('a deployment', () => {
   ])('%s', (_name, look, expected) => {
     expect(judge(look)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
   });
+});
+
+it.each([
+  ['UNREACHABLE', false, true],
+  ['UNREACHABLE', true, false],
+  ['DEADLINE_EXCEEDED', false, false],
+  ['UNAUTHENTICATED', false, false],
+] as const)('sees no cluster only where nothing listens: %s, TLS %s', (reason, speaksTls, expected) => {
+  const absent = {
+    endpoint: 'n:1',
+    isNamed: true,
+    speaksTls: false,
+    status: new SextonError('UNREACHABLE', ''),
+  };
+  expect(
+    hasNoCluster({ nodes: [absent, { ...absent, speaksTls, status: new SextonError(reason, '') }] }),
+  ).toBe(expected);
+});
+
+it.each([
+  ['UNIMPLEMENTED', 'notice'],
+  ['PERMISSION_DENIED', 'notice'],
+  ['DEADLINE_EXCEEDED', 'warning'],
+] as const)('reports a check that ends in %s as a %s', (reason, severity) => {
+  expect(notChecked(new SextonError(reason, ''), '', '', 'sexton doctor').severity).toBe(severity);
 });
 
 describe('a certificate', () => {
