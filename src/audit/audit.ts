@@ -21,6 +21,7 @@ import {
   type AuditSummary,
   type Finding,
   type FindingKind,
+  RESIDUE_KINDS,
 } from './findings.js';
 import { HiddenPrefixes } from './hidden-prefixes.js';
 import type { Ages } from './judgement.js';
@@ -284,6 +285,8 @@ class AuditRun {
       this.#leftoverObjects += objects;
       this.#leftoverBytes += bytes;
     }
+    // An alert takes the metrics of these kinds for leftovers.
+    if (RESIDUE_KINDS.has(kind) && !leftover) return;
     const before = this.#byKind.get(kind) ?? { objects: 0, bytes: 0 };
     this.#byKind.set(kind, { objects: before.objects + objects, bytes: before.bytes + bytes });
   }

@@ -10,7 +10,7 @@ import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import { parseOwnerMarker } from '../objectstore/owner-marker.js';
 import { OWNERSHIP_MARKER_KEY } from '../objectstore/reserved-keys.js';
 import { SextonError } from '../shared/errors.js';
-import { ListingFailed, type Lister } from './lister.js';
+import { ListingFailed, type Listed, type Lister } from './lister.js';
 
 const DEPLOYMENT = WRITER_LAYOUT.deployment;
 
@@ -104,7 +104,7 @@ const DELETIONS_MAX = 100_000;
  * Parseable empties.
  */
 class ParseableDeletions {
-  readonly #markers = new Map<string, string>();
+  readonly #markers = new Map<string, Listed>();
   readonly #format: DeploymentFormat;
 
   private constructor(format: DeploymentFormat) {
@@ -116,11 +116,12 @@ class ParseableDeletions {
     const deletions = new ParseableDeletions(format);
     const folder = format.deletionsFolder;
     for await (const objects of lister.objects(folder)) {
-      for (const { key, current } of objects) {
+      for (const marker of objects) {
+        const { key, current } = marker;
         const stream = current
           ? format.deletionId(key.slice(folder.length, key.lastIndexOf('/') + 1))
           : undefined;
-        if (stream !== undefined) deletions.#markers.set(stream, key);
+        if (stream !== undefined) deletions.#markers.set(stream, marker);
         if (deletions.#markers.size > DELETIONS_MAX)
           throw new ListingFailed(
             folder,
@@ -131,10 +132,14 @@ class ParseableDeletions {
     return deletions;
   }
 
+  markerOf(prefix: string): Listed | undefined {
+    const id = this.#format.deletionId(prefix);
+    return id === undefined ? undefined : this.#markers.get(id);
+  }
+
   /** Names the marker; undefined: Parseable is not deleting the stream with this prefix. */
   noteOn(prefix: string): string | undefined {
-    const stream = this.#format.deletionId(prefix);
-    const marker = stream === undefined ? undefined : this.#markers.get(stream);
+    const marker = this.markerOf(prefix)?.key;
     return marker === undefined
       ? undefined
       : `Parseable's own deletion of it is in progress: ${JSON.stringify(marker)}`;

@@ -300,7 +300,8 @@ export class PrefixExplorer {
       others;
     const hindrance = obstacle ?? futureNote(prefix, view) ?? mixed ?? numberedNote(prefix);
     const isForgotten = mixed === undefined && isPastIncarnation(prefix, view);
-    const residue = { obstacle: hindrance, note: deletion };
+    const deletionBeganMs = facts.deletions?.markerOf(prefix)?.lastModifiedMs;
+    const residue = { obstacle: hindrance, note: deletion, deletionBeganMs };
     return [
       finding(isForgotten ? 'PURGED_PREFIX' : 'RESIDUE', prefix, contents.layout.totals(), ages(), residue),
     ];
@@ -316,6 +317,7 @@ export class PrefixExplorer {
         : `${streamJsonKey} does not parse as JSON`;
     } catch (error) {
       if (!(error instanceof ListingFailed)) throw error;
+      if (!error.isTooLarge) this.#deps.incomplete(error.message);
       return `${streamJsonKey} could not be read`;
     }
   }

@@ -11,7 +11,6 @@ export type FindingKind = (typeof AUDIT_FINDING_KINDS)[number];
 export const RESIDUE_KINDS: ReadonlySet<FindingKind> = new Set([
   'RESIDUE',
   'PURGED_PREFIX',
-  'LATE_OBJECTS',
   'UNFINISHED_UPLOAD',
 ]);
 
@@ -44,7 +43,7 @@ export interface Finding extends Totals {
   readonly stream: StreamRecord | undefined;
   readonly tooYoung: boolean;
   readonly adoptable: boolean;
-  /** It will never be needed again, and no pending purge removes it. */
+  /** It will never be needed again, and it is not work in progress. */
   readonly leftover: boolean;
   /** For people: what is unusual, or why the prefix cannot be adopted. Undefined: nothing. */
   readonly note: string | undefined;

@@ -214,19 +214,23 @@ export function finding(
     readonly stream?: StreamRecord | undefined;
     readonly obstacle: string | undefined;
     readonly note?: string | undefined;
+    /** When Parseable began to delete the prefix itself, in the store's time. */
+    readonly deletionBeganMs?: number | undefined;
   },
 ): Finding {
-  const { stream, obstacle, note } = more;
+  const { stream, obstacle, note, deletionBeganMs = -Infinity } = more;
   const { tenant, name } = stream ?? nameOfPrefix(prefix) ?? { tenant: '', name: undefined };
   const tooYoung = kind !== 'USAGE' && totals.newestMadeMs > 0 && isTooYoung(totals.newestMadeMs, ages);
   // A young prefix cannot be adopted as DELETED, but as ACTIVE.
   const adoptable = obstacle === undefined && (kind === 'UNKNOWN_STREAM' || !tooYoung);
   const text = joinNotes([note, obstacle]);
-  const leftover = RESIDUE_KINDS.has(kind) && !(kind === 'LATE_OBJECTS' && waitsForPurge(stream));
+  // Nobody has work to do below a purged prefix. Released helpers rely on that to find a node that still writes there.
+  const isInProgress = stream?.state !== 'PURGED' && (tooYoung || isTooYoung(deletionBeganMs, ages));
+  const leftover = RESIDUE_KINDS.has(kind) && !isInProgress;
   return { kind, prefix, tenant, name, stream, ...totals, tooYoung, adoptable, leftover, note: text };
 }
 
-/** An undelete may still restore the objects, or the purge has not listed them yet. They are not residue. */
+/** An undelete may still restore the objects, or the purge has not listed them yet. */
 export function waitsForPurge(stream: StreamRecord | undefined): boolean {
   return stream !== undefined && !PURGE_HAS_BEGUN.has(stream.purge.phase) && stream.state !== 'PURGED';
 }

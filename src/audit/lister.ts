@@ -63,6 +63,11 @@ export class ListingFailed extends Error {
     super(`listing ${JSON.stringify(subject)}: ${why}`, error === undefined ? undefined : { cause: error });
     this.error = error;
   }
+
+  /** The store has not failed: the object is larger than the caller accepts. */
+  get isTooLarge(): boolean {
+    return this.error?.code === 'EntityTooLarge';
+  }
 }
 
 export interface ListerDeps {

@@ -12,6 +12,7 @@ import { ListingFailed, type Lister } from './lister.js';
 
 const READS_AT_ONCE = 8;
 
+/** Throws ListingFailed. */
 export async function isRecreated(
   lister: Lister,
   contents: Contents,
@@ -36,7 +37,7 @@ async function read(lister: Lister, key: string): Promise<MetadataFile | undefin
     const bytes = await lister.get(key);
     return bytes === undefined ? undefined : { key, metadata: CAUTIOUS_KEYS.parseMetadata(bytes) };
   } catch (error) {
-    if (!(error instanceof ListingFailed)) throw error;
+    if (!(error instanceof ListingFailed && error.isTooLarge)) throw error;
     return { key, metadata: undefined };
   }
 }

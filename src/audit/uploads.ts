@@ -106,7 +106,7 @@ async function report(deps: UploadsDeps, { prefix, stream, isWhole, old, young }
 
 /** If the prefix has no objects, adopting it as DELETED aborts its uploads. */
 async function unownedObstacle(
-  { lister, catalog, signal }: UploadsDeps,
+  { lister, catalog, incomplete, signal }: UploadsDeps,
   prefix: string,
   purged: StreamRecord | undefined,
 ): Promise<string | undefined> {
@@ -114,8 +114,9 @@ async function unownedObstacle(
   try {
     if ((await lister.peek(prefix, 1)).length > 0) return 'see the other findings about this prefix';
   } catch (error) {
-    if (error instanceof ListingFailed) return 'its objects could not be listed';
-    throw error;
+    if (!(error instanceof ListingFailed)) throw error;
+    incomplete(error.message);
+    return 'its objects could not be listed';
   }
   const doubt = purged === undefined ? numberedNote(prefix) : undefined;
   return doubt === undefined || (await catalog.hasReceipt(prefix, signal)) ? undefined : doubt;

@@ -150,6 +150,7 @@ class CheckRun {
     );
     this.#counts.streamsDone++;
     if (this.#named.length > 0 || isKept(stream)) this.#count(result);
+    else if (result.failure !== undefined) this.#reasons.add(`${name}: ${result.failure}`);
     await put({ kind: 'stream', result });
   }
 

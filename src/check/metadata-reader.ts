@@ -115,7 +115,7 @@ function downloadAndParse(
     try {
       bytes = (await readAhead?.take(key)) ?? (await lister.get(key, reservedBytes));
     } catch (error) {
-      if (error instanceof ListingFailed && error.error?.code === 'EntityTooLarge') return 'grown';
+      if (error instanceof ListingFailed && error.isTooLarge) return 'grown';
       throw error;
     }
     if (bytes === undefined) return 'absent';

@@ -24,9 +24,12 @@ export function rowsOf(
   { hidesVersions, hidesUploads }: Hidden,
 ): InspectedPrefix[] {
   const rows = new Map([...blanks, ...streams.map(streamRow)].map((row) => [row.prefix, row]));
-  for (const finding of findings)
+  for (const finding of findings) {
+    // The audit may have listed a folder that the search for streams could not. That does not make up for its check.
+    if (rows.get(finding.prefix)?.verdict === 'INCOMPLETE') continue;
     if (['UNKNOWN_STREAM', 'RESIDUE', 'PURGED_PREFIX', 'FOREIGN'].includes(finding.kind))
       rows.set(finding.prefix, findingRow(finding, hasCluster));
+  }
   for (const finding of findings) {
     if (finding.kind !== 'UNFINISHED_UPLOAD' || finding.tooYoung) continue;
     const row = rows.get(finding.prefix) ?? { ...findingRow(finding, hasCluster), objectCount: 0 };
@@ -144,7 +147,7 @@ function findingRow(finding: Finding, hasCluster: boolean): InspectedPrefix {
 }
 
 function classify(finding: Finding, hasCluster: boolean): readonly [PrefixKind, note?: string | undefined] {
-  const { kind, name = '', prefix, tenant, tooYoung, adoptable, note } = finding;
+  const { kind, name = '', prefix, tenant, tooYoung, adoptable, leftover, note } = finding;
   if (kind === 'FOREIGN') return ['FOREIGN', 'not log data; not counted'];
   if (WRITER_LAYOUT.deployment.isInternalStream(name)) return ['INTERNAL'];
   // A stream in Sexton's own layout never has Parseable's metadata.
@@ -157,5 +160,5 @@ function classify(finding: Finding, hasCluster: boolean): readonly [PrefixKind, 
     return ['UNCLEAR', 'no metadata, in a numbered folder that a Sexton cluster may have assigned'];
   if (tooYoung)
     return ['UNCLEAR', joinNotes(['no metadata, but recent data: a node may still write to it', note])];
-  return adoptable ? ['RESIDUE', note] : ['UNCLEAR', joinNotes(['no metadata', note])];
+  return adoptable && leftover ? ['RESIDUE', note] : ['UNCLEAR', joinNotes(['no metadata', note])];
 }

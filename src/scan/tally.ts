@@ -129,8 +129,8 @@ export class ScanTally {
 
   addFinding(finding: Finding): void {
     const { kind, prefix, objects, bytes, leftover, tooYoung, note } = finding;
-    // Late objects are counted with their stream, and its purge removes them.
-    const isResidue = leftover && !tooYoung && kind !== 'LATE_OBJECTS';
+    // A sweep may still remove a young leftover.
+    const isResidue = leftover && !tooYoung;
     const { residue, residuePrefixes } = this.#totals;
     if (isResidue)
       this.#totals = {

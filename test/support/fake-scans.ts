@@ -45,6 +45,7 @@ export class FakeScans implements Scans {
   readonly states = new Map<number, StreamRecord['state']>();
   readonly #streams: ScannedStream[] = [];
   readonly #endMs = Date.now() - 3 * 3_600_000;
+  incompleteReason: string | undefined;
   #report: ScanReport | undefined;
 
   /** The stream has `objects` of 1 MiB now, and has gained `daily` of them each day. It is part of the next scan. */
@@ -96,7 +97,7 @@ export class FakeScans implements Scans {
       number: (this.#report?.number ?? 0) + 1,
       startMs: this.#endMs - 60_000,
       endMs: this.#endMs,
-      incompleteReason: undefined,
+      incompleteReason: this.incompleteReason,
       objectsListed: usageOf(true).objects,
       requestsMade: 1,
       manifestsRead: 0,

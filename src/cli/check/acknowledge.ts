@@ -16,6 +16,7 @@ export async function acknowledgeStreams(
   flags: WriteFlags,
   client: SextonClient,
   checked: readonly StreamCheck[],
+  isComplete: boolean,
 ): Promise<number | undefined> {
   const damage = checked.flatMap(({ findings }) => findings).filter(isDamage);
   const ongoing = new Set(damage.filter(isOngoing).map(({ kind }) => kind));
@@ -43,7 +44,7 @@ export async function acknowledgeStreams(
   }
   io.stderr("The next scan updates the alarm. 'sexton usage --scan' starts one now.\n");
   if (ongoing.size > 0) return undefined;
-  return checked.every(({ complete }) => complete) ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
+  return isComplete ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
 }
 
 function isOngoing({ kind }: CheckFinding): boolean {

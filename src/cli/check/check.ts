@@ -85,6 +85,7 @@ async function run(
   const dangling = new Map<string, StreamName>();
   const checked: StreamCheck[] = [];
   let status: number = EXIT_STATUS.OK;
+  let isComplete = true;
   try {
     for await (const item of items) {
       printer.print(item);
@@ -92,6 +93,7 @@ async function run(
       if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'DANGLING_ENTRY'))
         dangling.set(qualifiedName(item), { tenant: item.tenant, name: item.name });
       if (item.kind === 'summary' && !item.complete) {
+        isComplete = false;
         const text = `the check is not complete: ${item.incompleteReasons.join('; ')}. Correct the cause, and repeat the check`;
         status = reportError(io, new Error(text), output);
       }
@@ -102,7 +104,8 @@ async function run(
     // Also print what was found before a failure or an interrupt.
     printer.flush();
   }
-  if (flags.acknowledge) return (await acknowledgeStreams(reportIo, flags, client, checked)) ?? status;
+  if (flags.acknowledge)
+    return (await acknowledgeStreams(reportIo, flags, client, checked, isComplete)) ?? status;
   // The damage stays until the next retention run, so a repair does not make the status 0.
   return (
     (flags.repair ? await repairStreams(reportIo, flags, client, [...dangling.values()]) : undefined) ??

@@ -64,7 +64,8 @@ type UsageFlags = FlagValues<typeof USAGE_FLAGS>;
 
 export const usageCommand = localCommand({
   name: 'usage [stream]',
-  description: 'show the size and growth of streams, from the last scan; exit status 1 if there was none',
+  description:
+    'show the size and growth of streams, from the last scan; exit status 1 if there was none, or it was not complete',
   effect: 'reads',
   flags: USAGE_FLAGS,
   help: clientHelp(`
@@ -119,6 +120,9 @@ async function run(
   const { scans, totals, streams, nextPageToken } = listed;
   const nowMs = Date.now();
   if (totals === undefined) return reportNoResults(io, flags, noResultsText(scans, nowMs));
+  const isRead =
+    stream !== undefined && streams.length > 0 && streams.every(({ verdict }) => verdict !== 'INCOMPLETE');
+  const status = isRead || (scans.last?.incompleteReason ?? '') === '' ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
   const look = tableLook(io);
   // CSV has no place for the age of the scan, or for a scan that is not complete.
   if (output === 'csv') io.stderr(renderFields(scanFields(scans, nowMs)));
@@ -128,23 +132,23 @@ async function run(
     if (output === 'csv') await io.stdoutBytes(csvFile(GROUP_CSV, groupRows(sums)));
     else if (output === 'json') io.stdout(jsonDocument({ scans, ...sums }));
     else io.stdout(`${renderFields(scanFields(scans, nowMs))}\n${groupTable(by, sums, look)}`);
-    return EXIT_STATUS.OK;
+    return status;
   }
   if (output === 'csv') {
     await io.stdoutBytes(csvFile(USAGE_CSV, streams));
     if (stream === undefined && nextPageToken === '' && unlistedOf(streams, totals).objectCount > 0)
       io.stderr(`note: the file lacks ${UNLISTED_NOTE}\n`);
-    return EXIT_STATUS.OK;
+    return status;
   }
   if (output === 'json') {
     const whole =
       stream === undefined ? { scans, totals, streams, hasMore: nextPageToken !== '' } : { scans, streams };
     io.stdout(jsonDocument(whole));
-    return EXIT_STATUS.OK;
+    return status;
   }
   if (name !== undefined) {
     io.stdout(oneStreamText(name, listed, nowMs, look));
-    return EXIT_STATUS.OK;
+    return status;
   }
   const growing = await client.storage.listUsagePage({
     ...ofTenant,
@@ -158,7 +162,7 @@ async function run(
   io.stdout(
     `${totalsText(scans, totals, growing.streams, nowMs)}\n${usageTable(streams, held, look)}${nextPageToken === '' ? '' : more}`,
   );
-  return EXIT_STATUS.OK;
+  return status;
 }
 
 /** Joins the pages up to the limit. It waits for a new leader that has not read the stored results yet. */

@@ -15,6 +15,8 @@ import { RequestSchedule } from './request-schedule.js';
 
 const CHECK_AGAIN_MS = 30_000;
 const NAMED_MAX = 5;
+/** However young: a stale node goes on writing. */
+const RESIDUE: ReadonlySet<string> = new Set(['RESIDUE', 'PURGED_PREFIX', 'UNFINISHED_UPLOAD']);
 
 interface Suspect {
   readonly tombstone: Tombstone;
@@ -112,7 +114,7 @@ export class StaleStreams {
   async #hasMoreThanResidue({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {
     try {
       for await (const item of this.#deps.client.auditStorage({ prefix }, { signal })) {
-        if (item.kind === 'finding' && !item.leftover) return true;
+        if (item.kind === 'finding' && !RESIDUE.has(item.finding)) return true;
         if (item.kind === 'summary' && !item.complete)
           throw new StreamProblem(`the audit of the prefix is not complete: ${item.incompleteReason}`);
       }

@@ -6,7 +6,7 @@ import type { AuditMetrics } from '../../audit/metrics.js';
 export function auditCounters(metrics: MetricSet): AuditMetrics {
   const objects = metrics.gauge(
     'sexton_audit_found_objects',
-    'Objects that the last complete audit found, by kind of finding.',
+    'Objects that the last complete audit found, by kind of finding. Residue and uploads count only if they are leftovers.',
     ['kind'],
   );
   const bytes = metrics.gauge('sexton_audit_found_bytes', 'The total size of those objects.', ['kind']);

@@ -118,7 +118,10 @@ function streamName(nth: number): string {
 /** What of an audit's findings is compared with what was planted; undefined: it accuses nobody and is not. */
 export function saidOf(finding: { readonly kind: string; readonly prefix: string }): string | undefined {
   const { kind, prefix } = finding;
-  const isCompared = (RESIDUE_KINDS as ReadonlySet<string>).has(kind) || kind === 'GONE_NODE_METADATA';
+  const isCompared =
+    (RESIDUE_KINDS as ReadonlySet<string>).has(kind) ||
+    kind === 'LATE_OBJECTS' ||
+    kind === 'GONE_NODE_METADATA';
   return isCompared ? `${kind} ${prefix}` : undefined;
 }
 

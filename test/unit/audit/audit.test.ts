@@ -151,7 +151,24 @@ describe('objects without an owner', () => {
     });
   });
 
-  it('counts late objects as residue only after the purge has begun', async () => {
+  it('counts young data and uploads as leftovers only below a purged prefix', async () => {
+    const world = new World();
+    world.create('web', 'web/');
+    for (const name of ['web', 'pstats']) {
+      world.live(name);
+      world.bucket.putUpload(dataKey(name), NOW_MS);
+    }
+    world.bucket.put('new/.stream/.schema', 1, NOW_MS);
+    world.create('gone', 'gone/');
+    world.purge(world.remove('gone'));
+    world.data('gone', NOW_MS);
+    const { findings, said, summary } = await world.audit();
+    expect(said).toEqual(expect.arrayContaining(['RESIDUE new/', 'UNFINISHED_UPLOAD web/']));
+    expect(findings.filter(({ leftover }) => leftover)).toMatchObject([{ prefix: 'gone/', tooYoung: true }]);
+    expect([...summary!.byKind.keys()]).toEqual(['PURGED_PREFIX', 'UNKNOWN_STREAM']);
+  });
+
+  it('does not count late objects as leftovers, because the purge removes them', async () => {
     const world = new World();
     world.create('web', 'web/');
     const deleted = world.remove('web');
@@ -163,9 +180,9 @@ describe('objects without an owner', () => {
     });
     world.begin(deleted);
     const { findings, summary } = await world.audit();
-    expect(findings).toMatchObject([{ kind: 'LATE_OBJECTS', leftover: true }]);
+    expect(findings).toMatchObject([{ kind: 'LATE_OBJECTS', leftover: false }]);
     expect(findings[0]?.note).not.toContain('waits');
-    expect(summary).toMatchObject({ findingCount: 1, leftoverObjects: 1, leftoverBytes: 7 });
+    expect(summary).toMatchObject({ findingCount: 1, leftoverObjects: 0, leftoverBytes: 0 });
   });
 
   it('uses the time of the store to find late objects', async () => {

@@ -33,6 +33,29 @@ describe('failing closed', () => {
     });
   });
 
+  it('is never complete, whichever single request fails', async () => {
+    const world = new World();
+    world.create('again', 'again/');
+    world.purge(world.remove('again'));
+    world.create('web', 'web/');
+    for (const name of ['again', 'web', 'unknown']) world.live(name);
+    world.data('gone');
+    world.bucket.putUpload(dataKey('parts'));
+    let total = 0;
+    world.bucket.onRequest = () => {
+      total++;
+    };
+    expect((await world.audit()).summary?.complete).toBe(true);
+    for (let failing = 0; failing < total; failing++) {
+      let nth = 0;
+      world.bucket.onRequest = () => {
+        if (nth++ === failing) throw broken;
+      };
+      const reason = await world.audit().then(({ summary }) => summary?.incompleteReason, String);
+      expect(reason, `request ${failing}`).toContain('injected');
+    }
+  });
+
   it('is not complete when a store lists a folder outside the prefix', async () => {
     const world = new World();
     world.live('web');

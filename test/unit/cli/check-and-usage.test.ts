@@ -175,6 +175,8 @@ describe('sexton check', () => {
     bucket.onRequest = (request) =>
       JSON.stringify(request).includes('.stream.json') ? { error } : undefined;
     expect(await sexton('check')).toMatchObject({ status: 1, stderr: expect.stringContaining('no access') });
+    expect((await sexton('stream delete web --grace-period 1d --yes')).status).toBe(0);
+    expect((await sexton('check')).status).toBe(1);
   });
 });
 
@@ -220,6 +222,17 @@ describe('sexton usage', () => {
     await sexton(`${args} -o csv`, { stdoutBytes });
     return stdoutBytes.mock.calls.join('').trim().split('\r\n');
   }
+
+  it('ends with 1 after an incomplete scan, except for a named stream that was read', async () => {
+    const { create, sexton, scans } = await served();
+    scans.add(create('web'), 1, 0);
+    scans.add(create('unread'), 1, 0, [], notCompared('no access'));
+    create('unlisted');
+    scans.incompleteReason = 'no access';
+    for (const args of ['--scan', '--by tenant', '-o json', 'unread', 'unlisted'])
+      expect(await sexton(`usage ${args}`), args).toMatchObject({ status: 1, stderr: '' });
+    expect((await sexton('usage web')).status).toBe(0);
+  });
 
   it('says that a limit has kept the scan from looking', async () => {
     const { create, sexton, scans } = await served();

@@ -132,6 +132,23 @@ describe('a directory', () => {
     expect(state()).toEqual(before);
   });
 
+  it("calls a folder residue only when Parseable's own delete is overdue", async () => {
+    const root = directoryWith(
+      { ...DEPLOYMENT, [`going/${FILE}`]: 'PAR1', [`stuck/${FILE}`]: 'PAR1', '.tombstones/stuck/marker': '' },
+      { '.tombstones/going/marker': '' },
+    );
+    expect(kindsOf(await inspectAt(root))).toEqual({ 'going/': 'UNCLEAR', 'stuck/': 'RESIDUE' });
+  });
+
+  it('knows the files of events that are dated after the year 9999', async () => {
+    const text = JSON.stringify({ ...DEPLOYMENT, ...stream('web/', 2), [`gone/${FILE}`]: 'PAR1' });
+    const inspection = await inspectAt(
+      directoryWith(JSON.parse(text.replaceAll('2025-01-01', '+57000-01-01')) as Objects),
+    );
+    expect(kindsOf(inspection)).toEqual({ 'web/': 'LIVE', 'gone/': 'RESIDUE' });
+    expect(inspection.incompleteReasons).toEqual([]);
+  });
+
   it('is incomplete if a symbolic link stands in the place of a stream', async () => {
     const root = directoryWith(DEPLOYMENT);
     symlinkSync(join(directoryWith(stream('web/')), 'web'), join(root, 'web'));
@@ -224,6 +241,16 @@ describe('S3', () => {
       });
     },
   );
+
+  it('is incomplete if only the search for streams has failed', async () => {
+    const { endpoint, inspect } = await s3With({ ...DEPLOYMENT, ...stream('web/') });
+    let failuresLeft = 1;
+    endpoint.onRequest = ({ query }) =>
+      query.get('prefix')?.startsWith('web/') === true && failuresLeft-- > 0
+        ? { kind: 'error', status: 403, code: 'AccessDenied' }
+        : undefined;
+    expect(await inspect()).toMatchObject({ verdict: 'INCOMPLETE', prefixes: [{ verdict: 'INCOMPLETE' }] });
+  });
 
   it('does not call a stream damaged that is deleted meanwhile', async () => {
     const { endpoint, bucket, inspect } = await s3With({ ...DEPLOYMENT, ...stream('web/') });

@@ -185,7 +185,7 @@ async function runSeed(seed: number): Promise<void> {
   };
   expect(await clock.run(checkAll()), about).toMatchObject({
     damagedStreams: Number(verdict === 'DAMAGE' && !isDeleted),
-    complete: verdict !== 'INCOMPLETE' || isDeleted,
+    complete: verdict !== 'INCOMPLETE' || (isDeleted && (fault === 'none' || fault === 'starved parser')),
   });
   const [, result, , , remarks] = rows.get('web') ?? [];
   expect([rows.get('api')?.[1], result], about).toEqual(['OK', verdict]);
