@@ -50,3 +50,6 @@ export async function makeDirectories(path: string, mode?: number): Promise<stri
     return highest;
   }
 }
+
+/** A first start that was interrupted can leave this folder in a member's directory. It contains no data. */
+export const CREATION_LOCK = 'creating.lock';

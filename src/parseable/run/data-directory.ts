@@ -6,7 +6,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
-import { makeDirectories, volumeAdvice } from '../../shared/volume.js';
+import { CREATION_LOCK, makeDirectories, volumeAdvice } from '../../shared/volume.js';
 
 /** Where the README's command and the systemd unit keep the catalog. */
 const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
@@ -46,7 +46,9 @@ export async function createDataDirectory(directory: string): Promise<void> {
 /** A directory that cannot be read is left to the member, which names the cause. */
 export function lacksCatalog(directory: string): boolean {
   try {
-    return readdirSync(memberDirectoryIn(directory)).every((name) => name === 'lost+found');
+    return readdirSync(memberDirectoryIn(directory)).every(
+      (name) => name === 'lost+found' || name === CREATION_LOCK,
+    );
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

@@ -131,6 +131,7 @@ async function readSigns(
   const restoredText = (key: string): string =>
     `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
   const signs: Signs = { strayCount: 0, strayKeys: [] };
+  const isWriters = layoutOf(stream) === WRITER_LAYOUT;
   let lateObjects = 0;
   const first: { restored?: string; newEvents?: string; late?: string } = {};
   for await (const objects of pages) {
@@ -143,10 +144,11 @@ async function readSigns(
         signs.hasMetadata = true;
         if (writtenMs > deleteTimeMs - SKEW_MS) signs.hasNewMetadata = true;
       }
-      if (layoutOf(stream) === WRITER_LAYOUT && !isInWritersPlace(keyRules, relative) && !key.endsWith('/')) {
+      if (isWriters && !isInWritersPlace(keyRules, relative) && !key.endsWith('/')) {
         signs.strayCount++;
         signs.strayKeys = withStray(signs.strayKeys, key, stream.prefix);
       }
+      if (writtenMs <= deleteTimeMs) continue;
       if (isRestored && writtenMs > deleteTimeMs + SKEW_MS) first.restored = firstOf(first.restored, key);
       if (hasNewEvents(relative, writtenMs, deleteTimeMs)) first.newEvents = firstOf(first.newEvents, key);
       // A node rewrites its metadata and manifests at every start.

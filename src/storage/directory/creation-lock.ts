@@ -8,9 +8,9 @@ import { Level } from 'level';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../../shared/logger.js';
+import { CREATION_LOCK } from '../../shared/volume.js';
 import { isLocked, lockedError } from '../level-store.js';
 
-export const CREATION_LOCK = 'creating.lock';
 /** One try finds the remains of a crash. A second process that clears them at the same moment can spoil another. */
 const TRIES_MAX = 3;
 

@@ -8,7 +8,7 @@
 import { readdir } from 'node:fs/promises';
 import { FatalError } from '../../shared/fatal.js';
 import type { SnapshotHeader } from '../node-storage.js';
-import { CREATION_LOCK } from './creation-lock.js';
+import { CREATION_LOCK } from '../../shared/volume.js';
 import { openNodeStorage } from './open-node-storage.js';
 import type { NodeStorageOptions } from './storage-environment.js';
 

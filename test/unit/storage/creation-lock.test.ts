@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { CREATION_LOCK, withCreationLock } from '../../../src/storage/directory/creation-lock.js';
+import { CREATION_LOCK } from '../../../src/shared/volume.js';
+import { withCreationLock } from '../../../src/storage/directory/creation-lock.js';
 import { assertEmptyDirectory } from '../../../src/storage/directory/restore-directory.js';
 import { nodeFixture, type NodeFixture } from './node-fixture.js';
 
