@@ -385,32 +385,6 @@ groups:
             `sexton purge list --phase BLOCKED` shows the streams and the causes: access, object lock, no bucket, or a new
             stream beside old objects. Remove the cause, then run `sexton purge retry NAME`.
 
-      - alert: SextonPurgeWithoutProgress
-        expr: >-
-          max by (job, namespace) (sexton_purge_oldest_pending_age_seconds) > 7200
-          and on (job, namespace) sum by (job, namespace) (increase(sexton_purge_objects_deleted_total[1h])) == 0
-          unless on (job, namespace) sexton_alarms{kind=~"purge_blocked|purges_stopped|ingest_node_down|helper_gone|purge_overdue|clients_still_sending|storage_not_ready|foreign_marker|purges_paused_after_restore|time_unknown"} > 0
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: 'A purge of {{ $labels.job }} is due since {{ $value | humanizeDuration }}, and nothing is deleted'
-          description: >-
-            `sexton purge list` shows the phase of each purge and its last error. In phase DRAINING, it waits for ingest
-            nodes: `sexton session list --waiting` names them. In phase PAUSED, resume it with `sexton purge resume NAME`.
-
-      - alert: SextonSessionDelaysPurges
-        expr: max by (job, namespace) (sexton_sessions_awaited) > 0
-        for: 1h
-        labels:
-          severity: warning
-        annotations:
-          summary: '{{ $value }} ingest sessions of {{ $labels.job }} delay purges'
-          description: >-
-            `sexton session list --waiting` names the ingest nodes. Each has not finished its uploads to a deleted stream, or
-            has disappeared. Repair or restart the node. A Parseable node that will never come back is given up with
-            `sexton parseable release URL`.
-
       - alert: SextonIngestNodeDown
         expr: max by (job, namespace) (sexton_alarms{kind="ingest_node_down"}) > 0
         for: 15m
@@ -439,7 +413,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'A purge of {{ $labels.job }} takes much longer than it should'
+          summary: 'A purge or a sweep of {{ $labels.job }} makes no progress'
           description: >-
             `sexton status` names the stream and the cause. The purge continues by itself when the cause is removed.
 
@@ -520,26 +494,36 @@ groups:
             Sexton tries again, but purges are slow. `sexton purge list` shows the last error of each purge. Check the object
             store and the permissions of the credentials.
 
-      - alert: SextonSweepsFail
-        expr: sum by (job, namespace) (increase(sexton_purge_sweeps_total{outcome="failed"}[6h])) > 5
-        labels:
-          severity: warning
-        annotations:
-          summary: 'Sweeps of purged prefixes of {{ $labels.job }} fail again and again'
-          description: >-
-            Objects that arrived after a purge may stay behind. `sexton purge list --phase DONE` shows the last error. Check
-            the object store and the permissions of the credentials.
-
       - alert: SextonBackupsFail
-        expr: >-
-          sum by (job, namespace) (increase(sexton_backups_total{complete="false"}[6h])) > 2
-          unless sum by (job, namespace) (increase(sexton_backups_total{complete="true"}[6h])) > 0
+        expr: max by (job, namespace) (sexton_alarms{kind="backup_overdue"}) > 0
+        for: 1m
         labels:
           severity: warning
         annotations:
           summary: 'Scheduled backups of {{ $labels.job }} fail'
           description: >-
-            The log of the leader shows the error. Check the location in `--backup-to`, its free space and the permissions.
+            `sexton status` shows the error. Check the location in `--backup-to`, its free space and the permissions.
+
+      - alert: SextonMemberWithoutStore
+        expr: max by (job, namespace, member) (sexton_alarms{kind="member_without_store"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot read from the object store'
+          description: >-
+            It would purge nothing as the leader. `sexton status` shows the error. Check its credentials and its network.
+
+      - alert: SextonEventsRefused
+        expr: max by (job, namespace) (sexton_alarms{kind="events_refused"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Clients still send to deleted streams of {{ $labels.job }}, which will be purged'
+          description: >-
+            `sexton status` names the streams. If a delete was a mistake, run `sexton stream undelete NAME` before the grace
+            period ends. Otherwise stop the clients.
 
   - name: sexton-residue
     rules:

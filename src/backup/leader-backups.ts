@@ -1,9 +1,11 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
 import type { CatalogSummary, Command } from '../catalog/types.js';
+import type { AlarmView } from '../node/api/alarm.js';
 import type { ClusterApi } from '../node/api/cluster-api.js';
 import { PAUSE_ALL_PURGES } from '../node/monitoring/lost-entries.js';
 import type { Environment } from '../objectstore/settings.js';
 import { type Clock, sleep } from '../shared/clock.js';
+import { Duty } from '../shared/duty.js';
 import { errorText } from '../shared/error-text.js';
 import type { Logger } from '../shared/logger.js';
 import { systemRandom } from '../shared/random.js';
@@ -43,13 +45,15 @@ export function backUpWhileLeading(
   node: LeadingNode,
   schedule: Schedule,
   leading: AbortSignal,
+  duty: Duty = new Duty(node.clock),
 ): Promise<void> {
-  return runBackupSchedule(depsOf(node, schedule), leading);
+  return runBackupSchedule(depsOf(node, schedule, duty), leading);
 }
 
 function depsOf(
   { cluster, clock, logger, backupMetrics: metrics }: LeadingNode,
   schedule: Schedule,
+  duty: Duty,
 ): BackupScheduleDeps {
   return {
     ...schedule,
@@ -59,6 +63,7 @@ function depsOf(
     clock,
     logger: logger.child({ component: 'backup' }),
     metrics,
+    duty,
     backup: (signal) => encodeBackup(onlineBackup(cluster, clock, { deadlineMs: CONFIRM_MS_MAX, signal })),
   };
 }
@@ -82,6 +87,8 @@ export interface ScheduledBackups {
     catalog: LeaderCatalog,
     leading: AbortSignal,
   ): { readonly checked: Promise<void>; readonly done: Promise<unknown> };
+  /** Of the present term. */
+  alarms(): readonly AlarmView[];
 }
 
 /** Throws INVALID_ARGUMENT for a location that cannot be one. Does not access it. */
@@ -90,8 +97,16 @@ export async function openScheduledBackups(
   env: Environment,
 ): Promise<ScheduledBackups> {
   const place = await openBackupPlace(location, env, '--backup-to');
+  let term: { readonly leading: AbortSignal; readonly regular: Duty; readonly recent: Duty } | undefined;
   return {
     description: place.description,
+    alarms() {
+      if (term === undefined || term.leading.aborted) return [];
+      const problem = term.regular.problem ?? term.recent.problem;
+      if (problem === undefined) return [];
+      const message = `a scheduled backup to ${place.description} is due, and does not complete: ${problem}`;
+      return [{ kind: 'BACKUP_OVERDUE', memberId: undefined, message, raisedMs: undefined }];
+    },
     whileLeading(node, catalog, leading) {
       const { cluster, clock } = node;
       const logger = node.logger.child({ component: 'backup' });
@@ -112,11 +127,12 @@ export async function openScheduledBackups(
           );
       });
       const schedule = { place, everyMs, keepCount, newer, random: systemRandom };
+      term = { leading, regular: new Duty(clock), recent: new Duty(clock) };
       return {
         checked: Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]),
         done: Promise.all([
-          backUpWhileLeading(node, schedule, leading),
-          runRecentBackups(depsOf(node, schedule), () => catalog.summary().revision, leading),
+          backUpWhileLeading(node, schedule, leading, term.regular),
+          runRecentBackups(depsOf(node, schedule, term.recent), () => catalog.summary().revision, leading),
         ]),
       };
     },

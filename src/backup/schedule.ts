@@ -6,15 +6,17 @@
  */
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
+import type { Duty } from '../shared/duty.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Random } from '../shared/random.js';
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
+import { MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
 import { backupName, backupsOf, RECENT_SUFFIX, SUFFIX } from './backup-names.js';
 import type { NewerBackups } from './newer-backups.js';
 import { BackupPruner, type PruneDeps } from './prune.js';
 
-const RETRY = { initialMs: MINUTE_MS, maxMs: HOUR_MS };
+/** The alarm ends only with a successful retry. */
+const RETRY = { initialMs: MINUTE_MS, maxMs: 10 * MINUTE_MS };
 /** Between two leaders. */
 const CLOCK_ERROR_MS = MINUTE_MS;
 const UID_POLL_MS = 200;
@@ -42,6 +44,8 @@ export interface BackupScheduleDeps extends PruneDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: BackupMetrics;
+  /** One for each schedule. */
+  readonly duty: Duty;
 }
 
 /** Runs until the signal fires. Never rejects, except for an error that must end the process. */
@@ -86,7 +90,7 @@ export async function runRecentBackups(
 
 /** `step` returns the time until its next call. */
 async function repeat(
-  { clock, random, logger, metrics, place }: BackupScheduleDeps,
+  { clock, random, logger, metrics, place, duty }: BackupScheduleDeps,
   retry: BackoffOptions,
   signal: AbortSignal,
   step: () => Promise<number>,
@@ -95,7 +99,7 @@ async function repeat(
   while (!signal.aborted) {
     let waitMs;
     try {
-      waitMs = await step();
+      waitMs = await duty.attempt(step);
       failures = 0;
     } catch (error) {
       if (signal.aborted) return;
@@ -144,6 +148,7 @@ async function makeBackup(
     for await (const bytes of backup(signal)) {
       signal.throwIfAborted();
       sizeBytes += bytes.length;
+      deps.duty.progressed();
       yield bytes;
     }
   }

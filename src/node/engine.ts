@@ -70,6 +70,8 @@ export interface EngineDeps {
   readonly tracer?: Tracer | undefined;
   /** For messages: the owner of the data directory, and how it would rejoin. */
   readonly owner: () => DirectoryOwner;
+  /** For status: why this member cannot read from the object store. */
+  readonly storeProblem?: () => string | undefined;
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;
   readonly removed: MemberServicesDeps['removed'];
@@ -304,6 +306,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     logWriteMs: () => writer.latestMs,
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
+    storeProblem: deps.storeProblem,
     defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,
     measured: () => {

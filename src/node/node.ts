@@ -57,6 +57,8 @@ export interface NodeDeps {
   readonly processAlarms?: () => readonly ProcessAlarm[];
   /** For status: the alarms of what `startService` runs beside the purger. */
   readonly serviceAlarms?: () => readonly AlarmView[];
+  /** For status: why this member cannot read from the object store. */
+  readonly storeProblem?: () => string | undefined;
   /** Path of the data directory, for messages. */
   readonly directory: string;
   /** The node has failed and does nothing more: the process should exit with the error's status. */

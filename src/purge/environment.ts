@@ -15,6 +15,7 @@ import type { Random } from '../shared/random.js';
 import type { SharedRound } from '../shared/shared-round.js';
 import type { Span, Tracer } from '../shared/tracing.js';
 import { PurgeStopped } from './failure.js';
+import type { IdleTimes } from './idle-times.js';
 import type { PurgeMetrics } from './metrics.js';
 import type { ResolvedPurgeOptions } from './options.js';
 import type { ConfirmedKeys } from './pass/confirmed-keys.js';
@@ -48,6 +49,7 @@ export interface PurgeEnvironment {
   /** Confirms by a quorum round trip that this node still leads (P2). */
   readonly leadership: SharedRound<void>;
   readonly noProgress: NoProgressCounter;
+  readonly idleTimes: Readonly<Record<'purge' | 'sweep', IdleTimes>>;
   readonly confirmed: ConfirmedKeys;
   /** P9: whether the bucket is ours. */
   readonly ownership: BucketOwnership;

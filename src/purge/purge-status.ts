@@ -1,6 +1,6 @@
 /** The purger's status: the leader's live view, more detailed and more recent than the committed progress. */
 import type { PurgeTotals } from '../catalog/purges/totals.js';
-import type { BlockedReason } from '../catalog/types.js';
+import type { BlockedReason, StreamRecord } from '../catalog/types.js';
 import type { Capabilities } from '../objectstore/object-store.js';
 import type { Incarnation } from '../shared/ids.js';
 
@@ -41,6 +41,15 @@ export interface HeldBackStream extends Omit<RetryingSweep, 'incarnation'> {
   readonly blockedReason: BlockedReason;
 }
 
+/** A due purge, or the due sweep of a PURGED stream, that has made no progress for too long. */
+export interface StalledWork {
+  readonly stream: StreamRecord;
+  readonly idleMs: number;
+  readonly waitsForNodes: boolean;
+  /** Undefined: no attempt has ended with a known failure. */
+  readonly lastError: string | undefined;
+}
+
 /** A stream that its writer has created again below a purged prefix, without the catalog. Only this leader knows it. */
 export interface RecreatedStream {
   /** The purged incarnation that owned the prefix. */
@@ -70,6 +79,7 @@ export interface PurgeStatus {
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];
+  readonly stalled: readonly StalledWork[];
   readonly heldBack: ReadonlyMap<Incarnation, HeldBackStream>;
   /** The number of those that need an operator. The catalog counts them as waiting. */
   readonly blockedChecks: number;
@@ -104,6 +114,7 @@ export const IDLE_PURGES: PurgeStatus = {
   notReadyReason: 'the new leader is starting',
   active: [],
   retryingSweeps: [],
+  stalled: [],
   heldBack: new Map(),
   blockedChecks: 0,
   committedAheadMs: 0,

@@ -14,11 +14,13 @@ import type { Random } from '../shared/random.js';
 import { SharedRound } from '../shared/shared-round.js';
 import type { Tracer } from '../shared/tracing.js';
 import { propose, type PurgeEnvironment } from './environment.js';
+import { IdleTimes } from './idle-times.js';
 import { noPurgeMetrics, type PurgeMetrics } from './metrics.js';
 import { resolvePurgeOptions, type PurgeOptions } from './options.js';
 import { ConfirmedKeys } from './pass/confirmed-keys.js';
 import type { PurgeCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
+import { watchStalls } from './stall-watch.js';
 import { BatchSize } from './store/batch-size.js';
 import { BucketOwnership } from './store/ownership-marker.js';
 import { Remainders } from './store/remainders.js';
@@ -55,6 +57,8 @@ export interface PurgerDeps {
   readonly bucketReplaces?: string | undefined;
   /** What to do with a stream that was re-created outside Sexton below a purged prefix (P12). Default: adopt. */
   readonly recreatedPolicy?: RecreatedPolicy;
+  /** Whether an alarm already says why purges wait for nodes. Default: false. */
+  readonly hasSessionAlarm?: () => boolean;
 }
 
 export interface Purger {
@@ -136,6 +140,7 @@ export function startPurger(deps: PurgerDeps): Purger {
     remainders: new Remainders(store, clock, leading.signal),
     leadership: new SharedRound(() => cluster.confirmLeadership()),
     noProgress: new NoProgressCounter(),
+    idleTimes: { purge: new IdleTimes(), sweep: new IdleTimes() },
     confirmed: new ConfirmedKeys(),
     sweepAfterMs: resolveSweepAfter(deps.sweepAfterMs),
     recreatedPolicy: deps.recreatedPolicy ?? 'adopt',
@@ -155,7 +160,14 @@ export function startPurger(deps: PurgerDeps): Purger {
   const run = async (): Promise<void> => {
     try {
       const watch = watchGracePeriods(env, readiness, scheduler.heldBack).catch(onUnrecoverable);
-      await Promise.all([scheduler.run(), sweeps.run(), watch]);
+      const stalls = watchStalls({
+        env,
+        scheduler,
+        sweeps,
+        isStopped: () => stopOf(env, readiness) !== undefined,
+        hasSessionAlarm: deps.hasSessionAlarm ?? (() => false),
+      }).catch(onUnrecoverable);
+      await Promise.all([scheduler.run(), sweeps.run(), watch, stalls]);
     } finally {
       forget();
       leading.abort(new Error('the purger has ended'));
@@ -211,6 +223,7 @@ function describe(
     notReadyReason: stop?.because,
     active: scheduler.attempts.map((attempt) => attempt.describe()),
     retryingSweeps: sweeps.retrying,
+    stalled: [...env.idleTimes.purge.stalled, ...env.idleTimes.sweep.stalled],
     heldBack: scheduler.heldBack.all,
     blockedChecks,
     committedAheadMs: env.committedAheadMs(),

@@ -11,6 +11,7 @@ import { ParserProcess } from '../check/parser-process.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
 import { type NodeSettings, resolveNodeOptions } from '../node/api/options.js';
 import { SextonNode } from '../node/node.js';
+import { hasSessionAlarm } from '../node/status/session-alarms.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../objectstore/object-store-url.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
@@ -60,6 +61,7 @@ import {
   type ProcessLogger,
 } from './process/process-logger.js';
 import { withinStopLimit } from './process/stop-limit.js';
+import { StoreWatch } from './process/store-watch.js';
 import { startTracing, type Tracing } from './process/tracing.js';
 import { LeaderScans } from './usage/leader-scans.js';
 
@@ -256,13 +258,16 @@ class RunningNode {
         metrics.node.peerRefused(peer, cause);
       },
     });
+    const storeWatch = new StoreWatch(systemClock);
+    storeWatch.run(store, logger, this.#closing.signal).catch((error: unknown) => this.#fail(error));
     const node: SextonNode = new SextonNode({
       options: resolveNodeOptions({
         ...settings.node,
         httpAddress: httpListen && reachableAt(httpListen, address),
       }),
       processAlarms: () => [...security.alarms(), ...(this.#accessLog?.alarms() ?? [])],
-      serviceAlarms: () => scans.alarms(),
+      serviceAlarms: () => [...(this.#backups?.alarms() ?? []), ...scans.alarms()],
+      storeProblem: () => storeWatch.problem,
       storage,
       transport,
       clock: systemClock,
@@ -304,6 +309,7 @@ class RunningNode {
             recreatedPolicy: settings.recreatedPolicy,
             takeOverBucketFrom: settings.takeOverBucketFrom,
             bucketReplaces: settings.bucketReplaces,
+            hasSessionAlarm: () => hasSessionAlarm(node.sessions.asLeader()),
           });
           await this.#purger.done;
         };
@@ -311,10 +317,7 @@ class RunningNode {
           done: Promise.all([purge(), scans.run(node, cluster, signal), backups?.done]).then(() => undefined),
         };
       },
-      fatal: (error) => {
-        this.#failed ??= asFatal(error);
-        this.#failure.abort(this.#failed);
-      },
+      fatal: (error) => this.#fail(error),
     });
     this.#node = node;
     metrics.bind({
@@ -431,6 +434,11 @@ class RunningNode {
     const hasAccessControl = security.authenticator !== undefined;
     if (path !== undefined) this.#accessLog = new AccessLog({ ...deps, path, hasAccessControl });
     return { security, listen, httpListen };
+  }
+
+  #fail(error: unknown): void {
+    this.#failed ??= asFatal(error);
+    this.#failure.abort(this.#failed);
   }
 
   #purgeStatus(): PurgeStatus {

@@ -100,6 +100,8 @@ export interface PeerReport {
   readonly httpAddress?: string;
   /** The sender's `--default-grace-period`. Absent: 0, or not reported. */
   readonly defaultGracePeriodMs?: number;
+  /** For the status: why the sender cannot read from the object store. */
+  readonly storeProblem?: string;
 }
 
 /** Everything that a connection to a peer carries, except snapshots. */

@@ -44,6 +44,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   GRACE_PERIOD_RAISED: () => [UNDELETE, DELETED],
   GRACE_PERIOD_SHORT: () => [UNDELETE, DELETED],
+  EVENTS_REFUSED: () => [`${UNDELETE}, and stop the clients of the others`, DELETED],
   PURGE_BLOCKED: () => [
     `follow the advice in the alarm, or remove the cause and run 'sexton purge retry NAME'`,
     'sexton purge list --phase BLOCKED',
@@ -75,6 +76,14 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   PURGE_OVERDUE: () => [
     'remove the cause that the alarm names, unless it says that the wait ends by itself',
     PURGES,
+  ],
+  BACKUP_OVERDUE: () => [
+    'check the place in --backup-to, its free space and its permissions; the leader retries within ten minutes',
+    'sexton status',
+  ],
+  MEMBER_WITHOUT_STORE: (member) => [
+    `check the credentials of ${member} for the object store, and its network`,
+    'sexton status',
   ],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => [

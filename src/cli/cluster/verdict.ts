@@ -7,7 +7,7 @@ import { adviceFor, worstFirst } from './alarm-advice.js';
 
 type Failing = Pick<PurgeSummary, 'retrying' | 'sweepsRetrying'>;
 
-/** No alarm is raised for failures that Sexton retries, but they may last. Undefined: there are none. */
+/** Failures that Sexton retries raise an alarm only when they last. Undefined: there are none. */
 export function retryingText({ retrying, sweepsRetrying }: Failing): string | undefined {
   const failed = (count: number, what: string): string =>
     count === 1 ? `1 ${what} has failed and is retried` : `${count} ${what}s have failed and are retried`;

@@ -111,6 +111,8 @@ export interface NodeProblems {
   readonly nodeProblem?: string | undefined;
   /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no objection. */
   readonly objection?: string | undefined;
+  /** For the alarm EVENTS_REFUSED: at most 100 deleted streams, each with the time since its last refused event. */
+  readonly refusedEvents?: readonly { readonly incarnation: number; readonly agoMs: number }[] | undefined;
 }
 
 /** What the cluster has recorded of the last report. */
@@ -261,11 +263,12 @@ export class SessionLease {
       countsDeletes: this.#options.countsDeletes === true,
       countsDeletesUpTo: this.#countsDeletesUpTo,
     };
-    const { nodeFault, nodeProblem, objection } = this.#options.problems?.() ?? {};
+    const { nodeFault, nodeProblem, objection, refusedEvents = [] } = this.#options.problems?.() ?? {};
     const problems = {
       ...(nodeFault === undefined ? {} : { nodeFault: `NODE_FAULT_${nodeFault}` as const }),
       ...(nodeProblem === undefined ? {} : { nodeProblem: shortened(nodeProblem) }),
       ...(objection === undefined ? {} : { objection: shortened(objection) }),
+      ...(refusedEvents.length === 0 ? {} : { refusedEvents: [...refusedEvents] }),
     };
     const always = {
       sessionId: this.sessionId,

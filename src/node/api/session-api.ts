@@ -12,6 +12,7 @@ import type {
   SessionRecord,
   StreamRecord,
 } from '../../catalog/types.js';
+import type { RefusedEvents } from '../../shared/refused-events.js';
 import type { NodeFault } from '../../shared/session-holders.js';
 import type { ProposeOptions, ProposeResult } from './calls.js';
 
@@ -52,6 +53,7 @@ export interface SessionReport {
   readonly nodeProblem?: string | undefined;
   /** Why no stream in the session's scope may begin to drain. */
   readonly objection?: string | undefined;
+  readonly refusedEvents?: readonly RefusedEvents[] | undefined;
   readonly libraryLevel?: number | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */
   readonly by?: string | undefined;
@@ -128,6 +130,11 @@ export interface OverduePurge {
   readonly endsInMs?: number;
 }
 
+export interface ReportedRefusal extends RefusedEvents {
+  /** Of the session that reports it. */
+  readonly scope: StreamScope | undefined;
+}
+
 /** The facts for the alarms about sessions. */
 export interface SessionTroubles {
   readonly unusableNodes: readonly UnusableNode[];
@@ -153,6 +160,7 @@ export interface LeaderSessions {
   list(): readonly SessionView[];
   totals(): SessionTotals;
   troubles(): SessionTroubles;
+  refusedEvents(): readonly ReportedRefusal[];
   /** The sessions that the purge of a draining or emptied stream waits for. */
   waitingFor(stream: StreamRecord): WaitingSessions;
   /** Why a DELETED stream may not begin to drain. */

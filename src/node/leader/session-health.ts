@@ -5,7 +5,7 @@
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Absences, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import { faultOf, holderOf, type NodeFault } from '../../shared/session-holders.js';
-import type { SessionReport, SessionTroubles, UnusableNode } from '../api/session-api.js';
+import type { ReportedRefusal, SessionReport, SessionTroubles, UnusableNode } from '../api/session-api.js';
 
 /** The helper and the gateway report every 5 s, whatever the TTL of their sessions is. */
 export const SILENT_AFTER_MS = 30_000;
@@ -170,6 +170,12 @@ export class SessionHealth {
     };
   }
 
+  refusedEvents(nowMs: number): readonly ReportedRefusal[] {
+    return [...this.#watched.values()].flatMap(({ record: { scope }, report, heardMs }) =>
+      (report?.refusedEvents ?? []).map((each) => ({ ...each, agoMs: each.agoMs + nowMs - heardMs, scope })),
+    );
+  }
+
   /** What the next leader needs in order to continue the alarms. */
   absences(nowMs: number): Absences {
     const idsOf = (isMeant: (health: Health) => boolean): SessionId[] =>
@@ -189,8 +195,8 @@ export class SessionHealth {
   #set(health: Health): void {
     const { record, report, fault, problem } = health;
     this.#open.set(record.id, health);
-    if (holderOf(record) === 'helper' || (fault ?? problem ?? report?.objection) !== undefined)
-      this.#watched.set(record.id, health);
+    const trouble = fault ?? problem ?? report?.objection ?? report?.refusedEvents?.[0];
+    if (holderOf(record) === 'helper' || trouble !== undefined) this.#watched.set(record.id, health);
     else this.#watched.delete(record.id);
   }
 }

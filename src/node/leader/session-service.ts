@@ -39,6 +39,7 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import {
   compareSessions,
   type LeaderSessions,
+  type ReportedRefusal,
   type SessionLease,
   type SessionReport,
   type SessionTotals,
@@ -286,6 +287,10 @@ export class SessionService implements LeaderSessions {
     }
     const { awaitedSessions: awaited, waitingPurges, stillSentTo } = this.#barrier;
     return { lagMax, awaited, waitingPurges, stillSentTo };
+  }
+
+  refusedEvents(): readonly ReportedRefusal[] {
+    return this.#health.refusedEvents(this.#nowMs());
   }
 
   troubles(): SessionTroubles {

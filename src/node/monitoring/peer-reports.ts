@@ -56,6 +56,7 @@ export interface PeerReportsDeps {
   readonly appliedIndex: () => LogIndex;
   readonly httpAddress?: string | undefined;
   readonly defaultGracePeriodMs?: number | undefined;
+  readonly storeProblem?: (() => string | undefined) | undefined;
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
   readonly measured?: () => void;
@@ -199,6 +200,16 @@ export class PeerReports implements ClockReadings {
         return address === undefined ? [] : [[id, address] as const];
       }),
     );
+  }
+
+  /** Why other members cannot read from the object store. A silent member has another alarm. */
+  storeProblems(): ReadonlyMap<MemberId, string> {
+    const sinceMs = this.#deps.clock.monotonicMs() - this.#silentAfterMs;
+    const problems = new Map<MemberId, string>();
+    for (const [id, { report: received }] of this.#peers)
+      if (received?.report.storeProblem !== undefined && received.atMs >= sinceMs)
+        problems.set(id, received.report.storeProblem);
+    return problems;
   }
 
   /** The longest default grace period that another member has reported, even one that is silent now. */
@@ -354,6 +365,7 @@ export class PeerReports implements ClockReadings {
       const measured = this.#isOffsetCurrent(member) ? this.clockOf(member) : undefined;
       return { member, agoMs: nowMs - heardAtMs, ...(measured === undefined ? {} : { clock: measured }) };
     });
+    const storeProblem = this.#deps.storeProblem?.();
     const report: PeerReport = {
       sequence,
       wallMs: Math.round(clock.wallMs()),
@@ -365,6 +377,7 @@ export class PeerReports implements ClockReadings {
       logWriteMs: this.#deps.logWriteMs(),
       appliedIndex: this.#deps.appliedIndex(),
       ...(httpAddress === undefined ? {} : { httpAddress }),
+      ...(storeProblem === undefined ? {} : { storeProblem }),
       ...(this.#deps.defaultGracePeriodMs === undefined
         ? {}
         : { defaultGracePeriodMs: this.#deps.defaultGracePeriodMs }),

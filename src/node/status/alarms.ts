@@ -1,4 +1,4 @@
-/** Alarms about links, clocks, disks and guards. They are for status only; no decision depends on them. */
+/** Alarms about links, clocks, disks, the store and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MemberId } from '../../raft/types.js';
@@ -111,6 +111,16 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
     'sweeps and the reuse of prefixes therefore take up to twice as long. A stream that is deleted now waits longer too, ' +
     'until the time that its delete shows. Check time synchronisation';
   return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];
+}
+
+/** `problems`: why followers cannot read from the object store. */
+export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): AlarmView[] {
+  return Array.from(problems, ([memberId, problem]) => ({
+    kind: 'MEMBER_WITHOUT_STORE',
+    memberId,
+    message: `member ${memberId} cannot read from the object store, and would purge nothing as the leader: ${problem}`,
+    raisedMs: undefined,
+  }));
 }
 
 export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): AlarmView[] {

@@ -20,14 +20,10 @@ import type { NextPurge } from '../api/cluster-api.js';
 const PAGE_STREAMS = 1_000;
 /** The pause after reading a long queue. It keeps the reading to a few percent of the event loop. */
 const REST_MS_PER_STREAM = 0.25;
-/** With the default backoff, a purge has then been failing for a few minutes. */
-const OVERDUE_ATTEMPTS = 10;
 
 export interface PendingPurges extends NextPurge {
   /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
   readonly shortGrace: readonly PrincipalCount[];
-  /** The first purge that keeps failing for a reason that should have been temporary. */
-  readonly failing?: StreamRecord | undefined;
 }
 
 const NOTHING_PENDING: PendingPurges = { stream: undefined, streamCount: 0, shortGrace: [] };
@@ -93,7 +89,6 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
   const defaultMs = readGuards(view).policy?.defaultGracePeriodMs ?? 0;
   const shortGrace = new Map<string, number>();
   let next: StreamRecord | undefined;
-  let failing: StreamRecord | undefined;
   let streamCount = 0;
   for await (const streams of queuePages(view)) {
     for (const stream of streams) {
@@ -105,7 +100,6 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
       }
       if (purgeObstacleOf(stream) !== undefined) continue;
       streamCount++;
-      if (stream.purge.phase === 'RETRYING' && stream.purge.attempts >= OVERDUE_ATTEMPTS) failing ??= stream;
       // A long purge must not hide the stream that can still be saved.
       if (next === undefined || (next.state === 'PURGING' && stream.state === 'DELETED')) next = stream;
     }
@@ -113,7 +107,6 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
   return {
     stream: next,
     streamCount,
-    failing,
     shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),
   };
 }

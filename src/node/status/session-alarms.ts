@@ -1,18 +1,36 @@
 /** Alarms about the programs that hold sessions, and about purges that take too long. Pure. */
-import type { StreamRecord } from '../../catalog/types.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
+import { tombstoneOf } from '../../catalog/streams/milestones.js';
+import type { Incarnation, StreamRecord } from '../../catalog/types.js';
+import { undeleteCommand } from '../../purge/command-text.js';
+import type { StalledWork } from '../../purge/purge-status.js';
+import { REFUSAL_SHOWN_MS } from '../../shared/refused-events.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { quoted } from '../../shared/text.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
-import type { OverduePurge, SessionTroubles } from '../api/session-api.js';
+import type { LeaderSessions, OverduePurge, ReportedRefusal, SessionTroubles } from '../api/session-api.js';
 
 const NAMED_MAX = 5;
+/** Events that arrive so soon after a delete may come from a shipper that is just being stopped. */
+const LAST_EVENTS_MS = MINUTE_MS;
 
-/** `failing`: a purge whose attempts keep failing. */
-export function sessionAlarms(troubles: SessionTroubles, failing?: StreamRecord): readonly AlarmView[] {
+/** Whether an alarm says why purges wait for nodes. */
+export function hasSessionAlarm(sessions: Pick<LeaderSessions, 'troubles' | 'totals'> | undefined): boolean {
+  return sessions !== undefined && (explainsWaits(sessions.troubles()) || sessions.totals().stillSentTo > 0);
+}
+
+function explainsWaits({ unusableNodes, unreportedNodeIds, overdue }: SessionTroubles): boolean {
+  return unusableNodes.length + unreportedNodeIds.length + overdue.length > 0;
+}
+
+export function sessionAlarms(
+  troubles: SessionTroubles,
+  stalled: readonly StalledWork[] = [],
+): readonly AlarmView[] {
   const overdue = [
-    ...(failing === undefined ? [] : [failingText(failing)]),
     ...troubles.overdue.map(overdueText),
+    ...stalled.filter(({ waitsForNodes }) => !waitsForNodes || !explainsWaits(troubles)).map(stalledText),
   ];
   const messages: readonly (readonly [AlarmKind, string | undefined])[] = [
     ['INGEST_NODE_DOWN', unusableText(troubles)],
@@ -23,6 +41,30 @@ export function sessionAlarms(troubles: SessionTroubles, failing?: StreamRecord)
   return messages.flatMap(([kind, message]) =>
     message === undefined ? [] : [{ kind, memberId: undefined, message, raisedMs: undefined }],
   );
+}
+
+/** `nowMs`: by the clock that stamps deletes. */
+export function refusalAlarms(
+  refusals: readonly ReportedRefusal[],
+  streamOf: (incarnation: Incarnation) => StreamRecord | undefined,
+  nowMs: number,
+): readonly AlarmView[] {
+  const streams = new Map<Incarnation, StreamRecord>();
+  for (const { incarnation, agoMs, scope } of refusals) {
+    if (agoMs >= REFUSAL_SHOWN_MS || streams.has(incarnation)) continue;
+    const stream = streamOf(incarnation);
+    if (stream?.state !== 'DELETED' || !isInScope(scope, stream)) continue;
+    if (nowMs - agoMs >= tombstoneOf(stream).deleteTimeMs + LAST_EVENTS_MS) streams.set(incarnation, stream);
+  }
+  if (streams.size === 0) return [];
+  const texts = [...streams.values()]
+    .sort((a, b) => tombstoneOf(a).purgeAfterMs - tombstoneOf(b).purgeAfterMs)
+    .map((stream) => `${nameOf(stream)} (keep it with \`${undeleteCommand(stream)}\`)`);
+  const message =
+    `clients still send to deleted streams, and the gateway refuses their events: ${some(texts, ', ')}. ` +
+    'This alarm does not delay the purge. If the delete was intended, stop the clients; ' +
+    `the alarm ends ${durationText(REFUSAL_SHOWN_MS)} after the last event`;
+  return [{ kind: 'EVENTS_REFUSED', memberId: undefined, message, raisedMs: undefined }];
 }
 
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
@@ -80,8 +122,12 @@ function abandonedText(endsInMs: number): string {
   );
 }
 
-function failingText(stream: StreamRecord): string {
-  return `the purge of ${nameOf(stream)} has failed ${stream.purge.attempts} times: ${stream.purge.lastError}`;
+function stalledText({ stream, idleMs, waitsForNodes, lastError }: StalledWork): string {
+  const work = stream.state === 'PURGED' ? 'sweep' : 'purge';
+  const cause = waitsForNodes
+    ? "it waits for nodes, which 'sexton purge list' names; check whether one of them keeps restarting"
+    : (lastError ?? 'the object store may not be answering; see the log of the leader');
+  return `the ${work} of ${nameOf(stream)} has made no progress for ${durationText(idleMs)}: ${cause}`;
 }
 
 function nameOf({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {

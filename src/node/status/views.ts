@@ -1,7 +1,7 @@
 /** The status of the cluster and of this node, from the core, the storage and the purger. */
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
-import { readSummary } from '../../catalog/queries.js';
+import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
@@ -11,9 +11,17 @@ import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-a
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
-import { guardAlarms, clockAlarms, diskAlarms, linkAlarms, timeAlarms, type TimeView } from './alarms.js';
+import {
+  guardAlarms,
+  clockAlarms,
+  diskAlarms,
+  followerStoreAlarms,
+  linkAlarms,
+  timeAlarms,
+  type TimeView,
+} from './alarms.js';
 import type { PendingPurges } from './pending-purges.js';
-import { sessionAlarms } from './session-alarms.js';
+import { refusalAlarms, sessionAlarms } from './session-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;
@@ -126,9 +134,18 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...engine.digests.alarms,
       ...timeAlarms(time, options.clockOffsetAlarmMs),
       ...guardAlarms(readGuards(storage.catalog), pending?.shortGrace),
+      ...refusalAlarms(
+        engine.leadership.sessions?.refusedEvents() ?? [],
+        (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
+        engine.clusterClock.wallMs(),
+      ),
       ...alarms(facts),
+      // If the leader fails too, the cause is not with a follower.
+      ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
+        ? []
+        : followerStoreAlarms(engine.reports.storeProblems())),
       // While all purges are stopped, the alarm about that has the cause.
-      ...(troubles ? sessionAlarms(troubles, pending?.failing) : []).filter(
+      ...(troubles ? sessionAlarms(troubles, purge.stalled) : []).filter(
         ({ kind }) => kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined,
       ),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),

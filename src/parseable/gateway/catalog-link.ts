@@ -29,6 +29,7 @@ import {
 } from '../session-keeper.js';
 import { keyOf, type StreamKey } from '../stream-key.js';
 import type { Knowledge } from './decide.js';
+import { RecentRefusals } from './recent-refusals.js';
 import { StreamStates } from './stream-states.js';
 import { WritesInFlight, type Write } from './writes-in-flight.js';
 
@@ -96,6 +97,7 @@ export class CatalogLink {
   readonly #keeper: SessionKeeper;
   readonly #follower: CatalogFollower;
   readonly #progressIntervalMs: number;
+  readonly #refusals = new RecentRefusals();
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
   /** Where the first session began. A restored cluster opens none before its catalog has been repaired. */
@@ -137,8 +139,13 @@ export class CatalogLink {
       }),
       problems: () => {
         const outage = deps.ingestOutage?.();
-        if (outage === undefined) return {};
-        return { nodeProblem: `${nodeId} reaches no ingest node, so its clients' events fail (${outage})` };
+        const refusedEvents = this.#refusals.report(clock.monotonicMs());
+        const refused = refusedEvents.length === 0 ? {} : { refusedEvents };
+        if (outage === undefined) return refused;
+        return {
+          ...refused,
+          nodeProblem: `${nodeId} reaches no ingest node, so its clients' events fail (${outage})`,
+        };
       },
     });
   }
@@ -210,6 +217,14 @@ export class CatalogLink {
   end(write: Write, outcome: 'answered' | 'broken'): void {
     this.#writes.end(write, outcome, this.#deps.clock.monotonicMs());
     if (this.#writes.holdsBack) this.#onChange();
+  }
+
+  /** Events for these streams were refused. The session reports the DELETED ones, because their delete may be a mistake. */
+  refusedEvents(streams: readonly StreamKey[]): void {
+    for (const stream of streams) {
+      const known = this.states.get(stream);
+      if (known?.state === 'DELETED') this.#refusals.note(known.incarnation, this.#deps.clock.monotonicMs());
+    }
   }
 
   /** Resolves when the watch has reached `revision`, or after `waitMs`. */

@@ -183,11 +183,13 @@ async function* pages<T extends ListedEntry>(
   const { env, stopSignal } = deletion;
   const prefix = JSON.stringify(options.prefix);
   try {
-    yield* listPages(options, (page) =>
-      retried(deletion, action, options.prefix, () =>
+    yield* listPages(options, async (page) => {
+      const listed = await retried(deletion, action, options.prefix, () =>
         env.requests.run('list', stopSignal, () => fetch(page)),
-      ),
-    );
+      );
+      deletion.pageListed();
+      return listed;
+    });
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
     if (!(error instanceof StrayKeyError))

@@ -65,6 +65,7 @@ export class PrefixDeletion {
   readonly #policy: DeletionPolicy;
   readonly #stopping = new AbortController();
   readonly #forgetLeading: () => void;
+  #pagesListed = 0;
 
   constructor(env: PurgeEnvironment, stream: StreamRecord, policy: DeletionPolicy) {
     assertPurgeablePrefix(stream.prefix);
@@ -150,15 +151,21 @@ export class PrefixDeletion {
     this.#policy.sawWritten(writtenMs);
   }
 
+  pageListed(): void {
+    this.env.idleTimes[this.#policy.kind].listed(this.stream.incarnation, ++this.#pagesListed);
+  }
+
   /** Counts objects that are confirmed as deleted. */
   removed(objects: number, bytes: number, areVersions: boolean): void {
     this.progress.add(objects, bytes, areVersions);
+    if (objects > 0) this.env.idleTimes[this.#policy.kind].progressed(this.stream.incarnation);
     this.#policy.progressed();
   }
 
   /** Counts one aborted upload. */
   uploadAborted(): void {
     this.progress.addUpload();
+    this.env.idleTimes[this.#policy.kind].progressed(this.stream.incarnation);
     this.#policy.progressed();
   }
 

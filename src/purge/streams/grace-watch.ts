@@ -33,14 +33,31 @@ export async function watchGracePeriods(
     try {
       for await (const stream of cluster.pendingPurges()) {
         if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
-        if (!(await hasEventsAfterDelete(env, stream))) heldBack.forget(stream.incarnation);
-        else if (!heldBack.all.has(stream.incarnation)) await lookEarly(env, stream, heldBack);
+        await watchOne(env, stream, heldBack);
         await delay(clock, REQUEST_PAUSE_MS, leading);
       }
     } catch (error) {
       if (isUnrecoverable(error)) throw error;
       if (!env.leading.aborted) logger.warn({ err: error }, 'could not check deleted streams for new events');
     }
+  }
+}
+
+/** A failure does not end the round. The last look repeats this check, and raises an alarm if it fails too. */
+async function watchOne(
+  env: PurgeEnvironment,
+  stream: StreamRecord,
+  heldBack: HeldBackStreams,
+): Promise<void> {
+  try {
+    if (!(await hasEventsAfterDelete(env, stream))) heldBack.forget(stream.incarnation);
+    else if (!heldBack.all.has(stream.incarnation)) await lookEarly(env, stream, heldBack);
+  } catch (error) {
+    if (isUnrecoverable(error) || env.leading.aborted) throw error;
+    env.logger.warn(
+      { incarnation: stream.incarnation, err: error },
+      'could not check a deleted stream for new events',
+    );
   }
 }
 

@@ -81,6 +81,11 @@ export class PurgeScheduler {
     return [...this.#slots.values()].flatMap(({ attempt }) => (attempt === undefined ? [] : [attempt]));
   }
 
+  /** Whether the stream has a slot, or its last attempt has just ended without a result. */
+  isTrying(incarnation: Incarnation): boolean {
+    return this.#slots.has(incarnation) || this.#deferred.has(incarnation);
+  }
+
   /** Number of due streams that wait for a slot. */
   get waiting(): number {
     return this.#windows.fresh.size + this.#windows.retry.size;

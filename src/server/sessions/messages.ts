@@ -19,6 +19,7 @@ import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '..
 import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { NODE_FAULTS, NODE_KINDS } from '../../shared/enum-names.js';
+import { REFUSED_STREAMS_MAX } from '../../shared/refused-events.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
 import { decodePageToken, encodePageToken, type KeyValidator } from '../convert/page-token.js';
@@ -101,7 +102,11 @@ export function fromKeepAlive(
   const takenUp = renewOnly ? [] : takenUpOf(frame, violations);
   const objection = sentenceOf(frame.objection, 'objection', violations);
   const nodeProblem = sentenceOf(frame.nodeProblem, 'node_problem', violations);
-  const { forgotten, occupied } = frame;
+  const { forgotten, occupied, refusedEvents } = frame;
+  if (refusedEvents.length > REFUSED_STREAMS_MAX)
+    violations.add('refused_events', `has more than ${REFUSED_STREAMS_MAX} streams`);
+  else if (refusedEvents.some(({ incarnation }) => !Number.isSafeInteger(incarnation) || incarnation < 1))
+    violations.add('refused_events', 'each incarnation must be a positive number below 2^53');
   if (forgotten.length + occupied.length > CONFIRMATIONS_MAX)
     violations.add('forgotten', `has more than ${CONFIRMATIONS_MAX} revisions, together with occupied`);
   if (!Number.isSafeInteger(frame.sequence) || frame.sequence <= after) {
@@ -123,6 +128,7 @@ export function fromKeepAlive(
     occupied,
     nodeProblem,
     objection,
+    refusedEvents,
     libraryLevel,
   };
 }

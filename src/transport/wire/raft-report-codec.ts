@@ -21,12 +21,14 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs` and the length of `httpAddress`, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 3;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs` and the lengths of two texts, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 3 + 3;
+const PROBLEM_CHARACTERS_MAX = 512;
 
 /** The size that the report adds to an empty item in a frame, never too low. */
 export function peerReportBytes(report: PeerReport): number {
-  return FIXED_BYTES + report.heard.length * HEARD_BYTES + Buffer.byteLength(report.httpAddress ?? '');
+  const texts = (report.httpAddress ?? '') + shortened(report.storeProblem);
+  return FIXED_BYTES + report.heard.length * HEARD_BYTES + Buffer.byteLength(texts);
 }
 
 export function toWireReport(report: PeerReport): WirePeerReport {
@@ -42,6 +44,7 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     appliedIndex: report.appliedIndex ?? 0,
     httpAddress: report.httpAddress ?? '',
     defaultGracePeriodMs: report.defaultGracePeriodMs ?? 0,
+    storeProblem: shortened(report.storeProblem),
   };
 }
 
@@ -73,6 +76,7 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(appliedIndex === 0 ? {} : { appliedIndex }),
     ...(isHostPort(httpAddress) ? { httpAddress } : {}),
     ...(defaultGracePeriodMs === 0 ? {} : { defaultGracePeriodMs }),
+    ...(wire.storeProblem === '' ? {} : { storeProblem: shortened(wire.storeProblem) }),
   };
 }
 
@@ -81,6 +85,11 @@ function readHeard({ member, agoUs, clockOffsetUs, clockErrorUs }: HeardMember__
   const agoMs = agoUs / 1000;
   if (clockErrorUs === 0) return { member, agoMs };
   return { member, agoMs, clock: { offsetMs: clockOffsetUs / 1000, errorMs: clockErrorUs / 1000 } };
+}
+
+/** The buffer replaces half of a surrogate pair, which would not be valid UTF-8. */
+function shortened(problem: string | undefined): string {
+  return problem === undefined ? '' : Buffer.from(problem.slice(0, PROBLEM_CHARACTERS_MAX)).toString();
 }
 
 /** On the wire, 0 means that the value is absent. */

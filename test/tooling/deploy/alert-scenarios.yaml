@@ -500,49 +500,6 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 6m
         exp_samples: []
-  - name: a purge is due for two hours, and nothing is deleted
-    interval: 1m
-    input_series:
-      - series: sexton_purge_oldest_pending_age_seconds{job="logs", instance="a"}
-        values: 0+60x300
-      - series: sexton_purge_oldest_pending_age_seconds{job="logs", instance="b"}
-        values: 0x300
-      - series: sexton_purge_objects_deleted_total{job="logs", instance="a"}
-        values: 500x300
-      - series: sexton_purge_objects_deleted_total{job="logs", instance="b"}
-        values: 0x300
-      - series: sexton_alarms{job="logs", instance="a", kind="purge_blocked", member="0"}
-        values: 0x200 1x100
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 2h
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 2h17m
-        exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonPurgeWithoutProgress", severity="warning", job="logs"}
-            value: 1
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 3h30m
-        exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonPurgeBlocked", severity="warning", job="logs"}
-            value: 1
-  - name: an ingest node does not finish its uploads to a deleted stream
-    interval: 1m
-    input_series:
-      - series: sexton_sessions_awaited{job="logs", instance="a"}
-        values: 0 0 2x90
-      - series: sexton_sessions_awaited{job="logs", instance="b"}
-        values: NaN
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 1h1m
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 1h2m
-        exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonSessionDelaysPurges", severity="warning", job="logs"}
-            value: 1
   - name: a purge waits for an ingest node that is down
     interval: 1m
     input_series:
@@ -709,42 +666,47 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonStoreErrors", severity="warning", job="logs"}
             value: 1
-  - name: sweeps fail one after the other
+  - name: scheduled backups fail, until one succeeds
     interval: 1m
     input_series:
-      - series: sexton_purge_sweeps_total{job="logs", instance="a", outcome="failed"}
-        values: 0+1x60
-      - series: sexton_purge_sweeps_total{job="logs", instance="a", outcome="recorded"}
-        values: 0+9x60
+      - series: sexton_alarms{job="logs", instance="a", kind="backup_overdue", member="0"}
+        values: 0 1x5 0x5
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 10m
-        exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonSweepsFail", severity="warning", job="logs"}
-            value: 1
-  - name: scheduled backups fail on one leader and then on the next, until one succeeds
-    interval: 1m
-    input_series:
-      - series: sexton_backups_total{job="logs", instance="a", complete="false"}
-        values: 0 1 1 2x600
-      - series: sexton_backups_total{job="logs", instance="b", complete="false"}
-        values: 0x10 1 2x600
-      - series: sexton_backups_total{job="logs", instance="b", complete="true"}
-        values: 0x100 1x600
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 5m
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 60m
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonBackupsFail", severity="warning", job="logs"}
             value: 1
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 110m
+        eval_time: 8m
+        exp_samples: []
+  - name: the key of a follower is revoked, and then replaced
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="member_without_store", member="2"}
+        values: 0 1x5 0x5
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonMemberWithoutStore", severity="warning", job="logs", member="2"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+  - name: a shipper sends to a deleted stream, until it is stopped
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="events_refused", member="0"}
+        values: 0 1x5 0x5
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonEventsRefused", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
         exp_samples: []
   - name: a sweep removes objects that were written after the purge
     interval: 1m

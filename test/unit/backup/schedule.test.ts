@@ -11,6 +11,7 @@ import {
 } from '../../../src/backup/schedule.js';
 import { CAUTIOUS_KEYS } from '../../../src/bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../../src/bucket-layout/foreign-data.js';
+import { Duty } from '../../../src/shared/duty.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
 import { backupFixture } from './support.js';
@@ -111,6 +112,7 @@ function lead(run = runBackupSchedule, newer = NO_CHECK): void {
       {
         ...{ clusterId: 'logs', place, everyMs: HOUR_MS, keepCount: 3, backup, clock, metrics },
         newer,
+        duty: new Duty(clock),
         random: { next: () => 0 },
         clusterUid: () => clusterUid,
         isPaused: () => Promise.resolve(isPaused),

@@ -153,6 +153,7 @@ export class PurgeWorld {
         | 'clock'
         | 'committedAheadMs'
         | 'tracer'
+        | 'hasSessionAlarm'
       >
     > = {},
   ): Term {

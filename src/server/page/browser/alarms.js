@@ -28,6 +28,9 @@ const ALARM_TITLES = {
   HELPER_GONE: 'The helper does not report.',
   GATEWAY_GONE: 'No gateway reports.',
   PURGE_OVERDUE: 'A purge takes longer than it should.',
+  BACKUP_OVERDUE: 'Scheduled backups do not complete.',
+  MEMBER_WITHOUT_STORE: 'A member cannot use the object store.',
+  EVENTS_REFUSED: 'A stream may have been deleted by mistake.',
   CLIENTS_STILL_SENDING: 'Deleted streams still receive events.',
   STREAM_REBORN: 'A purged stream has data again.',
   STREAMS_DAMAGED: 'Streams are damaged.',
@@ -51,6 +54,7 @@ const SERIOUS = new Set([
   'DISK_NEARLY_FULL',
   'STORAGE_NOT_READY',
   'FOREIGN_MARKER',
+  'EVENTS_REFUSED',
 ]);
 
 /** The table of members has more about these. */

@@ -201,6 +201,7 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         logWriteMs: milliseconds(1),
         appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
         httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
+        storeProblem: fc.constantFrom('access denied', 'ü'.repeat(512)),
       },
       { requiredKeys: ['sequence', 'wallMs', 'echo', 'echoHeldMs', 'heard', 'featureLevel'] },
     ),

@@ -1,0 +1,43 @@
+/** Notices that repeated work has stopped, whether its attempts fail or hang. Only for alarms. */
+import type { Clock } from './clock.js';
+import { errorText } from './error-text.js';
+import { MINUTE_MS } from './time-units.js';
+
+/** Work that is due, and has made no progress for this long, raises an alarm. */
+export const STALLED_AFTER_MS = 5 * MINUTE_MS;
+
+export class Duty {
+  readonly #clock: Clock;
+  /** Monotonic. Infinity: nothing is due. */
+  #idleSinceMs = Infinity;
+  #failure: string | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Why the work has stopped. Undefined: it has not. */
+  get problem(): string | undefined {
+    if (this.#clock.monotonicMs() - this.#idleSinceMs < STALLED_AFTER_MS) return undefined;
+    return this.#failure ?? 'a request gets no answer';
+  }
+
+  /** The work is due from now until an attempt succeeds. */
+  async attempt<T>(work: () => Promise<T>): Promise<T> {
+    this.progressed();
+    try {
+      const result = await work();
+      this.#idleSinceMs = Infinity;
+      this.#failure = undefined;
+      return result;
+    } catch (error) {
+      this.#failure = errorText(error);
+      throw error;
+    }
+  }
+
+  /** Call it during a long attempt. After a failure only success counts, because a retry repeats the same steps. */
+  progressed(): void {
+    if (this.#failure === undefined) this.#idleSinceMs = this.#clock.monotonicMs();
+  }
+}

@@ -1,0 +1,196 @@
+/** Stops each duty in turn, and reads the leader's status. The members are real, and their duties run in virtual time. */
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { openScheduledBackups, type ScheduledBackups } from '../../../src/backup/leader-backups.js';
+import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
+import { StoreWatch } from '../../../src/server/process/store-watch.js';
+import { IDLE_PURGES } from '../../../src/purge/purge-status.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
+import type { StoreRequest } from '../../support/memory-bucket.js';
+import { MemoryObjectStore, storeError } from '../../support/memory-object-store.js';
+import { NodeCluster } from '../../support/node-cluster.js';
+import { PurgeWorld } from '../purge/purge-world.js';
+
+let nodes: NodeCluster;
+let world = new PurgeWorld();
+let backups: ScheduledBackups | undefined;
+let storeWatch: StoreWatch | undefined;
+let ending: AbortController;
+
+beforeAll(async () => {
+  nodes = await NodeCluster.start(2, {}, (id) => ({
+    purgeStatus: () => world.terms.at(-1)?.purger.status() ?? IDLE_PURGES,
+    serviceAlarms: () => backups?.alarms() ?? [],
+    storeProblem: () => (id === 2 ? storeWatch?.problem : undefined),
+  }));
+  await nodes.until(() => nodes.node(1).sessions.asLeader());
+});
+afterAll(() => nodes.stop());
+beforeEach(() => {
+  world = new PurgeWorld({ pageKeys: 5 });
+  world.catalog.enableGuards();
+  ending = new AbortController();
+});
+afterEach(async () => {
+  ending.abort(new Error('the test is over'));
+  await world.assertClean();
+});
+
+async function alarmsAfter(minutes: number): Promise<string> {
+  await world.clock.advance(minutes * MINUTE_MS);
+  return (await nodes.node(1).alarms(undefined)).map(({ kind, message }) => `${kind}: ${message}`).join('\n');
+}
+
+/** For alarms that need a real disk or a report of another member. */
+const until = (expected: RegExp) =>
+  nodes.until(async () => expected.test(await alarmsAfter(0.1)) || undefined);
+
+function fail(kind: StoreRequest['kind'], mentioning = 'web/'): void {
+  world.onRequest = (request) =>
+    request.kind === kind && JSON.stringify(request).includes(mentioning)
+      ? { error: storeError('TRANSIENT') }
+      : undefined;
+}
+
+function deleted(name: string, objects = 20, graceMs = 1_000) {
+  world.stream(name, objects);
+  return world.catalog.markDeleted(name, graceMs);
+}
+
+describe('a purge', () => {
+  it.each<[string, () => unknown, string]>([
+    ['its last look fails', () => fail('listObjects'), 'listing objects'],
+    ['its last look fails on a later page', () => fail('listObjects', '.parquet'), 'listing objects'],
+    ['its deletes fail', () => fail('delete'), 'deleting objects'],
+    ['its uploads cannot be listed', () => fail('listUploads'), 'listing unfinished uploads'],
+    ['a request hangs', () => (world.store.hangsOn = 'web/'), 'the object store may not be answering'],
+  ])('is overdue while %s', async (_, stop, cause) => {
+    const [web, api] = [deleted('web'), deleted('api', 0)];
+    stop();
+    world.lead();
+    expect(await alarmsAfter(5)).toBe('');
+    expect(await alarmsAfter(2)).toMatch(
+      new RegExp(`^PURGE_OVERDUE: the purge of web has made no progress for . min: ${cause}.*$`),
+    );
+    expect(world.state(api)).toBe('PURGED');
+    world.onRequest = () => undefined;
+    world.store.hangsOn = undefined;
+    await world.until(web, 'PURGED', 2 * HOUR_MS);
+    expect(await alarmsAfter(0.5)).toBe('');
+  });
+
+  it('is overdue if it is never started', async () => {
+    world.lead();
+    await world.clock.advance(1_000);
+    world.store.hangsOn = 'owner.json';
+    deleted('web', 1, 2 * MINUTE_MS);
+    expect(await alarmsAfter(8)).toMatch(/^PURGE_OVERDUE: the purge of web/);
+  });
+
+  it.each<[string, () => unknown, RegExp]>([
+    ['held', () => world.catalog.hold('web'), /^$/],
+    ['paused', () => world.catalog.pause('web', true), /^$/],
+    ['paused with all others', () => world.catalog.pause(undefined, true), /^PURGES_STOPPED.*$/],
+    [
+      'blocked',
+      () =>
+        (world.onRequest = ({ kind }) =>
+          kind === 'listObjects' ? { error: storeError('ACCESS_DENIED') } : undefined),
+      /^PURGE_BLOCKED.*$/,
+    ],
+  ])('is not overdue once it is %s', async (_, change, expected) => {
+    deleted('web');
+    fail('listObjects');
+    world.lead();
+    expect(await alarmsAfter(7)).toMatch(/^PURGE_OVERDUE/);
+    change();
+    expect(await alarmsAfter(10)).toMatch(expected);
+  });
+
+  it('is not overdue in its grace period, during a long look, or behind a slow purge', async () => {
+    const web = deleted('web', 300, 10 * MINUTE_MS);
+    const api = deleted('api', 1, 11 * MINUTE_MS);
+    world.lead({ streamConcurrency: 1, requestConcurrencyMax: 1 });
+    await world.clock.advance(1_000);
+    world.store.latencyMs = 10_000;
+    expect([await alarmsAfter(18), world.state(web)]).toEqual(['', 'DELETED']);
+    while (world.state(api) !== 'PURGED') expect(await alarmsAfter(1)).toBe('');
+  });
+
+  it('is overdue after an hour of waiting for nodes, not counting the time of another alarm', async () => {
+    let hasSessionAlarm = true;
+    deleted('web');
+    world.catalog.sessionsDrained = () => false;
+    world.lead({}, { hasSessionAlarm: () => hasSessionAlarm });
+    expect(await alarmsAfter(90)).toBe('');
+    hasSessionAlarm = false;
+    expect(await alarmsAfter(59)).toBe('');
+    expect(await alarmsAfter(2)).toMatch(/^PURGE_OVERDUE: .* it waits for nodes/);
+    world.catalog.sessionsDrained = () => true;
+    expect(await alarmsAfter(1)).toBe('');
+  });
+});
+
+it('a sweep is overdue while it fails', async () => {
+  world.lead();
+  await world.until(deleted('web'), 'PURGED');
+  fail('listObjects');
+  expect(await alarmsAfter(64)).toBe('');
+  expect(await alarmsAfter(3)).toMatch(/^PURGE_OVERDUE: the sweep of web .* listing objects/);
+  world.onRequest = () => undefined;
+  expect(await alarmsAfter(11)).toBe('');
+});
+
+it('a stream that cannot be listed does not hide the new events of the next one', async () => {
+  for (const name of ['web', 'api']) {
+    world.stream(name, 0, `${name}/`);
+    world.catalog.markDeleted(name, HOUR_MS);
+  }
+  fail('listObjects');
+  world.lead();
+  expect(await alarmsAfter(3)).toBe('');
+  world.store.put(`api/${folderOfMinute(world.clock.wallMs())}/host.data.parquet`);
+  expect(await alarmsAfter(3)).toMatch(/^PURGE_BLOCKED: stream api/);
+});
+
+it('backups are overdue while their place cannot be written', async () => {
+  const location = join(nodes.directory, 'backups');
+  backups = await openScheduledBackups({ location, everyMs: HOUR_MS, keepCount: 2 }, {});
+  await writeFile(location, 'not a directory');
+  const backupMetrics = { saved: () => undefined, failed: () => undefined };
+  const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };
+  const { done } = backups.whileLeading(node, world.lead().leader, ending.signal);
+  expect(await alarmsAfter(4)).toBe('');
+  await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
+  await rm(location);
+  await until(/^$/);
+  ending.abort(new Error('leadership is over'));
+  await done;
+});
+
+it('a follower is named while it cannot read the bucket, unless the leader cannot either', async () => {
+  const { clock } = world;
+  const refused = { error: storeError('BAD_CREDENTIALS') };
+  let store = world.store;
+  world.lead();
+  world.onRequest = (_, caller) => (caller === 'follower' ? refused : undefined);
+  storeWatch = new StoreWatch(clock);
+  const done = storeWatch.run(
+    { getObject: (...args) => store.as('follower').getObject(...args) },
+    silentLogger,
+    ending.signal,
+  );
+  expect([await alarmsAfter(5), storeWatch.problem]).toEqual(['', undefined]);
+  await until(/^MEMBER_WITHOUT_STORE: member 2 .*BAD_CREDENTIALS.*$/);
+  world.onRequest = () => refused;
+  expect(await alarmsAfter(2)).toMatch(/^STORAGE_NOT_READY.*$/);
+  world.onRequest = () => undefined;
+  store = new MemoryObjectStore({ clock });
+  await until(/^MEMBER_WITHOUT_STORE: member 2 .* is missing.*$/);
+  store = world.store;
+  await until(/^$/);
+  ending.abort(new Error('the node stops'));
+  await done;
+});
