@@ -9,13 +9,13 @@ import { reliesOnClock, tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
 import { sleep } from '../shared/clock.js';
 import { isUnrecoverable } from '../shared/fatal.js';
-import { SECOND_MS } from '../shared/time-units.js';
+import { MINUTE_MS } from '../shared/time-units.js';
 import type { PurgeEnvironment } from './environment.js';
 import type { DueWork } from './idle-times.js';
 import type { PurgeScheduler } from './streams/scheduler.js';
 import type { SweepLane } from './sweep/lane.js';
 
-const ROUND_MS = 30 * SECOND_MS;
+const ROUND_MS = MINUTE_MS;
 /** Of each queue. Work that is stuck moves to the front as the work before it ends. */
 const WATCHED_MAX = 1_000;
 

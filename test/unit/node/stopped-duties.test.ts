@@ -78,7 +78,7 @@ describe('a purge', () => {
     world.onRequest = () => undefined;
     world.store.hangsOn = undefined;
     await world.until(web, 'PURGED', 2 * HOUR_MS);
-    expect(await alarmsAfter(0.5)).toBe('');
+    expect(await alarmsAfter(1)).toBe('');
   });
 
   it('is overdue if it is never started', async () => {
@@ -86,7 +86,7 @@ describe('a purge', () => {
     await world.clock.advance(1_000);
     world.store.hangsOn = 'owner.json';
     deleted('web', 1, 2 * MINUTE_MS);
-    expect(await alarmsAfter(8)).toMatch(/^PURGE_OVERDUE: the purge of web/);
+    expect(await alarmsAfter(9)).toMatch(/^PURGE_OVERDUE: the purge of web/);
   });
 
   it.each<[string, () => unknown, RegExp]>([

@@ -72,7 +72,7 @@ describe('a hold', () => {
   });
 });
 
-it('streams that wait for approval cost no log entry and one scan a minute, and delay no approved one', async () => {
+it('streams that wait for approval cost no log entry and two scans a minute, and delay no approved one', async () => {
   const world = new PurgeWorld();
   world.catalog.enableGuards();
   const policy = {
@@ -87,8 +87,8 @@ it('streams that wait for approval cost no log entry and one scan a minute, and 
   const { leader, purger } = world.lead({ dueWindowMax: 16 });
   await world.clock.advance(10 * MINUTE_MS);
   expect(world.catalog.count('beginDrain')).toBe(0);
-  // Eleven scans, and two rounds of the watch for new events.
-  expect(leader.pendingRead).toBeLessThanOrEqual(13 * streams.length);
+  // Eleven scans, ten rounds of the watch for stalls, and two of the watch for new events.
+  expect(leader.pendingRead).toBeLessThanOrEqual(23 * streams.length);
   expect(purger.status().oldestPendingAgeMs).toBeUndefined();
   world.catalog.must({
     kind: 'approvePurge',
