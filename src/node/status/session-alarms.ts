@@ -2,7 +2,6 @@
 import { isInScope } from '../../catalog/sessions/scope.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
-import { undeleteCommand } from '../../purge/command-text.js';
 import type { StalledWork } from '../../purge/purge-status.js';
 import { REFUSAL_SHOWN_MS } from '../../shared/refused-events.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
@@ -132,6 +131,10 @@ function stalledText({ stream, idleMs, waitsForNodes, lastError }: StalledWork):
 
 function nameOf({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
   return tenant === '' ? name : `${tenant}/${name}`;
+}
+
+function undeleteCommand(stream: StreamRecord): string {
+  return `sexton stream undelete ${quoted(nameOf(stream))} --incarnation ${stream.incarnation}`;
 }
 
 function releaseCommand(nodeIds: readonly string[]): string {
