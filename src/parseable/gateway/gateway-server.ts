@@ -185,8 +185,10 @@ export class GatewayServer {
       this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping'));
     else if (this.#inFlight > requestsMax)
       this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
-    else if (decision.kind === 'refuse') this.#refuse(exchange, decision.refusal);
-    else if (decision.kind === 'forward') {
+    else if (decision.kind === 'refuse') {
+      if (route.kind === 'events') link.refusedEvents(route.streams);
+      this.#refuse(exchange, decision.refusal);
+    } else if (decision.kind === 'forward') {
       if (route.kind === 'events' && knowledge.unknownBecause !== undefined) metrics.forwardedUnchecked();
       await this.#forward(exchange, decision);
     } else if (decision.kind === 'list') await this.#list(exchange, decision.list);

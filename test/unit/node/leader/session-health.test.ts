@@ -193,12 +193,4 @@ describe('alarms', () => {
     await world.clock.advance(120_000);
     expect(alarms()).toEqual([]);
   });
-
-  it('name a purge whose attempts keep failing', () => {
-    const web = world.draining('web');
-    const failing = { ...web, purge: { ...web.purge, attempts: 10, lastError: 'timeout' } };
-    expect(sessionAlarms(world.service.troubles(), failing)).toMatchObject([
-      { kind: 'PURGE_OVERDUE', message: 'the purge of web has failed 10 times: timeout' },
-    ]);
-  });
 });

@@ -320,6 +320,18 @@ describe('forwarding', () => {
 });
 
 describe('refusals', () => {
+  it('reports refused events to the cluster, but no refused reads', async () => {
+    const world = await gateway({ node: (await fakeNode()).url }, (catalog) => {
+      catalog.change('DELETED', { name: 'dead', ...DELETED });
+    });
+    await untilReady(world);
+    const [holder] = world.sessions.holders.values();
+    await call(world.port, 'GET', '/api/v1/logstream/dead/schema');
+    expect(holder?.problems()).toEqual({});
+    await call(world.port, 'POST', '/api/v1/logstream/dead');
+    expect(holder?.problems().refusedEvents).toHaveLength(1);
+  });
+
   it('refuses events for dead names, and reports until when they can be undeleted', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url }, (catalog) => {

@@ -22,6 +22,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     nodeFault: 'NODE_FAULT_UNSPECIFIED' as const,
     forgotten: [],
     occupied: [],
+    refusedEvents: [],
   };
   return Object.assign(empty, fields);
 }
@@ -80,7 +81,16 @@ describe('a keep-alive', () => {
       countsDeletesUpTo: 0,
       forgotten: [],
       occupied: [],
+      refusedEvents: [],
     });
+  });
+
+  it('reports refused events for at most 100 valid incarnations', () => {
+    const refused = (length: number, incarnation: number) =>
+      fieldsOf({ refusedEvents: Array.from({ length }, () => ({ incarnation, agoMs: 0 })) });
+    expect(refused(100, 1)).toEqual([]);
+    for (const fields of [refused(101, 1), refused(1, 0), refused(1, 2 ** 53)])
+      expect(fields).toEqual(['refused_events']);
   });
 
   it('answers for at most 10,000 emptied streams', () => {
