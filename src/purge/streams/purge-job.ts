@@ -13,6 +13,7 @@
  * scheduler starts it again later (P5).
  */
 import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
+import { OR_CLOCK } from '../../bucket-layout/late-uploads.js';
 import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
@@ -120,7 +121,7 @@ async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<Str
     if (older === undefined) return error;
     throw new PurgeFailure(
       'STREAM_REBORN',
-      `nothing more is deleted below ${JSON.stringify(deletion.stream.prefix)}: ${error.message}, and ` +
+      `nothing more is deleted below ${JSON.stringify(deletion.stream.prefix)}: ${error.message} ${OR_CLOCK}, and ` +
         `${older} is older. To keep the new stream, remove only what was written before that time: Sexton then adopts it. ` +
         `To purge both, stop the clients and run \`${discardCommand(deletion.stream)}\``,
       { cause: error },

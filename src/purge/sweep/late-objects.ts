@@ -7,6 +7,7 @@ import {
   hasEventTime,
   hasNewEvents,
   LATE_OBJECTS_MAX,
+  OR_CLOCK,
   UPLOAD_MARGIN_MS,
 } from '../../bucket-layout/late-uploads.js';
 import { shownKey } from '../command-text.js';
@@ -36,7 +37,7 @@ export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<strin
       if (isData && writtenMs < deleteTimeMs - UPLOAD_MARGIN_MS)
         return `${shownKey(key)} was written before the delete`;
       if (!stream.purge.discardNewWrites && hasNewEvents(relative, writtenMs, deleteTimeMs))
-        return `${shownKey(key)} has events from after the delete`;
+        return `${shownKey(key)} has events from after the delete ${OR_CLOCK}`;
       if (metadataKey !== undefined && hasData) return `there is data beside ${shownKey(metadataKey)}`;
       if (!areStagedFiles && count > LATE_OBJECTS_MAX) return `there are at least ${count} objects`;
     }
