@@ -38,11 +38,16 @@ Stop writers without a session first: the purge does not wait for their uploads.
 and reports larger amounts. If a new stream has the same prefix by then, such objects become part of that stream.
 `;
 
+const REUSE = `To use a name again in Parseable, stop its shippers until you have created the stream, and then restart its alerts.
+The steps are in docs/guards.md, "Use a name again".
+`;
+
 const HELP = `
 The command overrides the policy's minimum grace period, but it refuses a held stream. With access control, the admin who runs it
 must not be the one who deleted the stream, and the receipt records both. The budget, pauses and sessions still delay the purge.
 
 ${CAUTION}
+${REUSE}
 Examples:
   sexton purge now web
   sexton purge now web acme/api --yes --wait`;
@@ -104,6 +109,7 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
     await client.guards.endGracePeriod(asListed(after), writeOptions(flags));
     io.stderr(`the grace period of ${printable(qualifiedName(after))} is ended\n`);
   }
+  if (changes.some(({ after }) => !hasDefaultPrefix(after))) io.stderr(REUSE);
   for (const { after, endsGrace } of plans) {
     if (!endsGrace) io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
     if (flags.wait !== undefined) {
@@ -213,8 +219,13 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
   ]);
 }
 
-function nameText({ prefix, incarnation, reusableAfterMs }: Stream): string {
-  if (prefix.endsWith(`/${incarnation}/`)) return 'now: a new stream gets another prefix';
+function hasDefaultPrefix({ prefix, incarnation }: Stream): boolean {
+  return prefix.endsWith(`/${incarnation}/`);
+}
+
+function nameText(stream: Stream): string {
+  const { reusableAfterMs } = stream;
+  if (hasDefaultPrefix(stream)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
     return "with this prefix, not before the purge has ended; 'sexton stream get NAME' then shows whether and when";
   return reusableAfterMs < NEVER_FROM_MS
