@@ -31,6 +31,9 @@ export interface HttpAnswer {
   readonly body: string;
   /** The target of a redirect; undefined otherwise. */
   readonly location: string | undefined;
+  /** The CORS headers in the answer to a request with `Origin`. */
+  readonly allowOrigin?: string | undefined;
+  readonly allowCredentials?: string | undefined;
 }
 
 /** No complete answer arrived. The node may have executed the request nevertheless. */
@@ -142,6 +145,8 @@ export class HttpCaller implements HttpPort {
             status: answer.statusCode ?? 0,
             body: Buffer.concat(chunks).toString('utf8'),
             location: answer.headers.location,
+            allowOrigin: answer.headers['access-control-allow-origin'],
+            allowCredentials: answer.headers['access-control-allow-credentials'],
           });
         });
       });

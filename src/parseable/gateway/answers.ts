@@ -2,6 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { HttpAnswer, HttpHeaders } from '../http-call.js';
 import type { WholeAnswer } from './attempt.js';
+import type { CrossOrigin } from './cross-origin.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { refusalBody, refusalHeaders, type Refusal } from './refusal.js';
 
@@ -9,9 +10,11 @@ const TEXT = 'text/plain; charset=utf-8';
 
 export class Answers {
   readonly #metrics: GatewayMetrics;
+  readonly #crossOrigin: CrossOrigin;
 
-  constructor(metrics: GatewayMetrics) {
+  constructor(metrics: GatewayMetrics, crossOrigin: CrossOrigin) {
     this.#metrics = metrics;
+    this.#crossOrigin = crossOrigin;
   }
 
   /** Sends a node's answer that the gateway has read completely, with additional headers. */
@@ -23,7 +26,7 @@ export class Answers {
 
   /** Answers in Parseable's place, or passes on its text. */
   text(res: ServerResponse, status: number, body: string): void {
-    res.writeHead(status, { 'content-type': TEXT }).end(body);
+    res.writeHead(status, { 'content-type': TEXT, ...this.#corsHeaders(res) }).end(body);
   }
 
   /** Sends Parseable's refusal of the caller, unchanged. */
@@ -35,7 +38,15 @@ export class Answers {
   refuse(res: ServerResponse, refusal: Refusal): void {
     this.#metrics.refused(refusal.reason);
     if (res.headersSent) res.destroy();
-    else send(res, refusal.status, refusalBody(refusal), refusalHeaders(refusal));
+    else
+      send(res, refusal.status, refusalBody(refusal), {
+        ...refusalHeaders(refusal),
+        ...this.#corsHeaders(res),
+      });
+  }
+
+  #corsHeaders({ req }: ServerResponse): HttpHeaders {
+    return this.#crossOrigin.headersFor(req.headers.origin);
   }
 
   /**

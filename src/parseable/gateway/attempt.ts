@@ -9,8 +9,8 @@ import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
 import type { NodeConnection } from './node-connections.js';
-import type { Refusal } from './refusal.js';
-import { RequestBody } from './request-body.js';
+import { lateBodyRefusal, type Refusal } from './refusal.js';
+import type { RequestBody } from './request-body.js';
 import type { Upstream } from './upstreams.js';
 
 export interface AttemptSettings {
@@ -24,12 +24,10 @@ export interface AttemptSettings {
 }
 
 export interface AttemptOptions {
-  /** From the start of the first attempt to the head of the answer, even if data is flowing. */
+  /** From the start of the forwarding to the head of the answer, even if data is flowing. */
   readonly totalTimeoutMs?: number | undefined;
   /** Return the answer instead of streaming it to the client, up to this many bytes. */
   readonly answerBytesMax?: number;
-  /** The client sends its body only after `100 Continue`. */
-  readonly expectsContinue: boolean;
   /** Called once for each request. */
   readonly onSettled?: (outcome: 'answered' | 'broken') => void;
 }
@@ -54,7 +52,7 @@ type Controller = Dispatcher.DispatchController;
 
 /** The public methods are called by undici. */
 export class Attempt implements Dispatcher.DispatchHandler {
-  /** `unreachable`: the node has received nothing, and the body is still unread. */
+  /** `unreachable`: the node has received nothing, and the body is still complete. */
   readonly result: Promise<Forwarded | 'unreachable'>;
   #resolve: (result: Forwarded | 'unreachable') => void = () => undefined;
   readonly #req: IncomingMessage;
@@ -73,10 +71,11 @@ export class Attempt implements Dispatcher.DispatchHandler {
   /** The answer so far, if it is not streamed to the client. */
   #whole: { status: number; headers: HeaderValues; chunks: Buffer[]; bytes: number } | undefined;
 
-  /** `startMs`: when the first attempt of this request began. */
+  /** `startMs`: when the forwarding of this request began. */
   constructor(
     req: IncomingMessage,
     res: ServerResponse,
+    body: RequestBody | undefined,
     upstream: Upstream,
     startMs: number,
     options: AttemptOptions,
@@ -90,8 +89,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#settings = settings;
     this.#sentAtMs = this.#lastByteMs = settings.clock.monotonicMs();
     this.#answerDueMs = startMs + (options.totalTimeoutMs ?? Infinity);
-    const bodyBytes = bodyBytesOf(req.headers) ?? 0;
-    this.#body = bodyBytes === 0 ? undefined : new RequestBody(req);
+    this.#body = body;
     const request = {
       method: req.method ?? '',
       path: `${upstream.address.pathname}${req.url ?? ''}`,
@@ -99,7 +97,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
       // undici documents iterators as bodies, but its types lack them.
       body: (this.#body ?? null) as Readable | null,
       // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
-      ...(bodyBytes === Infinity ? { reset: true } : {}),
+      ...(bodyBytesOf(req.headers) === Infinity ? { reset: true } : {}),
       // Without a constant name, undici opens a new TLS connection whenever the Host header changes.
       servername: upstream.address.hostname,
     };
@@ -120,7 +118,6 @@ export class Attempt implements Dispatcher.DispatchHandler {
     }
     this.#phase = 'sending';
     if (this.#settings.idleTimeoutMs < this.#settings.connectTimeoutMs) this.#watchTime();
-    if (this.#options.expectsContinue) this.#res.writeContinue();
     this.#body?.start(() => (this.#lastByteMs = this.#settings.clock.monotonicMs()));
   }
 
@@ -131,8 +128,11 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#leave('answered');
     this.#options.onSettled?.('answered');
     this.#lastByteMs = this.#settings.clock.monotonicMs();
+    // Parseable may refuse a request without reading its body. It then closes the connection unannounced, under the next request.
+    if (status >= 400 && this.#body !== undefined) this.#connection.isClosedByNode = true;
     // Parseable answers 503 while it shuts down, and while it is short of memory or CPU.
     if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
+    else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs);
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
@@ -218,11 +218,12 @@ export class Attempt implements Dispatcher.DispatchHandler {
   #timeOut(what: string): void {
     const waitsForClient =
       this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.waitsForNode !== true);
-    if (!waitsForClient) this.#blameNode(`sent ${what}`);
-    const error = waitsForClient
-      ? `the body of the request did not arrive in time: there was ${what}`
-      : `the Parseable node sent ${what}`;
-    this.#fail({ status: 504, reason: 'NODE_TIMEOUT', error });
+    if (waitsForClient) this.#fail(lateBodyRefusal(what));
+    else {
+      this.#settings.onFailure(this.#upstream.url, `sent ${what}`);
+      this.#upstream.requestFailed(`it sent ${what}`, this.#settings.clock.monotonicMs());
+      this.#fail({ status: 504, reason: 'NODE_TIMEOUT', error: `the Parseable node sent ${what}` });
+    }
   }
 
   #onBroken(problem: string): void {
@@ -233,16 +234,14 @@ export class Attempt implements Dispatcher.DispatchHandler {
       this.#upstream.connections.release(this.#connection, false);
       this.#resolve('unreachable');
     } else if (this.#phase === 'sending') {
-      this.#blameNode(`closed the connection before it answered: ${problem}`);
+      this.#settings.onFailure(this.#upstream.url, `closed the connection before it answered: ${problem}`);
+      this.#upstream.countError(this.#settings.clock.monotonicMs());
+      // If the node has died, the next request finds that out on a new connection, and can still move.
+      this.#upstream.connections.closeIdle();
       const error =
         'the Parseable node closed the connection before it answered; it may have executed the request';
       this.#fail({ status: 502, reason: 'NODE_UNREACHABLE', error });
     }
-  }
-
-  #blameNode(problem: string): void {
-    this.#settings.onFailure(this.#upstream.url, problem);
-    this.#upstream.requestFailed(`it ${problem}`, this.#settings.clock.monotonicMs());
   }
 
   #failAnswer(why: string): void {

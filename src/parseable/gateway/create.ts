@@ -7,6 +7,7 @@ import { loggerOf, type Log } from '../log.js';
 import { BACKOFF } from '../catalog-follower.js';
 import { Caller } from './caller.js';
 import { CatalogLink, gatewaySessions } from './catalog-link.js';
+import { CrossOrigin } from './cross-origin.js';
 import { notReadyBecause } from './decide.js';
 import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
@@ -70,6 +71,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   const http = new HttpCaller({ clock, connectionsMax: PROBES_AT_ONCE, ca: settings.ca });
   // A check must not wait behind slow questions about callers.
   const checkHttp = new HttpCaller({ clock, ca: settings.ca });
+  const corsHttp = new HttpCaller({ clock, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
   const ingestOutage = (): string | undefined => pools.ingest.outage(clock.monotonicMs());
   const link = new CatalogLink(
@@ -110,6 +112,13 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     link,
     deletes: { ...shared, gracePeriodMs },
     creates: shared,
+    crossOrigin: new CrossOrigin({
+      http: corsHttp,
+      pool: pools.query,
+      clock,
+      logger,
+      timeoutMs: settings.connectTimeoutMs,
+    }),
     metrics,
     clock,
     logger,
@@ -136,6 +145,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
           await link.close();
           http.close();
           checkHttp.close();
+          corsHttp.close();
           pools.ingest.close();
           pools.query.close();
         });

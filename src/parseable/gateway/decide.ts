@@ -6,6 +6,7 @@
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
  * - Before the first session, events are never refused for good (503, not 410): the catalog may come from an unfinished restore.
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
+ * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
  * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
@@ -82,6 +83,8 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
       return events(route.streams, knowledge, rules);
     case 'detail':
       if (route.removesRetention) return { kind: 'forward', to: 'query', counts: [route.stream] };
+      if (route.removesHotTier && knowledge.stateOf(route.stream)?.state === 'DELETED')
+        return unknown(route.stream, knowledge) ?? { kind: 'forward', to: 'query', counts: [route.stream] };
       if (route.setsRetention) return retention(route.stream, knowledge, rules);
       return route.writes ? change(route.stream, knowledge) : detail(route.stream, knowledge);
     case 'create':

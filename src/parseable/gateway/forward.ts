@@ -1,7 +1,9 @@
 /**
  * Forwards one request, and tries another node when one cannot be reached.
  *
- * - The body is not read before a connection is established. Until then the request can go to another node.
+ * - A node is chosen only when the body has begun. undici sends the head together with the first chunk, and Parseable closes
+ *   a connection on which no head arrives for 5 s.
+ * - Until a connection is established, the request can go to another node.
  *   Afterwards it never does, because the first node may have acted on it.
  * - Each request is settled once, as early as possible. ANSWERED: the head of the answer has arrived, or nothing was
  *   sent. BROKEN: a node may have received a part of the request and has not answered.
@@ -10,7 +12,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { createProxyServer } from 'httpxy';
 import { Attempt, type AttemptOptions, type AttemptSettings, type Forwarded } from './attempt.js';
-import type { Refusal } from './refusal.js';
+import { bodyBytesOf } from './headers.js';
+import { lateBodyRefusal, type Refusal } from './refusal.js';
+import { RequestBody } from './request-body.js';
 import type { Upstream, UpstreamPool } from './upstreams.js';
 
 export interface ForwarderSettings extends AttemptSettings {
@@ -19,6 +23,8 @@ export interface ForwarderSettings extends AttemptSettings {
 
 export interface ForwardOptions extends AttemptOptions {
   readonly pool: UpstreamPool;
+  /** The client sends its body only after `100 Continue`. */
+  readonly expectsContinue: boolean;
 }
 
 const UNREACHABLE: Refusal = {
@@ -40,18 +46,44 @@ export class Forwarder {
   async forward(req: IncomingMessage, res: ServerResponse, options: ForwardOptions): Promise<Forwarded> {
     const settings = this.#settings;
     const startMs = settings.clock.monotonicMs();
+    const body = (bodyBytesOf(req.headers) ?? 0) === 0 ? undefined : new RequestBody(req);
+    if (options.expectsContinue) res.writeContinue();
+    // Node first parses what has arrived together with the head. Most requests then need no timer.
+    await Promise.resolve();
+    const mustWait = body !== undefined && req.readableLength === 0 && !res.destroyed;
+    const late = mustWait ? await this.#waitForBody(body, res, options) : undefined;
     const tried: Upstream[] = [];
     // The client may have left while the gateway asked the catalog.
-    while (!res.destroyed) {
+    while (late === undefined && !res.destroyed) {
       const upstream = options.pool.next(settings.clock.monotonicMs(), tried);
       if (upstream === undefined) break;
-      const result = await new Attempt(req, res, upstream, startMs, options, settings).result;
+      const result = await new Attempt(req, res, body, upstream, startMs, options, settings).result;
       if (result !== 'unreachable') return result;
       settings.onUnreachable(upstream.url);
       tried.push(upstream);
     }
+    body?.discard();
     options.onSettled?.('answered');
-    return res.destroyed ? { kind: 'aborted' } : { kind: 'failed', refusal: UNREACHABLE };
+    return res.destroyed ? { kind: 'aborted' } : { kind: 'failed', refusal: late ?? UNREACHABLE };
+  }
+
+  /** Undefined: the body has begun, or the client is gone. */
+  #waitForBody(
+    body: RequestBody,
+    res: ServerResponse,
+    { totalTimeoutMs = Infinity }: ForwardOptions,
+  ): Promise<Refusal | undefined> {
+    const { clock, idleTimeoutMs } = this.#settings;
+    const waitMs = Math.min(idleTimeoutMs, totalTimeoutMs);
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(waitMs, () => resolve(lateBodyRefusal(`no byte for ${waitMs} ms`)));
+      const end = (): void => {
+        timer.cancel();
+        resolve(undefined);
+      };
+      res.on('close', end);
+      body.start(end);
+    });
   }
 
   /** Forwards until the socket is closed. There is no retry, because WebSocket clients reconnect themselves. */

@@ -23,11 +23,12 @@ import type { Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
 import { ClientConnections } from './client-connections.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
+import type { CrossOrigin } from './cross-origin.js';
 import { decide, notReadyBecause, type Decision } from './decide.js';
 import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
-import { addForwarded, headWithoutOffer, isWebSocket, removeHopByHop } from './headers.js';
+import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
 import { withoutDead, type StreamList } from './list-filter.js';
 import {
   parseListen,
@@ -46,6 +47,7 @@ export interface GatewayServerDeps {
   readonly link: CatalogLink;
   readonly deletes: DeleteStreamDeps;
   readonly creates: CreateStreamDeps;
+  readonly crossOrigin: CrossOrigin;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -77,7 +79,7 @@ export class GatewayServer {
     this.#deps = deps;
     const { settings, clock, metrics, logger } = deps;
     const { connectTimeoutMs, idleTimeoutMs } = settings;
-    this.#answers = new Answers(metrics);
+    this.#answers = new Answers(metrics, deps.crossOrigin);
     this.#connections = new ClientConnections(clock);
     this.#forwarder = new Forwarder({
       clock,
@@ -143,6 +145,7 @@ export class GatewayServer {
   #take(req: IncomingMessage, res: ServerResponse, expectsContinue: boolean): void {
     const { clock, metrics, logger } = this.#deps;
     const startMs = clock.monotonicMs();
+    normalizeHead(req);
     removeHopByHop(req.headers);
     addForwarded(req);
     const { method = '', url: target = '', headers, socket } = req;
@@ -168,7 +171,11 @@ export class GatewayServer {
 
   async #execute(exchange: Exchange): Promise<void> {
     const { route } = exchange;
-    const { link, settings, metrics, pools, clock } = this.#deps;
+    const { link, settings, metrics, pools, clock, crossOrigin } = this.#deps;
+    const { origin } = exchange.req.headers;
+    // This comes first, because no time may pass between a decision and the counting of its write.
+    if (origin !== undefined && route.kind !== 'own') await crossOrigin.learn(origin);
+    if (exchange.res.destroyed) return;
     const knowledge = link.knowledge();
     const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
@@ -339,6 +346,7 @@ export class GatewayServer {
       return;
     }
     const { pools, settings, metrics } = this.#deps;
+    normalizeHead(req);
     addForwarded(req);
     const { method = '', url: target = '', headers } = req;
     const decision = this.#decide(routeOf({ method, target, headers }));

@@ -18,7 +18,7 @@ const HOP_BY_HOP = new Set([
   'trailer',
   'upgrade',
   'http2-settings',
-  // The gateway answers it, when the node is ready for the body.
+  // The gateway answers it, when it has decided to forward the request.
   'expect',
 ]);
 
@@ -27,6 +27,27 @@ const FRAMING = new Set(['transfer-encoding', 'content-length', 'host']);
 
 /** The headers with which a request offers another protocol. */
 const OFFER = new Set(['upgrade', 'http2-settings', 'connection']);
+
+/** Only a plain host and port. Readers disagree about where any other authority ends. */
+const ABSOLUTE_TARGET = /^https?:\/\/([\w.:[\]-]+)(?:\/|(?=\?)|$)/i;
+/** Parseable reads one value of each of these headers. */
+const SINGLE_VALUED = /^x-(?:p-|api-key$|amz-firehose-)/;
+
+/** Changes the request. An absolute URL becomes a path and a `Host`, and a header that is repeated with one value counts once. */
+export function normalizeHead(req: IncomingMessage): void {
+  const { url = '', headers } = req;
+  const absolute = url.startsWith('/') ? null : ABSOLUTE_TARGET.exec(url);
+  if (absolute !== null) {
+    req.url = `/${url.slice(absolute[0].length)}`;
+    headers.host = absolute[1];
+  }
+  for (const name in headers) {
+    // Node joins repeated headers with commas.
+    if (!headers[name]?.includes(',') || !SINGLE_VALUED.test(name)) continue;
+    const [first, ...others] = req.headersDistinct[name] ?? [];
+    if (others.every((other) => other === first)) headers[name] = first;
+  }
+}
 
 /** Changes the headers. Values of earlier proxies are kept and extended. */
 export function addForwarded({ headers, socket: { remoteAddress } }: IncomingMessage): void {

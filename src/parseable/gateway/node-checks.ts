@@ -3,7 +3,7 @@
  * the start of a shutdown. Because of these checks, no event has to be risked to find out whether a node is back.
  */
 import { sleep, type Clock } from '../../shared/clock.js';
-import { HttpFailure, type HttpPort } from '../http-call.js';
+import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from '../http-call.js';
 import type { Pools } from './options.js';
 import type { Upstream } from './upstreams.js';
 
@@ -25,26 +25,32 @@ export async function checkNodes(pools: Pools, deps: NodeCheckDeps, signal: Abor
       while (true) {
         await sleep(deps.clock, CHECK_EVERY_MS, signal);
         if (signal.aborted) return;
-        // A node without an alternative gets all requests anyway. It is checked only to notice its return.
-        if (upstreams.length > 1 || upstream.isDown) await check(upstream, deps, signal);
+        // A node without an alternative gets all requests anyway. It is checked only after a failure.
+        const isSuspect = upstream.isDown || upstream.recentErrors(deps.clock.monotonicMs()) > 0;
+        if (upstreams.length > 1 || isSuspect) await check(upstream, deps, signal);
       }
     }),
   );
   await Promise.all(loops);
 }
 
-async function check(
+/** Rejects with HttpFailure, or with the signal's reason. */
+export function askLiveness(
   upstream: Upstream,
-  { http, clock, timeoutMs }: NodeCheckDeps,
+  { http, timeoutMs }: NodeCheckDeps,
   signal: AbortSignal,
-): Promise<void> {
-  const sentAtMs = clock.monotonicMs();
+  more: HttpHeaders = {},
+): Promise<HttpAnswer> {
   const url = `${upstream.url}/api/v1/liveness`;
+  const headers = { ...HEADERS, ...more };
+  return http.call({ method: 'GET', url, headers, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX }, signal);
+}
+
+async function check(upstream: Upstream, deps: NodeCheckDeps, signal: AbortSignal): Promise<void> {
+  const { clock } = deps;
+  const sentAtMs = clock.monotonicMs();
   try {
-    const { status } = await http.call(
-      { method: 'GET', url, headers: HEADERS, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX },
-      signal,
-    );
+    const { status } = await askLiveness(upstream, deps, signal);
     // A proxy in front of the node may hide the page with 401 or 404. That says nothing against the node.
     if (status < 500) upstream.checkPassed(sentAtMs);
     else upstream.checkFailed(`the liveness check got status ${status}`, clock.monotonicMs());

@@ -55,6 +55,7 @@ export class NodeConnections {
 
 /** Carries one request at a time. If its socket has been closed, the next request opens a new one before anything is sent. */
 export class NodeConnection {
+  /** The node has closed the connection, or may be about to. */
   isClosedByNode = false;
   readonly #client: Client;
   #socket: Socket | undefined;

@@ -39,6 +39,11 @@ export interface Refusal {
   readonly retryAfterMs?: number;
 }
 
+export function lateBodyRefusal(what: string): Refusal {
+  const error = `the body of the request did not arrive in time: there was ${what}`;
+  return { status: 504, reason: 'NODE_TIMEOUT', error };
+}
+
 /** The body: one line of JSON. */
 export function refusalBody({ reason, error, stream, state, facts }: Refusal): string {
   const tenant = stream === undefined || stream.tenant === '' ? {} : { tenant: stream.tenant };

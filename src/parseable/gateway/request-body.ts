@@ -15,6 +15,7 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
   readonly #steps: Step[] = [];
   #take: ((step: Step) => void) | undefined;
   #isDiscarded = false;
+  #onProgress: (() => void) | undefined;
 
   constructor(req: IncomingMessage) {
     this.#req = req;
@@ -25,14 +26,14 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
     return this.#steps.length > 0;
   }
 
-  /** Nothing is read before this call. */
-  start(onChunk: () => void): void {
-    this.#req
-      .on('data', (value: Buffer) => {
-        onChunk();
-        this.#offer({ done: false, value });
-      })
-      .on('end', () => this.#offer({ done: true, value: undefined }));
+  /** Nothing is read before the first call. `onProgress` runs for each chunk and for the end, until a later call replaces it. */
+  start(onProgress: () => void): void {
+    if (this.#onProgress === undefined) {
+      this.#req
+        .on('data', (value: Buffer) => this.#receive({ done: false, value }))
+        .on('end', () => this.#receive({ done: true, value: undefined }));
+    }
+    this.#onProgress = onProgress;
   }
 
   /** Some clients read the answer only after they have sent everything. */
@@ -52,6 +53,11 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
 
   [Symbol.asyncIterator](): this {
     return this;
+  }
+
+  #receive(step: Step): void {
+    this.#onProgress?.();
+    this.#offer(step);
   }
 
   #offer(step: Step): void {

@@ -11,7 +11,7 @@
  *   `X-P-Stream`. Amazon Firehose names it inside another header, which replaces the first one. Such an event counts
  *   for both names.
  * - A POST to an unknown path is an event if it names a stream. Later versions of Parseable add such paths, for example
- *   for Prometheus remote write.
+ *   for Prometheus remote write. A query is never an event.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { listAt, type StreamList } from './list-filter.js';
@@ -33,6 +33,7 @@ export type Route =
       readonly writes: boolean;
       readonly setsRetention?: true;
       readonly removesRetention?: true;
+      readonly removesHotTier?: true;
     }
   /** Parseable's liveness and readiness pages, which load balancers ask. */
   | { readonly kind: 'health' }
@@ -62,6 +63,8 @@ const QUERY_NODE_CALLS = new Set(
     ' ',
   ),
 );
+/** A path with such a segment is a query, below whatever prefix. Prometheus's API accepts its reads by POST too. */
+const QUERY_SEGMENT = /^(?:query(?:_\w+)?|\w+_query|series|labels?|metadata|read|search)$/;
 const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** `[]` with some white space. The shortest rule, `[["","delete","1d"]]`, has 20 bytes. */
 const EMPTY_RETENTION_BYTES_MAX = 8;
@@ -70,12 +73,15 @@ const DECODINGS_MAX = 5;
 
 export function routeOf(head: RequestHead): Route {
   const { target } = head;
-  if (!target.startsWith('/')) return ambiguous('the request target must be a path that begins with /');
+  if (!target.startsWith('/'))
+    return ambiguous('the request target must be a path that begins with /, or a plain HTTP URL');
   if (/[#\s]/.test(target)) return ambiguous('the request target holds a # or a space');
   const query = target.indexOf('?');
   const path = query === -1 ? target : target.slice(0, query);
   const segments = path.slice(1).split('/').map(decodeOnce);
   const read = strictRoute(head, segments);
+  // A browser sends the request itself, and can read its refusal, only if the preflight succeeds.
+  if (head.method === 'OPTIONS' && read?.kind === 'detail') return OTHER;
   if (read !== undefined) return read;
   if (looksIntercepted(path))
     return ambiguous(
@@ -85,7 +91,9 @@ export function routeOf(head: RequestHead): Route {
   return namesStream && !isQueryNodeCall(segments) ? eventsByHeader(head) : OTHER;
 }
 
-function isQueryNodeCall([first, second, third]: readonly (string | undefined)[]): boolean {
+function isQueryNodeCall(segments: readonly (string | undefined)[]): boolean {
+  if (segments.some((segment) => QUERY_SEGMENT.test(segment ?? ''))) return true;
+  const [first, second, third] = segments;
   return first === 'api' && (second === 'prism' || QUERY_NODE_CALLS.has(third ?? ''));
 }
 
@@ -148,6 +156,7 @@ function detailRoute(
   if (below[0]?.toLowerCase() === 'sync') return { kind: 'internal' };
   const writes = !READS.has(head.method);
   const route = { kind: 'detail', stream: { tenant: tenantOf(head), name }, writes } as const;
+  if (head.method === 'DELETE' && below.join('/') === 'hottier') return { ...route, removesHotTier: true };
   const isRetention = below[0]?.trim().toLowerCase() === 'retention';
   if (!writes || !isRetention) return route;
   return head.method === 'PUT' && below.length === 1 && isTiny(head)

@@ -7,6 +7,8 @@
  *   refuses events.
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
+ * - An error that the request itself may have caused never marks a node as down. For a while it counts as a request in flight.
+ *   A node that fails quickly therefore looks busy instead of idle, and a client's bad events weigh on all nodes alike.
  */
 import { rootCertificates } from 'node:tls';
 import type { Logger } from '../../shared/logger.js';
@@ -16,6 +18,7 @@ import { NodeConnections } from './node-connections.js';
 const REST = { initialMs: 1_000, maxMs: 30_000 };
 /** One failed request marks a node as down until the next check. That alone is no outage. */
 const OUTAGE_AFTER_MS = 3_000;
+const ERROR_HALF_LIFE_MS = 5_000;
 
 export interface NodeAddress {
   readonly protocol: string;
@@ -46,6 +49,7 @@ export class Upstream {
   #failedAtMs = -Infinity;
   #rests = 0;
   #restsUntilMs = -Infinity;
+  #errors = { weight: 0, atMs: -Infinity };
 
   constructor(url: string, { ca, logger }: UpstreamOptions) {
     const { origin, protocol, hostname, port, pathname } = new URL(url);
@@ -75,6 +79,20 @@ export class Upstream {
   sickness(nowMs: number): 0 | 1 | 2 {
     if (this.#isDown) return 2;
     return nowMs < this.#restsUntilMs ? 1 : 0;
+  }
+
+  /** Parseable answers some bad events with 500, and closes the connection after some bad headers. A sick node does the same. */
+  countError(nowMs: number): void {
+    this.#errors = { weight: this.#errorWeight(nowMs) + 1, atMs: nowMs };
+  }
+
+  recentErrors(nowMs: number): number {
+    return Math.round(this.#errorWeight(nowMs));
+  }
+
+  #errorWeight(nowMs: number): number {
+    const { weight, atMs } = this.#errors;
+    return weight * 2 ** ((atMs - nowMs) / ERROR_HALF_LIFE_MS);
   }
 
   /** A node that shuts down still answers the requests that it had begun. Only a request after the failure counts. */
@@ -147,5 +165,9 @@ export class UpstreamPool {
 }
 
 function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
-  return (one.sickness(nowMs) - other.sickness(nowMs) || one.inFlight - other.inFlight) < 0;
+  return (one.sickness(nowMs) - other.sickness(nowMs) || loadOf(one, nowMs) - loadOf(other, nowMs)) < 0;
+}
+
+function loadOf(upstream: Upstream, nowMs: number): number {
+  return upstream.inFlight + upstream.recentErrors(nowMs);
 }

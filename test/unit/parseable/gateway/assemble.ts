@@ -2,6 +2,7 @@
 import type { CatalogClient } from '../../../../src/parseable/gateway/catalog-calls.js';
 import { Caller } from '../../../../src/parseable/gateway/caller.js';
 import { CatalogLink } from '../../../../src/parseable/gateway/catalog-link.js';
+import { CrossOrigin } from '../../../../src/parseable/gateway/cross-origin.js';
 import { notReadyBecause } from '../../../../src/parseable/gateway/decide.js';
 import { GatewayMetrics } from '../../../../src/parseable/gateway/gateway-metrics.js';
 import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.js';
@@ -107,6 +108,7 @@ export async function assembleGateway(
     link,
     deletes: { ...shared, gracePeriodMs: all.gracePeriodMs },
     creates: shared,
+    crossOrigin: new CrossOrigin({ http, pool: pools.query, clock: systemClock, logger, timeoutMs: 10_000 }),
     metrics: new GatewayMetrics(() => ({
       requestsInFlight: server.requestsInFlight,
       writesInFlight: link.writesInFlight,

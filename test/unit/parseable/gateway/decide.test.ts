@@ -6,7 +6,7 @@ import {
   type Knowledge,
   type Rules,
 } from '../../../../src/parseable/gateway/decide.js';
-import type { Route } from '../../../../src/parseable/gateway/route.js';
+import { routeOf, type Route } from '../../../../src/parseable/gateway/route.js';
 import type { NameState } from '../../../../src/parseable/gateway/stream-states.js';
 
 const WEB = { tenant: '', name: 'web' };
@@ -21,6 +21,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   detail: { kind: 'detail', stream: WEB, writes: false },
   change: { kind: 'detail', stream: WEB, writes: true },
   removal: { kind: 'detail', stream: WEB, writes: true, removesRetention: true },
+  hotTier: routeOf({ method: 'DELETE', target: '/api/v1/logstream/web/hottier', headers: {} }),
   list: { kind: 'list', list: { method: 'GET', path: 'api/v1/logstream', streamOf: () => undefined } },
   internal: { kind: 'internal' },
   other: { kind: 'other' },
@@ -59,6 +60,7 @@ describe('decide', () => {
   it.each([
     // What, state unknown, no entry, DELETED, PURGING, PURGED and fenced
     ['removal', 'to query', 'to query', 'to query', 'to query', 'to query'],
+    ['hotTier', '503 STATE_UNKNOWN', 'to query', 'to query', '410 STREAM_PURGING', '503 STREAM_FENCED'],
     ['events', 'to ingest', 'to ingest', '410 STREAM_DELETED', '410 STREAM_PURGING', '503 STREAM_FENCED'],
     ['create', '503 STATE_UNKNOWN', 'create', 'create', 'create', 'create'],
     [

@@ -189,7 +189,11 @@ describe('sexton parseable gateway', () => {
       prefix: 'web/',
     });
     expect(await post(port)).toMatchObject({ status: 200 });
-    expect(await change(port, 'DELETE')).toMatchObject({ status: 200, body: 'log stream web deleted' });
+    const url = `http://127.0.0.1:${port}/api/v1/logstream/web`;
+    expect(await call(port, 'DELETE', url, { headers: { authorization: EDITOR } })).toMatchObject({
+      status: 200,
+      body: 'log stream web deleted',
+    });
     expect(await post(port)).toMatchObject({ status: 410 });
     expect(await change(port, 'DELETE')).toMatchObject({ status: 200 });
     expect(await change(port, 'PUT')).toMatchObject({ status: 409 });

@@ -46,6 +46,31 @@ describe('the choice of a node', () => {
     expect(chosen(6_000)).toBe('aabb');
   });
 
+  it('gives a node that keeps failing few requests although the other is busy, and takes it back', () => {
+    const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
+    b.inFlight = 8;
+    let failed = 0;
+    for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
+      if (pool.next(nowMs) !== a) continue;
+      a.countError(nowMs);
+      failed += 1;
+    }
+    expect(failed).toBeLessThan(100);
+    b.inFlight = 0;
+    expect([chosen(60_000), chosen(90_000)]).toEqual(['bbbb', 'aabb']);
+  });
+
+  it.each([2, 3, 50])('shares the good events evenly when one request in %i is bad', (period) => {
+    const { pool, a } = poolOf('a:1', 'b:1');
+    const good: boolean[] = [];
+    for (let at = 0; at < 6_000; at++) {
+      const node = pool.next(at * 10);
+      if (at % period === 0) node?.countError(at * 10);
+      else good.push(node === a);
+    }
+    expect(good.filter(Boolean).length / good.length).toBeCloseTo(0.5, 1);
+  });
+
   it('prefers a resting node to one that is down, and tries each node once when all are down', () => {
     const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
     a.requestFailed('503', 0);
@@ -71,6 +96,21 @@ describe('an outage', () => {
 });
 
 describe('the liveness checks', () => {
+  it('decide whether a single node is down after an error', async () => {
+    const node = await fakeNode();
+    node.aboutFault = { kind: 'status', status: 502 };
+    const { pool, a } = poolOf(node.url);
+    const clock = new VirtualClock();
+    const ending = new AbortController();
+    const deps = { http: memoryHttp([node], clock), clock, timeoutMs: 2_000 };
+    const checking = checkNodes({ ingest: pool, query: pool }, deps, ending.signal);
+    a.countError(clock.monotonicMs());
+    await clock.advance(1_500);
+    ending.abort();
+    await checking;
+    expect(a.isDown).toBe(true);
+  });
+
   it.each<Fault>([{ kind: 'status', status: 503 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
     'notice a node with the fault $kind, and its return, without any request of a client',
     async (fault) => {
