@@ -15,7 +15,7 @@
  *                                                     accept its requests nevertheless
  *   SEXTON_TEST_PARSEABLE_CONTROL                     a shell command that gets a verb and a node's URL: `start` (with the
  *                                                     P_PASSWORD that it is given), `stop` (SIGTERM; returns when the node is
- *                                                     gone, or was not running), `freeze` (SIGSTOP) and `thaw`
+ *                                                     gone, or was not running), `kill` (SIGKILL), `freeze` (SIGSTOP) and `thaw`
  *   SEXTON_TEST_PARSEABLE_SPARE_INGEST=http://ingest-3:8000   a further ingest node for that command, not running yet
  *   SEXTON_TEST_PARSEABLE_UPLOAD_DEADLINE=2m          of the helper (default: its own)
  *   SEXTON_TEST_PARSEABLE_SWEEP_AFTER=3m,6m           of the nodes (default)
@@ -38,8 +38,9 @@ import { firstLook } from './scenarios/first-look.js';
 import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './scenarios/gateway.js';
 import { gatewayHold, guardScenarios } from './scenarios/guards.js';
 import { healthyDelete } from './scenarios/healthy-delete.js';
-import { ingestDown, ingestKilled, queryKilled } from './scenarios/node-outage.js';
-import { helperKilled, leaderKilled } from './scenarios/process-deaths.js';
+import { leaderKilled } from './scenarios/leader-killed.js';
+import { ingestKilled, queryKilled } from './scenarios/node-outage.js';
+import { partsAway } from './scenarios/parts-away.js';
 import { recreated } from './scenarios/reborn.js';
 import { residue, staleNode } from './scenarios/residue.js';
 import { routineWork } from './scenarios/routine-work/routine-work.js';
@@ -74,14 +75,14 @@ const SCENARIOS: readonly Scenario[] = [
   checkHostname,
   checkDangling,
   ingestKilled,
-  ingestDown,
   queryKilled,
-  helperKilled,
   leaderKilled,
+  partsAway('distributed'),
   ...guardScenarios('distributed'),
   routineWork,
   standalone,
   standaloneHelperAway,
+  partsAway('standalone'),
   ...guardScenarios('standalone'),
 ];
 
@@ -101,13 +102,14 @@ function skipped(scenario: Scenario, why: string): Outcome {
 
 /** Undefined: the world has all that the scenario needs. */
 function lacking({ needs = [] }: Scenario, { deployment }: World): string | undefined {
-  const { switches, oddStarts, control } = deployment;
+  const { switches, oddStarts, control, spareIngestUrl } = deployment;
   const given = {
     'ingest switch': [switches.ingest, 'STOP_INGEST and SEXTON_TEST_PARSEABLE_START_INGEST'],
     'query switch': [switches.query, 'STOP_QUERY and SEXTON_TEST_PARSEABLE_START_QUERY'],
     'renamed start': [oddStarts?.renamed, 'START_INGEST_RENAMED'],
     'earlier start': [oddStarts?.earlier, 'START_INGEST_EARLIER'],
-    'node control': [control, 'CONTROL and SEXTON_TEST_PARSEABLE_SPARE_INGEST'],
+    'node control': [control, 'CONTROL'],
+    'spare node': [spareIngestUrl, 'SPARE_INGEST'],
   } as const;
   const lacked = needs.find((need) => (need === 'nginx' ? !hasNginx() : given[need][0] === undefined));
   if (lacked === 'nginx') return "put 'nginx' on PATH";

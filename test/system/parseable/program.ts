@@ -59,6 +59,10 @@ export class Background {
     this.#exited = exited.promise;
   }
 
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
+  }
+
   /** As a crash: nothing is put in order. */
   async kill(): Promise<void> {
     this.#child?.kill('SIGKILL');

@@ -22,14 +22,6 @@ export interface NodeSwitch {
 /** `renamed`: with another host name. `earlier`: with a clock that is at least four days behind. */
 export type OddStart = 'renamed' | 'earlier';
 
-/** What `routine-work` needs. */
-export interface NodeControl {
-  /** A shell command that gets a verb and the URL of a node. `main.ts` describes the verbs. */
-  readonly command: string;
-  /** An ingest node that the command can start, and that is not running. */
-  readonly spareIngestUrl: string;
-}
-
 /** One bucket and the Parseable nodes that write to it. */
 export interface Deployment {
   readonly kind: 'distributed' | 'standalone';
@@ -43,7 +35,10 @@ export interface Deployment {
   readonly switches: Readonly<Record<SwitchedNode, NodeSwitch | undefined>>;
   /** Further commands that start the last ingest node. */
   readonly oddStarts?: Readonly<Record<OddStart, string | undefined>>;
-  readonly control?: NodeControl | undefined;
+  /** A shell command that gets a verb and the URL of a node. `main.ts` describes the verbs. */
+  readonly control: string | undefined;
+  /** An ingest node that this command can start, and that is not running. */
+  readonly spareIngestUrl?: string | undefined;
 }
 
 export interface Settings {
@@ -89,6 +84,8 @@ export function readSettings(env: Environment, scenarioNames: readonly string[])
   const credentials = { username: value('P_USERNAME') ?? '', password: value('P_PASSWORD') ?? '' };
   const uploadDeadline = value(`${PREFIX}_UPLOAD_DEADLINE`);
   const sweepAfter = value(`${PREFIX}_SWEEP_AFTER`) ?? SWEEP_AFTER;
+  const control = value(`${PREFIX}_CONTROL`);
+  const spare = value(`${PREFIX}_SPARE_INGEST`);
   return {
     distributed:
       missing.distributed === ''
@@ -99,7 +96,8 @@ export function readSettings(env: Environment, scenarioNames: readonly string[])
             credentials,
             store: resolveS3Config({}, env),
             switches: { ingest: nodeSwitch(env, 'INGEST'), query: nodeSwitch(env, 'QUERY') },
-            control: nodeControl(env),
+            control,
+            spareIngestUrl: spare && nodeUrl(`${PREFIX}_SPARE_INGEST`, spare),
             oddStarts: {
               renamed: value(`${PREFIX}_START_INGEST_RENAMED`),
               earlier: value(`${PREFIX}_START_INGEST_EARLIER`),
@@ -115,6 +113,7 @@ export function readSettings(env: Environment, scenarioNames: readonly string[])
             credentials,
             store: resolveS3Config({ bucket: value(`${PREFIX}_STANDALONE_BUCKET`) }, env),
             switches: { ingest: undefined, query: undefined },
+            control,
           }
         : undefined,
     missing,
@@ -139,11 +138,6 @@ function nodeSwitch(env: Environment, node: Uppercase<SwitchedNode>): NodeSwitch
   if (stop !== undefined && start !== undefined) return { stop, start };
   const [set, unset] = stop === undefined ? ['START', 'STOP'] : ['STOP', 'START'];
   throw new Error(`${PREFIX}_${set}_${node} is set and ${PREFIX}_${unset}_${node} is not; set both`);
-}
-
-function nodeControl(env: Environment): NodeControl | undefined {
-  const [command, spare] = [env[`${PREFIX}_CONTROL`], env[`${PREFIX}_SPARE_INGEST`]];
-  return command && spare ? { command, spareIngestUrl: nodeUrl(`${PREFIX}_SPARE_INGEST`, spare) } : undefined;
 }
 
 /** In the spelling that the helper uses for node ids. */

@@ -7,6 +7,7 @@ import { say, untilTrue, Wrong } from './waiting.js';
 import type { World } from './world.js';
 
 const READY_WITHIN_MS = 120_000;
+const ALARM_KINDS = new Set(['INGEST_NODE_DOWN', 'HELPER_GONE', 'GATEWAY_GONE', 'PURGE_OVERDUE']);
 
 export interface Scenario {
   readonly name: string;
@@ -16,7 +17,13 @@ export interface Scenario {
   /** `first` and `alone` have the deployment to themselves: they change what others would see. */
   readonly turn: 'first' | 'beside others' | 'alone';
   /** What it needs beyond the deployment. */
-  readonly needs?: readonly (`${SwitchedNode} switch` | `${OddStart} start` | 'node control' | 'nginx')[];
+  readonly needs?: readonly (
+    | `${SwitchedNode} switch`
+    | `${OddStart} start`
+    | 'node control'
+    | 'spare node'
+    | 'nginx'
+  )[];
   /** Throws what is wrong. */
   readonly run: (stage: Stage) => Promise<void>;
 }
@@ -91,6 +98,14 @@ export class Stage {
       },
       () => seen,
     );
+  }
+
+  /** The alarms about Parseable and about purges that wait for it, as `KIND: message`. */
+  async alarms(): Promise<string[]> {
+    const { alarms } = await this.world.client.leaderStatus();
+    return alarms
+      .filter(({ kind }) => ALARM_KINDS.has(kind))
+      .map(({ kind, message }) => `${kind}: ${message}`);
   }
 
   /** `sexton status` shows an alarm of that kind with these words. */

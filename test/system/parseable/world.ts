@@ -1,6 +1,6 @@
 /**
  * What the scenarios of one deployment share: its Parseable nodes, which run already, and beside them three `serve`
- * processes on the same bucket, the helper, and before a distributed deployment the gateway. All of it is ended afterwards, and
+ * processes on the same bucket, the helper, and the gateway. All of it is ended afterwards, and
  * what the scenarios left in Parseable is removed.
  */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { SextonClient, SextonError } from '../../../src/client/index.js';
 import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
 import { ParseableBucket } from './bucket.js';
 import { ParseableNode } from './parseable-node.js';
-import { Background, runProgram } from './program.js';
+import { Background, runProgram, runShell } from './program.js';
 import type { Deployment, Settings } from './settings.js';
 import { say, untilTrue } from './waiting.js';
 import type { Ran } from '../../support/run-process.js';
@@ -26,7 +26,10 @@ const START_WITHIN_MS = 60_000;
 const GATEWAY_GRACE = '30s';
 /** The shortest that the helper takes. */
 const MISSING_AFTER = '60s';
+/** Short, so that an outage can show that the helper's sessions outlast it. */
+export const HELPER_TTL_MS = 20_000;
 
+export type ControlVerb = 'start' | 'stop' | 'kill' | 'freeze' | 'thaw';
 type Parts = Pick<World, 'cluster' | 'helper' | 'gateway'>;
 
 export class World {
@@ -39,8 +42,7 @@ export class World {
   cluster: LocalCluster;
   client: SextonClient;
   helper: Background;
-  /** Undefined: the deployment is a standalone one. */
-  gateway: { readonly process: Background; readonly node: ParseableNode } | undefined;
+  gateway: { readonly process: Background; readonly node: ParseableNode };
   readonly #directory: string;
   readonly #streams = new Set<string>();
 
@@ -58,7 +60,7 @@ export class World {
     this.#directory = directory;
   }
 
-  /** With a leader, a helper that has its sessions and, where there is one, a gateway that lets writes through. */
+  /** With a leader, a helper that has its sessions and a gateway that lets writes through. */
   static async open(settings: Settings, deployment: Deployment): Promise<World> {
     const directory = await mkdtemp(join(tmpdir(), `sexton-parseable-${deployment.kind}-`));
     const world = new World(settings, deployment, await partsOf(settings, deployment, directory), directory);
@@ -81,13 +83,20 @@ export class World {
     return runProgram([...args, `--endpoints=${this.cluster.endpoints.join()}`], process.env);
   }
 
+  /** Acts on the process of a Parseable node. */
+  control(verb: ControlVerb, url: string, credentials = this.deployment.credentials): Promise<void> {
+    const { control } = this.deployment;
+    if (control === undefined) throw new Error('the scenario needs a command that controls the nodes');
+    return runShell(`${control} ${verb} ${url}`, withCredentials(credentials));
+  }
+
   async saveBackup(): Promise<void> {
     mustSucceed('backup save', await this.program('backup', 'save', join(this.#directory, BACKUP_FILE)));
   }
 
   /** Ends all of Sexton, loses its data directories, and starts it again from the saved backup. */
   async restoreBackup(): Promise<void> {
-    await this.gateway?.process.stop();
+    await this.gateway.process.stop();
     await this.helper.stop();
     this.client.close();
     await this.cluster.stop();
@@ -122,7 +131,7 @@ export class World {
         say(`${this.deployment.kind}: ${what}: ${(error as Error).message}`);
       }
     };
-    await attempt('ending the gateway', async () => this.gateway?.process.stop());
+    await attempt('ending the gateway', () => this.gateway.process.stop());
     await attempt('ending the helper', () => this.helper.stop());
     this.client.close();
     await attempt('ending the cluster', () => this.cluster.stop());
@@ -154,13 +163,9 @@ export class World {
       );
     });
     this.helper.start();
-    await untilTrue('the helper has a session for each node that takes events in', START_WITHIN_MS, () =>
-      this.#hasSessions(),
-    );
-    this.gateway?.process.start();
-    const { gateway } = this;
-    if (gateway !== undefined)
-      await untilTrue('the gateway lets writes through', START_WITHIN_MS, () => isReady(gateway.node.url));
+    await untilTrue('the helper has a session for each node', START_WITHIN_MS, () => this.#hasSessions());
+    this.gateway.process.start();
+    await untilTrue('the gateway lets writes through', START_WITHIN_MS, () => isReady(this.gateway.node.url));
   }
 
   /** The helper looks for streams that Parseable made by itself, and may be faster than a sweep. */
@@ -176,7 +181,7 @@ export class World {
       throw new Error(`the helper has ended: ${await readFile(this.helper.logFile, 'utf8')}`);
     const open = new Set<string>();
     for await (const { nodeId, state } of this.client.sessions.list()) if (state === 'OPEN') open.add(nodeId);
-    return this.ingest.every(({ url }) => open.has(url));
+    return this.nodes.every(({ url }) => open.has(url));
   }
 
   async #remove(stream: string): Promise<void> {
@@ -252,6 +257,7 @@ export function helperOf(
     [
       ...['parseable', 'sync', `--endpoints=${endpoints}`, ...nodes, ...deadline, '--output=json'],
       `--missing-after=${MISSING_AFTER}`,
+      `--session-ttl=${HELPER_TTL_MS / 1_000}s`,
     ],
     withCredentials(credentials),
     join(directory, 'helper.log'),
@@ -263,7 +269,6 @@ async function gatewayOf(
   endpoints: string,
   directory: string,
 ): Promise<World['gateway']> {
-  if (deployment.kind === 'standalone') return undefined;
   const [port = 0] = await freePorts(HOST, 1);
   return {
     process: gatewayProcess(deployment, endpoints, port, join(directory, 'gateway.log')),
@@ -272,15 +277,18 @@ async function gatewayOf(
 }
 
 export function gatewayProcess(
-  { queryUrl, ingestUrls, credentials }: Deployment,
+  { kind, queryUrl, ingestUrls, credentials }: Deployment,
   endpoints: string,
   port: number,
   logFile: string,
 ): Background {
+  const nodes =
+    kind === 'standalone' ? [`--node=${queryUrl}`] : [`--ingest=${ingestUrls.join()}`, `--query=${queryUrl}`];
   return new Background(
     [
       ...['parseable', 'gateway', `--endpoints=${endpoints}`, `--listen=${HOST}:${port}`],
-      ...[`--ingest=${ingestUrls.join()}`, `--query=${queryUrl}`, `--grace-period=${GATEWAY_GRACE}`],
+      ...nodes,
+      `--grace-period=${GATEWAY_GRACE}`,
     ],
     withCredentials(credentials),
     logFile,

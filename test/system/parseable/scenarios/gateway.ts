@@ -21,7 +21,7 @@ const EVENTS_IN_REQUEST = 10;
 const RECOVERED_WITHIN_MS = 120_000;
 
 async function run(stage: Stage): Promise<void> {
-  const node = gatewayOf(stage);
+  const { node } = stage.world.gateway;
   const stream = stage.stream();
   const created = await node.create(stream.name);
   stage.must(created === 200, `PUT through the gateway must create ${stream.name}; it answers ${created}`);
@@ -45,7 +45,6 @@ async function run(stage: Stage): Promise<void> {
   });
   await stream.untilPurged();
   await stream.mustBePurged();
-  // Query nodes are still made to forget the name, by the delete that would also empty its next incarnation.
   const late = await node.ingest(stream.name, eventsOf(stream.name, 1));
   stage.must(
     late === NOT_YET,
@@ -66,7 +65,7 @@ async function run(stage: Stage): Promise<void> {
 }
 
 async function rest(stage: Stage): Promise<void> {
-  const node = gatewayOf(stage);
+  const { node } = stage.world.gateway;
   const stream = stage.stream();
   const created = await node.create(stream.name);
   stage.must(created === 200, `PUT through the gateway must create ${stream.name}; it answers ${created}`);
@@ -77,7 +76,7 @@ async function rest(stage: Stage): Promise<void> {
 }
 
 async function withoutMajority(stage: Stage): Promise<void> {
-  const node = gatewayOf(stage);
+  const { node } = stage.world.gateway;
   const [stream, deleted, unknown, refused] = [
     stage.stream(),
     stage.stream(),
@@ -141,7 +140,7 @@ async function withoutMajority(stage: Stage): Promise<void> {
 }
 
 async function consoleLists(stage: Stage): Promise<void> {
-  const node = gatewayOf(stage);
+  const { node } = stage.world.gateway;
   const [deleted, kept] = await Promise.all([stage.filledStream(EVENTS), stage.filledStream(EVENTS)]);
   const mustList = async (
     lister: ParseableNode,
@@ -162,11 +161,6 @@ async function consoleLists(stage: Stage): Promise<void> {
   await mustList(stage.world.query, deleted.name, 3, 'in its grace period');
   await mustList(node, kept.name, 3, "after another stream's delete");
   stage.note('the deleted stream is in 0 of 3 lists, and in 3 without the gateway; the other one is in 3');
-}
-
-function gatewayOf({ world }: Stage): ParseableNode {
-  if (world.gateway === undefined) throw new Error('the scenario needs a gateway');
-  return world.gateway.node;
 }
 
 export const gateway: Scenario = {

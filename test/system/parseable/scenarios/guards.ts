@@ -94,7 +94,6 @@ async function restore(stage: Stage): Promise<void> {
 
 async function heldAtGateway(stage: Stage): Promise<void> {
   const { gateway, client, query } = stage.world;
-  stage.must(gateway !== undefined, 'the scenario needs a gateway');
   const { name } = stage.stream();
   const expect = async (what: string, status: number, call: Promise<number>): Promise<void> => {
     const answered = await call;

@@ -1,6 +1,6 @@
 /**
- * Deletes while a Parseable node is down. Nothing is purged before an ingest node is back and has forgotten; a query node
- * uploads nothing of a stream and holds nothing up.
+ * Deletes while a Parseable node is down. No object is deleted before an ingest node is back and has forgotten the stream. A query
+ * node delays only PURGED.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seconds, type Scenario, type Stage } from '../stage.js';
@@ -10,8 +10,6 @@ import { untilTrue } from '../waiting.js';
 const ON_EACH = 50;
 const DOWN_MS = 60_000;
 const MINUTE_MS = 60_000;
-/** The helper tries the query node again within a minute, and then the ingest node. */
-const ASKED_WITHIN_MS = 3 * MINUTE_MS;
 /** Parseable turns staged events into parquet at each full minute, and uploads half a minute later. */
 const BEFORE_MINUTE_MS = 10_000;
 const AFTER_MINUTE_MS = 8_000;
@@ -30,11 +28,7 @@ async function deletedWhileDown(stage: Stage, stream: TestStream): Promise<void>
   await stage.whileDown('ingest', async () => {
     await stream.delete();
     await stream.mustWaitUntil(Date.now() + DOWN_MS, before, `while ${url} is down`);
-    const waiting = (await stream.purge())?.waitingNodeIds ?? [];
-    stage.must(
-      waiting.includes(url),
-      `the purge must name ${url}; it waits for ${waiting.join() || 'nobody'}`,
-    );
+    await stage.mustAlarm('INGEST_NODE_DOWN', url);
   });
   const backMs = Date.now();
   const purged = await stream.untilPurged();
@@ -58,17 +52,6 @@ export const ingestKilled: Scenario = {
   },
 };
 
-export const ingestDown: Scenario = {
-  name: 'ingest-down',
-  about: 'an ingest node that has uploaded everything is down during the delete',
-  kind: 'distributed',
-  turn: 'alone',
-  needs: ['ingest switch'],
-  run: async (stage) => {
-    await deletedWhileDown(stage, await stage.filledStream(ON_EACH));
-  },
-};
-
 /** The node loads the stream from the bucket again, while the purge waits for another session. */
 async function restartAfterDrain(stage: Stage, stream: TestStream): Promise<void> {
   const nodeId = 'slow-node';
@@ -89,7 +72,7 @@ async function restartAfterDrain(stage: Stage, stream: TestStream): Promise<void
 
 export const queryKilled: Scenario = {
   name: 'query-killed',
-  about: 'the query node is down from the delete to PURGED, and an ingest node restarts after its drain',
+  about: 'the query node is down until the folder is empty, and an ingest node restarts after its drain',
   kind: 'distributed',
   turn: 'alone',
   needs: ['query switch', 'ingest switch'],
@@ -97,18 +80,16 @@ export const queryKilled: Scenario = {
     const stream = await stage.filledStream(ON_EACH);
     await stage.whileDown('query', async () => {
       await restartAfterDrain(stage, stream);
-      await stream.untilPurged();
+      await untilTrue(
+        'the folder is empty',
+        stream.purgedWithinMs,
+        async () => (await stream.keys()).length === 0,
+      );
+      await stream.mustWaitUntil(Date.now() + DOWN_MS, [], 'while the query node is down');
     });
-    await untilTrue(
-      'no node knows the stream',
-      ASKED_WITHIN_MS,
-      async () => (await stream.holders()).length === 0,
-    );
-    await stream.mustBeGone('when the query node is back');
-    const purged = await stream.inCatalog();
-    if (purged !== undefined) await stream.mustStayGoneUntil(stream.sweptByMs(purged, 1), 'after PURGED');
-    const { mayRemain } = await stream.receipt();
-    stage.must(mayRemain.includes('HOT_TIER'), `the receipt must name the hot tier: ${mayRemain.join()}`);
-    stage.note('PURGED without the query node, 0 objects, and no node knows the stream when it is back');
+    const purged = await stream.untilPurged();
+    await stream.mustBePurged();
+    await stream.mustStayGoneUntil(stream.sweptByMs(purged, 1), 'after PURGED');
+    stage.note('0 objects without the query node, and PURGED when it is back');
   },
 };

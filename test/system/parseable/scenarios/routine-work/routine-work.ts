@@ -13,7 +13,6 @@ import { balanceOf, Trickle, withOutcome, type SentEvent } from './trickle.js';
 
 const ALARM_WITHIN_MS = 90_000;
 const STORED_WITHIN_MS = 150_000;
-const ALARM_KINDS = new Set(['INGEST_NODE_DOWN', 'HELPER_GONE', 'GATEWAY_GONE', 'PURGE_OVERDUE']);
 /** A gateway notices a frozen node within three seconds. A busy machine needs a little more. */
 const FROZEN_NOTICED_MS = 5_000;
 /** A node's first 503 tells a gateway that the node stops. A few more events may be on their way by then. */
@@ -24,7 +23,7 @@ export const routineWork: Scenario = {
   about: 'events pass through nginx and two gateways, while every part is restarted, frozen or replaced',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['node control', 'nginx'],
+  needs: ['node control', 'spare node', 'nginx'],
   run: async (stage) => {
     const site = await Site.create(stage.world);
     const trickles: Trickle[] = [];
@@ -105,7 +104,7 @@ async function play(
     untilAlarm: async (...words) => {
       let seen: readonly string[] = [];
       const isRaised = async (): Promise<boolean> =>
-        (seen = await alarmsOf(stage)).some((alarm) => words.every((word) => alarm.includes(word)));
+        (seen = await stage.alarms()).some((alarm) => words.every((word) => alarm.includes(word)));
       await untilTrue(`an alarm has '${words.join("' and '")}'`, ALARM_WITHIN_MS, isRaised, () =>
         seen.join(),
       );
@@ -115,7 +114,7 @@ async function play(
   const wait = await purging;
   stage.must(wait !== undefined, `'${step.name}' must delete its stream`);
   stage.must((await doomed.keys()).length === 0, `objects of ${doomed.name} are left at PURGED`);
-  await untilTrue('the alarms have ended', ALARM_WITHIN_MS, async () => (await alarmsOf(stage)).length === 0);
+  await untilTrue('the alarms have ended', ALARM_WITHIN_MS, async () => (await stage.alarms()).length === 0);
 
   const events = await trickle.since(first);
   const [refused, failed] = [withOutcome(events, 'refused'), withOutcome(events, 'failed')];
@@ -142,7 +141,7 @@ async function watchPurge(stage: Stage, { name, causes }: Step, doomed: TestStre
   const alarmKinds = new Set<string>();
   let explainedAtMs = startMs;
   await untilTrue(`${doomed.name} is PURGED`, doomed.purgedWithinMs + ALARM_WITHIN_MS, async () => {
-    for (const alarm of await alarmsOf(stage)) {
+    for (const alarm of await stage.alarms()) {
       stage.must(
         causes.some((cause) => alarm.includes(cause)),
         `a false alarm in '${name}': ${alarm}`,
@@ -157,12 +156,6 @@ async function watchPurge(stage: Stage, { name, causes }: Step, doomed: TestStre
     return (await doomed.inCatalog())?.state === 'PURGED';
   });
   return { waitedMs: Date.now() - startMs, alarmKinds };
-}
-
-/** The alarms about Parseable and about purges that wait for it, as `KIND: message`. */
-async function alarmsOf({ world }: Stage): Promise<string[]> {
-  const { alarms } = await world.client.leaderStatus();
-  return alarms.filter(({ kind }) => ALARM_KINDS.has(kind)).map(({ kind, message }) => `${kind}: ${message}`);
 }
 
 function mustBeNone(stage: Stage, events: readonly SentEvent[], what: string): void {

@@ -8,10 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../../../src/demo/local-cluster.js';
 import { startNginx } from '../../../../support/nginx.js';
 import { ParseableNode } from '../../parseable-node.js';
-import { runShell, type Background } from '../../program.js';
-import type { Deployment, NodeControl } from '../../settings.js';
+import type { Background } from '../../program.js';
+import type { Deployment } from '../../settings.js';
 import { untilTrue } from '../../waiting.js';
-import { gatewayProcess, helperOf, isReady, type World } from '../../world.js';
+import { gatewayProcess, helperOf, isReady, type ControlVerb, type World } from '../../world.js';
 
 const HOST = '127.0.0.1';
 const READY_WITHIN_MS = 120_000;
@@ -25,19 +25,17 @@ export class Site {
   /** What a program or node gets at its next start. */
   deployment: Deployment;
   readonly #world: World;
-  readonly #control: NodeControl;
   readonly #directory: string;
   readonly #ports: readonly number[];
   readonly #gateways: Background[] = [];
   #helper: Background;
   #nginx: ChildProcess | undefined;
 
-  private constructor(world: World, control: NodeControl, ports: readonly number[]) {
+  private constructor(world: World, spareUrl: string, ports: readonly number[]) {
     [this.balancerUrl = '', ...this.gatewayUrls] = ports.map((port) => `http://${HOST}:${port}`);
-    this.spareUrl = control.spareIngestUrl;
+    this.spareUrl = spareUrl;
     this.deployment = world.deployment;
     this.#world = world;
-    this.#control = control;
     this.#directory = dirname(world.helper.logFile);
     this.#ports = ports;
     this.#helper = world.helper;
@@ -45,13 +43,13 @@ export class Site {
 
   /** Nothing is started yet. */
   static async create(world: World): Promise<Site> {
-    const { control } = world.deployment;
-    if (control === undefined) throw new Error('the scenario needs a command that controls the nodes');
-    return new Site(world, control, await freePorts(HOST, 3));
+    const { spareIngestUrl } = world.deployment;
+    if (spareIngestUrl === undefined) throw new Error('the scenario needs a spare ingest node');
+    return new Site(world, spareIngestUrl, await freePorts(HOST, 3));
   }
 
   async open(): Promise<void> {
-    await this.#world.gateway?.process.stop();
+    await this.#world.gateway.process.stop();
     await Promise.all(this.gatewayUrls.map((_url, at) => this.restartGateway(at)));
     const [port = 0, ...gatewayPorts] = this.#ports;
     this.#nginx = startNginx(this.#directory, port, gatewayPorts);
@@ -75,9 +73,8 @@ export class Site {
     this.#helper.start();
   }
 
-  control(verb: 'start' | 'stop' | 'freeze' | 'thaw', url: string): Promise<void> {
-    const env = { ...process.env, P_PASSWORD: this.deployment.credentials.password };
-    return runShell(`${this.#control.command} ${verb} ${url}`, env);
+  control(verb: ControlVerb, url: string): Promise<void> {
+    return this.#world.control(verb, url, this.deployment.credentials);
   }
 
   async startNode(url: string): Promise<void> {
@@ -111,7 +108,7 @@ export class Site {
     await Promise.all(ingestUrls.map((url) => this.startNode(url)));
     if (usedSpare) await world.program('parseable', 'release', this.spareUrl);
     world.helper.start();
-    world.gateway?.process.start();
+    world.gateway.process.start();
   }
 
   get #endpoints(): string {

@@ -1,42 +1,10 @@
-/** Deaths of Sexton's own processes in the middle: the helper while nodes drain, the leader while objects are deleted. */
+/** The leader dies while it deletes objects. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { seconds, type Scenario, type Stage } from '../stage.js';
+import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 50;
-const BEFORE_DEATH_MS = 10_000;
-const BEYOND_DEADLINE_MS = 60_000;
 const WRITES_AT_ONCE = 32;
-
-async function killHelper(stage: Stage): Promise<void> {
-  const { helper, settings } = stage.world;
-  const stream = await stage.filledStream(ON_EACH);
-  const before = await stream.dataKeys();
-  await stream.delete();
-  await stage.untilDraining(stream);
-  await sleep(BEFORE_DEATH_MS);
-  await helper.kill();
-  const awayMs = settings.uploadDeadlineMs + BEYOND_DEADLINE_MS;
-  try {
-    await stream.mustWaitUntil(Date.now() + awayMs, before, 'while the helper is away');
-  } finally {
-    helper.start();
-  }
-  const backMs = Date.now();
-  await stream.untilPurged();
-  await stream.mustBePurged();
-  stage.note(
-    `waited ${seconds(awayMs)} s, PURGED ${seconds(Date.now() - backMs)} s after the helper was back`,
-  );
-}
-
-export const helperKilled: Scenario = {
-  name: 'helper-killed',
-  about: 'the helper is killed while nodes drain: the purge waits for it',
-  kind: 'distributed',
-  turn: 'alone',
-  run: killHelper,
-};
 
 async function killLeader(stage: Stage): Promise<void> {
   const { bucket, client, cluster, settings } = stage.world;
