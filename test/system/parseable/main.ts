@@ -39,11 +39,13 @@ import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from '
 import { gatewayHold, guardScenarios } from './scenarios/guards.js';
 import { healthyDelete } from './scenarios/healthy-delete.js';
 import { leaderKilled } from './scenarios/leader-killed.js';
+import { nameAgain } from './scenarios/name-again.js';
 import { ingestKilled, queryKilled } from './scenarios/node-outage.js';
 import { partsAway } from './scenarios/parts-away.js';
 import { recreated } from './scenarios/reborn.js';
 import { residue, staleNode } from './scenarios/residue.js';
 import { routineWork } from './scenarios/routine-work/routine-work.js';
+import { sameAnswers } from './scenarios/same-answers.js';
 import { standalone, standaloneHelperAway } from './scenarios/standalone.js';
 import { undelete, undeleteTooLate } from './scenarios/undelete.js';
 import { readSettings, type Deployment, type Settings } from './settings.js';
@@ -69,6 +71,7 @@ const SCENARIOS: readonly Scenario[] = [
   gateway,
   gatewayHold,
   gatewayConsole,
+  sameAnswers,
   gatewayAtRest,
   gatewayWithoutMajority,
   checkUnderIngest,
@@ -80,6 +83,7 @@ const SCENARIOS: readonly Scenario[] = [
   partsAway('distributed'),
   ...guardScenarios('distributed'),
   routineWork,
+  nameAgain,
   standalone,
   standaloneHelperAway,
   partsAway('standalone'),
