@@ -3,16 +3,14 @@
  * `counterexamples/`, compared line by line: when a file changes, the protocol has. `npx vitest run -u test/model` (with
  * the options of docs/internals/model.md) rewrites the files; commit that only if you can say why.
  */
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { counterexampleText } from './counterexample.js';
+import { counterexampleFile, counterexampleText } from './counterexample.js';
 import { isOver, residue, successors } from './protocol.js';
 import { ALL_RULES, RULE_NAMES, without, type Rule } from './rules.js';
 import { search, type SearchResult } from './search.js';
 import { encode, initialState } from './state.js';
 import type { Config } from './step.js';
 
-const FOLDER = fileURLToPath(new URL('counterexamples/', import.meta.url));
 const STATES_MAX = 100_000;
 const STEPS_MAX = 22;
 
@@ -170,8 +168,7 @@ describe('without one rule', () => {
       const config: Config = { ...space, rules: without(off) };
       const result = explore(config);
       expect(result.counterexample?.steps.length).toBeLessThanOrEqual(STEPS_MAX);
-      const file = `${FOLDER}${off.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}.txt`;
-      await expect(counterexampleText(off, config, result)).toMatchFileSnapshot(file);
+      await expect(counterexampleText(off, config, result)).toMatchFileSnapshot(counterexampleFile(off));
     });
   }
 });
