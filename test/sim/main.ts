@@ -10,6 +10,7 @@
  *   npm run sim -- --seeds 1000 --guarded       each with hostile principals, guards and restores
  *   npm run sim -- --seeds 1000 --gateway       each with Parseable's gateway and its callers
  *   npm run sim -- --seeds 1000 --scenes        each a short story about the last look before a purge
+ *   npm run sim -- --seeds 1000 --absences      each a purge during which a helper, a node or the leader is away
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { MUTANTS } from './mutants/index.js';
@@ -31,6 +32,7 @@ interface Flags {
   readonly guarded?: boolean;
   readonly gateway?: boolean;
   readonly scenes?: boolean;
+  readonly absences?: boolean;
 }
 
 const program = new Command('sim')
@@ -51,6 +53,7 @@ const program = new Command('sim')
   .option('--guarded', 'run only worlds with hostile principals, guards and restores')
   .option('--gateway', "run only worlds with Parseable's gateway and its callers")
   .option('--scenes', 'run only short stories about the last look before a purge')
+  .option('--absences', 'run only purges during which a helper, a node or the leader is away')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -93,6 +96,7 @@ async function main(): Promise<number> {
     ...(flags.guarded === undefined ? {} : { guarded: flags.guarded }),
     ...(flags.gateway === undefined ? {} : { gateway: flags.gateway }),
     ...(flags.scenes === undefined ? {} : { scenes: flags.scenes }),
+    ...(flags.absences === undefined ? {} : { absences: flags.absences }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

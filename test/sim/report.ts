@@ -9,16 +9,20 @@ export function failureText(
     guarded,
     gateway,
     scenes,
+    absences,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
     readonly guarded?: boolean;
     readonly gateway?: boolean;
     readonly scenes?: boolean;
+    readonly absences?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({ scenes, gateway, guarded }).find(([, isChosen]) => isChosen === true);
+  const special = Object.entries({ scenes, absences, gateway, guarded }).find(
+    ([, isChosen]) => isChosen === true,
+  );
   const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
   return [
     `FAILED  ${violation?.invariant ?? ''}`,

@@ -24,6 +24,8 @@ export interface RunOptions {
   readonly gateway?: boolean;
   /** Whether all worlds are scenes (`scenes/world.ts`). Default: none is. */
   readonly scenes?: boolean;
+  /** Whether all worlds are about absences (`absences/world.ts`). Default: the seed decides, unless another kind is given. */
+  readonly absences?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -57,6 +59,7 @@ export class Simulator {
       guarded,
       gateway,
       scenes,
+      absences,
       switchedOn,
       ended,
     }: RunOptions,
@@ -68,7 +71,7 @@ export class Simulator {
       const { done, value } = left.next();
       return done === true
         ? undefined
-        : { seed: value, trace, parseable, guarded, gateway, scenes, switchedOn };
+        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

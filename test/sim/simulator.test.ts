@@ -18,6 +18,7 @@ describe('the simulator', () => {
     ['a Parseable', { parseable: true }],
     ['guards', { guarded: true }],
     ["Parseable's gateway", { gateway: true }],
+    ['parts that are away', { absences: true }],
   ])('finds nothing in two worlds with %s', async (_, world) => {
     expect(await failuresIn(simulator, seedsFrom(1, 2), world)).toBe('');
   });

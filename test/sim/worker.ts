@@ -1,6 +1,8 @@
 /** A worker thread that runs one seed for each request. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
+import { isAbsenceSeed } from './absences/plan.js';
+import { AbsenceWorld } from './absences/world.js';
 import { gatewayPlanOf } from './gateway/plan.js';
 import { GatewayWorld } from './gateway/world.js';
 import { guardedPlanOf, isGuardedSeed } from './guards/plan.js';
@@ -29,6 +31,8 @@ export interface WorkerRequest {
   readonly gateway?: boolean | undefined;
   /** Whether it is a scene. */
   readonly scenes?: boolean | undefined;
+  /** Whether it is a world about absences. Undefined: the seed decides, unless another kind is given. */
+  readonly absences?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -56,9 +60,19 @@ const NO_RESULT: RunResult = {
   faults: {},
 };
 
-function runWorld({ seed, trace, parseable, guarded, gateway, scenes }: WorkerRequest): Promise<RunResult> {
+function runWorld({
+  seed,
+  trace,
+  parseable,
+  guarded,
+  gateway,
+  scenes,
+  absences,
+}: WorkerRequest): Promise<RunResult> {
   if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();
+  if (absences ?? (parseable === undefined && guarded === undefined && isAbsenceSeed(seed)))
+    return new AbsenceWorld(seed, { trace }).run();
   if (guarded ?? (parseable === undefined && isGuardedSeed(seed)))
     return new GuardedWorld(guardedPlanOf(seed), { trace }).run();
   return simulate(planOf(seed, parseable), { trace });

@@ -112,12 +112,13 @@ async function cheapestCatch(
 
 const worldsOf = (
   mutant: Mutant,
-): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes'> => ({
+): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences'> => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
   guarded: mutant.inGuardedWorlds ?? false,
   gateway: mutant.inGatewayWorlds ?? false,
   scenes: mutant.inScenes ?? false,
+  absences: mutant.inAbsences ?? false,
 });
 
 const catchOf = ({ seed, result, violation }: WorkerAnswer): Catch | undefined =>

@@ -18,6 +18,8 @@ export interface Mutant {
   readonly inGatewayWorlds?: true;
   /** All worlds of the search are scenes (`scenes/world.ts`). Absent: none of them is. */
   readonly inScenes?: true;
+  /** All worlds of the search are about absences (`absences/world.ts`). Absent: none of them is. */
+  readonly inAbsences?: true;
 }
 
 export interface Edit {

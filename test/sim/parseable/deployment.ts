@@ -106,7 +106,7 @@ export class Deployment {
         times: plan.times,
         incarnations: this.#incarnations,
         clockErrorMs,
-        ingestUrls: this.#ingestUrls,
+        registered: () => this.#nodes,
         call: (url, request, scope) =>
           this.#http.call({ host, scope }, url, request, CALL_TIMEOUT_MS).catch((error: unknown) => {
             if (error instanceof HttpFailure) return undefined;
@@ -151,6 +151,7 @@ export class Deployment {
       trace,
     });
     this.#helper = new Helper({
+      host: HELPER_HOST,
       plan,
       scheduler,
       random: random.fork(HELPER_HOST),

@@ -16,7 +16,8 @@ import type { SimulatedHttp } from './http.js';
 import type { ParseablePlan } from './plan.js';
 
 export interface HelperDeps {
-  readonly plan: ParseablePlan;
+  readonly host: string;
+  readonly plan: Pick<ParseablePlan, 'times' | 'sessionTtlMs'>;
   readonly scheduler: Scheduler;
   readonly random: Prng;
   readonly trace: Trace;
@@ -26,6 +27,7 @@ export interface HelperDeps {
   readonly ingestUrls: readonly string[];
   readonly queryUrls: readonly string[];
   readonly standaloneUrls: readonly string[];
+  readonly discover?: string | undefined;
   readonly clockErrorMs: number;
   /** Called if the helper ends by itself. */
   readonly surprised: (error: unknown) => void;
@@ -45,10 +47,14 @@ export class Helper {
     this.#clock = new MachineClock(deps.scheduler);
   }
 
+  get host(): string {
+    return this.#deps.host;
+  }
+
   start(): void {
     if (this.#running !== undefined) return;
     const { plan, scheduler, random, trace, endpoints, http, surprised, clockErrorMs } = this.#deps;
-    const scope = new ProcessScope(`${HELPER_HOST}.${++this.#processes}`);
+    const scope = new ProcessScope(`${this.host}.${++this.#processes}`);
     this.#clock.offsetMs = random.between(-clockErrorMs, clockErrorMs);
     const clock = new SimulatedClock(scheduler, scope, this.#clock);
     const transport = this.#deps.transport(scope);
@@ -68,7 +74,7 @@ export class Helper {
         ingestNodes: this.#deps.ingestUrls,
         queryNodes: this.#deps.queryUrls,
         standaloneNodes: this.#deps.standaloneUrls,
-        discover: undefined,
+        discover: this.#deps.discover,
         credentials: { username: 'admin', password: 'admin' },
         deploymentId: undefined,
         sessionTtlMs: ttlMs,
@@ -78,14 +84,14 @@ export class Helper {
       {
         client,
         sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
-        openHttp: () => http.port({ host: HELPER_HOST, scope }),
+        openHttp: () => http.port({ host: this.host, scope }),
         clock,
         random,
-        logger: trace.logger(HELPER_HOST),
+        logger: trace.logger(this.host),
       },
     );
     this.#running = { scope, transport };
-    trace.write(HELPER_HOST, () => `starts, life ${this.#processes}`);
+    trace.write(this.host, () => `starts, life ${this.#processes}`);
     sync.run(new AbortController().signal).catch((error: unknown) => {
       if (scope.isAlive) surprised(error);
     });
@@ -94,14 +100,14 @@ export class Helper {
   kill(): void {
     const running = this.#running;
     if (running === undefined) return;
-    this.#deps.trace.write(HELPER_HOST, 'dies');
+    this.#deps.trace.write(this.host, 'dies');
     this.#running = undefined;
     running.scope.kill();
     running.transport.die();
   }
 
   pause(): void {
-    this.#deps.trace.write(HELPER_HOST, 'stops (SIGSTOP)');
+    this.#deps.trace.write(this.host, 'stops (SIGSTOP)');
     this.#running?.scope.pause();
   }
 

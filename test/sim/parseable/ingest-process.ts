@@ -161,7 +161,7 @@ export class IngestProcess implements NodeProcess {
     });
     staging.add(name, event, clock.wallMs());
     note(() => `takes event ${event.id} for ${name}, life ${entry.incarnation?.createdAt ?? 'none'}`);
-    return ok();
+    return ok(String(event.id));
   }
 
   #takeUp(name: string): Promise<Entry> {

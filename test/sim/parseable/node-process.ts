@@ -88,6 +88,12 @@ export function streamCall({
   return { name: decodeURIComponent(match[1]), what: `${method} ${match[2] ?? ''}`.trim() };
 }
 
+/** The stream that a request deletes. A check of the permission deletes a name with dots, which no stream can have. */
+export function deletedBy(request: NodeRequest): string | undefined {
+  const name = request.method === 'DELETE' ? streamCall(request)?.name : undefined;
+  return name?.includes('.') === true ? undefined : name;
+}
+
 /**
  * GET /api/v1/logstream: the names of all streams with metadata in the bucket. It lists folder by folder, like a real node, so
  * that its cost does not depend on the amount of data.

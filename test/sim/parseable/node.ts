@@ -1,5 +1,6 @@
 /** One machine with a Parseable node: a disk, a clock with an error, and at most one process, which may crash and restart. */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { delay } from '../../../src/shared/clock.js';
 import { STORE_LOCATION, type SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';
 import { ProcessScope } from '../process-scope.js';
@@ -7,11 +8,17 @@ import type { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { BucketAccess } from './bucket-access.js';
-import type { Incarnations } from './incarnations.js';
+import type { BucketIncarnation, Incarnations } from './incarnations.js';
 import { IngestProcess, type Entry } from './ingest-process.js';
-import type { NodeAnswer, NodeProcess, NodeRequest, ProcessDeps } from './node-process.js';
+import {
+  deletedBy,
+  type NodeAnswer,
+  type NodeProcess,
+  type NodeRequest,
+  type ProcessDeps,
+} from './node-process.js';
 import type { ParseableTimes } from './plan.js';
-import { QueryProcess } from './query-process.js';
+import { QueryProcess, type RegisteredNode } from './query-process.js';
 import { Staging } from './staging.js';
 
 export type ParseableKind = 'ingest' | 'query' | 'standalone';
@@ -30,12 +37,22 @@ export interface ParseableNodeDeps {
   readonly times: ParseableTimes;
   readonly incarnations: Incarnations;
   readonly clockErrorMs: number;
-  readonly ingestUrls: readonly string[];
+  /** All nodes that have ever registered in the bucket. */
+  readonly registered: () => readonly RegisteredNode[];
   /** Calls another node. */
   readonly call: (url: string, request: NodeRequest, scope: ProcessScope) => Promise<NodeAnswer | undefined>;
 }
 
+/** A request that the node executes late, whether or not its caller still waits. */
+export interface Stall {
+  /** Only the time in which the process runs counts. */
+  readonly forMs: number;
+  /** The caller loses its connection at once. */
+  readonly isReset: boolean;
+}
+
 interface Running {
+  readonly clock: SimulatedClock;
   readonly scope: ProcessScope;
   readonly process: NodeProcess;
   readonly deathListeners: Set<() => void>;
@@ -43,8 +60,13 @@ interface Running {
 
 /** A failed start is repeated after this time, like by a supervisor. */
 const RESTART_MS = 100;
+const STALL_STEP_MS = 1_000;
 
 export class ParseableNode {
+  /** Called when the delete of a stream reaches the machine. */
+  onDeleteArrives: (name: string) => Stall | undefined = () => undefined;
+  /** Called when the process begins to execute it. */
+  onDeleteBegins: (name: string) => void = () => undefined;
   readonly #deps: ParseableNodeDeps;
   readonly #clock: MachineClock;
   readonly staging: Staging;
@@ -79,6 +101,12 @@ export class ParseableNode {
     return process instanceof IngestProcess ? process.entryOf(name) : undefined;
   }
 
+  /** The incarnation in the memory of a node of any kind. */
+  incarnationOf(name: string): BucketIncarnation | undefined {
+    const process = this.#running?.process;
+    return process instanceof QueryProcess ? process.incarnationOf(name) : this.entryOf(name)?.incarnation;
+  }
+
   /** A delete that the node has answered with 202 is still running. */
   isDeleting(name: string): boolean {
     const process = this.#running?.process;
@@ -109,7 +137,7 @@ export class ParseableNode {
       note: (text) => trace.write(host, text),
     });
     trace.write(host, () => `starts, life ${this.#processes}`);
-    this.#running = { scope, process, deathListeners: new Set() };
+    this.#running = { clock, scope, process, deathListeners: new Set() };
     process.start().catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError)) throw error;
       this.kill();
@@ -144,21 +172,27 @@ export class ParseableNode {
     answer: (given: NodeAnswer, heardMs: number) => void,
     broken: () => void,
   ): boolean {
+    const deleted = deletedBy(request);
+    const stall = deleted === undefined ? undefined : this.onDeleteArrives(deleted);
     const running = this.#running;
     if (running === undefined) return false;
     running.deathListeners.add(broken);
-    running.scope.enter(() => {
+    if (stall?.isReset === true) broken();
+    const execute = async (): Promise<void> => {
+      for (let leftMs = stall?.forMs ?? 0; leftMs > 0; leftMs -= STALL_STEP_MS)
+        await delay(running.clock, Math.min(leftMs, STALL_STEP_MS));
       const heardMs = this.#deps.scheduler.nowMs;
-      void running.process.handle(request).then((given) => {
-        running.deathListeners.delete(broken);
-        answer(given, heardMs);
-      });
-    });
+      if (deleted !== undefined) this.onDeleteBegins(deleted);
+      const given = await running.process.handle(request);
+      running.deathListeners.delete(broken);
+      answer(given, heardMs);
+    };
+    running.scope.enter(() => void execute());
     return true;
   }
 
   #process(deps: ProcessDeps): NodeProcess {
-    const { kind, ingestUrls, call } = this.#deps;
+    const { kind, registered, call } = this.#deps;
     if (kind !== 'query') {
       const standalone = kind === 'standalone';
       const deletesInBackground = standalone && this.#deps.deletesInBackground;
@@ -166,7 +200,7 @@ export class ParseableNode {
     }
     return new QueryProcess({
       ...deps,
-      ingestUrls,
+      registered,
       call: (url, request) => call(url, request, deps.scope),
     });
   }

@@ -4,6 +4,7 @@
  * ingest nodes.
  */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import type { BucketIncarnation } from './incarnations.js';
 import {
   decodeStreamJson,
   encodeStreamJson,
@@ -29,16 +30,22 @@ import {
   type ProcessDeps,
 } from './node-process.js';
 
+export interface RegisteredNode {
+  readonly url: string;
+  readonly kind: string;
+  readonly isUp: boolean;
+}
+
 export interface QueryProcessDeps extends ProcessDeps {
-  /** The URLs of the ingest nodes that are registered in the bucket. */
-  readonly ingestUrls: readonly string[];
+  readonly registered: () => readonly RegisteredNode[];
   /** Resolves with undefined if there is no answer. */
   readonly call: (url: string, request: NodeRequest) => Promise<NodeAnswer | undefined>;
 }
 
 export class QueryProcess implements NodeProcess {
   readonly #deps: QueryProcessDeps;
-  readonly #memory = new Set<string>();
+  /** The created-at of each stream. The process never checks it against the bucket again. */
+  readonly #memory = new Map<string, string>();
   #isServing = false;
 
   constructor(deps: QueryProcessDeps) {
@@ -47,8 +54,15 @@ export class QueryProcess implements NodeProcess {
 
   async start(): Promise<void> {
     const { bucket } = this.#deps;
-    for (const key of await bucket.list('')) if (isStreamJson(key)) this.#memory.add(nameOf(key));
+    for (const key of (await bucket.list('')).filter(isStreamJson)) {
+      const body = this.#memory.has(nameOf(key)) ? undefined : await bucket.get(key);
+      if (body !== undefined) this.#memory.set(nameOf(key), decodeStreamJson(body).createdAt);
+    }
     this.#isServing = true;
+  }
+
+  incarnationOf(name: string): BucketIncarnation | undefined {
+    return this.#deps.incarnations.incarnationOf(name, this.#memory.get(name) ?? '');
   }
 
   async handle(request: NodeRequest): Promise<NodeAnswer> {
@@ -61,7 +75,10 @@ export class QueryProcess implements NodeProcess {
       if (method === 'POST' && stream !== undefined) return await this.#query(stream);
       if (method === 'GET' && path === LIST_PATH) return await listStreams(this.#deps.bucket);
       const { name = '', what } = streamCall(request) ?? {};
-      if (what === 'GET info') return (await this.#holds(name)) ? ok('{}') : notFound(name);
+      if (what === 'GET info')
+        return (await this.#holds(name))
+          ? ok(JSON.stringify({ createdAt: this.#memory.get(name) }))
+          : notFound(name);
       return what === 'DELETE' ? await this.#delete(name, request.lookedMs) : notFound(name);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
@@ -70,7 +87,11 @@ export class QueryProcess implements NodeProcess {
   }
 
   #nodes(): NodeAnswer {
-    const rows = this.#deps.ingestUrls.map((url) => ({ domain_name: `${url}/`, node_type: 'ingestor' }));
+    const rows = this.#deps.registered().map(({ url, kind, isUp }) => ({
+      domain_name: `${url}/`,
+      node_type: kind === 'ingest' ? 'ingestor' : 'querier',
+      reachable: isUp,
+    }));
     return ok(JSON.stringify(rows));
   }
 
@@ -95,18 +116,18 @@ export class QueryProcess implements NodeProcess {
     const { createdAt } = decodeStreamJson(body);
     await bucket.put(streamJsonKey(name, undefined), encodeStreamJson({ createdAt, manifests: [] }));
     await bucket.put(schemaKey(name, undefined), SCHEMA_BODY);
-    this.#memory.add(name);
+    this.#memory.set(name, createdAt);
     return true;
   }
 
   async #delete(name: string, lookedMs: number | undefined): Promise<NodeAnswer> {
-    const { host, incarnations, bucket, call, ingestUrls, note } = this.#deps;
+    const { host, incarnations, bucket, call, registered, note } = this.#deps;
     if (!(await this.#holds(name))) return notFound(name);
     incarnations.deletes(name, host, lookedMs);
     note(() => `deletes ${name}`);
     const keys = await bucket.list(prefixOf(name));
     if (keys.length > 0) await bucket.delete(keys);
-    for (const url of ingestUrls) {
+    for (const { url } of registered().filter(({ kind }) => kind === 'ingest')) {
       if ((await call(url, { method: 'GET', path: '/api/v1/about' })) === undefined) continue;
       const path = `/api/v1/logstream/${name}/sync`;
       if ((await call(url, { method: 'DELETE', path, lookedMs })) === undefined) return FAILED;

@@ -4,8 +4,7 @@ import { CLOCK_ERROR_MAX_MS } from '../nemesis.js';
 import { Helper, HELPER_HOST } from '../parseable/helper.js';
 import { SimulatedHttp } from '../parseable/http.js';
 import { Incarnations } from '../parseable/incarnations.js';
-import { ParseableNode, urlOf, type ParseableKind } from '../parseable/node.js';
-import { parseablePlanOf } from '../parseable/plan.js';
+import { ParseableNode, type ParseableKind } from '../parseable/node.js';
 import { findEvents } from '../parseable/visible-events.js';
 import { ProcessScope } from '../process-scope.js';
 import type { Stage } from './stage.js';
@@ -20,53 +19,78 @@ const TIMES = {
   uploadDeadlineMs: 8_000,
 };
 
+export interface SiteOptions {
+  /** 0: a standalone node. */
+  readonly ingestNodes: number;
+  /** Default: 1. */
+  readonly queryNodes?: number;
+  /** The location that the nodes report, if it is not that of Sexton's store. */
+  readonly store?: string | undefined;
+  /** The helper is told only the first query node, with `--discover`. */
+  readonly discovers?: boolean;
+  readonly uploadDeadlineMs?: number;
+}
+
 export class Site {
   readonly helper: Helper;
   /** The nodes that accept events. */
   readonly writers: readonly [ParseableNode, ...ParseableNode[]];
+  readonly queryNodes: readonly ParseableNode[];
+  readonly nodes: readonly ParseableNode[];
+  readonly http: SimulatedHttp;
+  readonly incarnations = new Incarnations();
   readonly #stage: Stage;
-  readonly #nodes: readonly ParseableNode[];
-  readonly #http: SimulatedHttp;
-  readonly #incarnations = new Incarnations();
+  readonly #options: SiteOptions;
   readonly #sender = { host: 'events-1', scope: new ProcessScope('events-1') };
 
-  /** `store`: the location that the nodes report, if it is not that of Sexton's store. */
-  constructor(stage: Stage, kind: 'standalone' | 'distributed', store?: string) {
-    const { scheduler, network, random, trace, loop } = stage;
+  constructor(stage: Stage, options: SiteOptions) {
+    const { scheduler, network } = stage;
+    const { ingestNodes, queryNodes = 1 } = options;
+    this.#options = options;
     this.#stage = stage;
-    this.#http = new SimulatedHttp({
+    this.http = new SimulatedHttp({
       scheduler,
       network,
-      nodeAt: (host) => this.#nodes.find((node) => node.host === host),
+      nodeAt: (host) => this.nodes.find((node) => node.host === host),
       heldUntilAsked: () => undefined,
       deleteSent: () => undefined,
     });
-    const isAlone = kind === 'standalone';
-    const ingestUrls = isAlone ? [] : ['parse-1', 'parse-2'].map(urlOf);
-    const node = (host: string, role: ParseableKind): ParseableNode =>
-      this.#node(host, role, ingestUrls, store);
-    this.writers = isAlone
-      ? [node('parse-1', 'standalone')]
-      : [node('parse-1', 'ingest'), node('parse-2', 'ingest')];
-    this.#nodes = isAlone ? this.writers : [...this.writers, node('query-1', 'query')];
-    this.helper = new Helper({
-      plan: { ...parseablePlanOf(random.fork('plan')), times: TIMES, sessionTtlMs: 60_000 },
+    const several = (count: number, name: string, kind: ParseableKind): ParseableNode[] =>
+      Array.from({ length: count }, (_, at) => this.#node(`${name}-${at + 1}`, kind));
+    const [first = this.#node('parse-1', 'standalone'), ...others] = several(ingestNodes, 'parse', 'ingest');
+    this.writers = [first, ...others];
+    this.queryNodes = several(ingestNodes === 0 ? 0 : queryNodes, 'query', 'query');
+    this.nodes = [...this.writers, ...this.queryNodes];
+    this.helper = this.helperAt(HELPER_HOST);
+  }
+
+  helperAt(host: string): Helper {
+    const stage = this.#stage;
+    const { scheduler, random, trace, loop } = stage;
+    const { discovers = false, uploadDeadlineMs = TIMES.uploadDeadlineMs } = this.#options;
+    const discover = discovers ? this.queryNodes[0]?.url : undefined;
+    const named = (kind: ParseableKind): string[] =>
+      this.nodes.filter((node) => discover === undefined && node.kind === kind).map(({ url }) => url);
+    return new Helper({
+      host,
+      plan: { times: { ...TIMES, uploadDeadlineMs }, sessionTtlMs: 60_000 },
       scheduler,
-      random: random.fork(HELPER_HOST),
+      random: random.fork(host),
       trace,
       endpoints: stage.endpoints,
-      transport: (scope) => stage.transport(HELPER_HOST, scope),
-      http: this.#http,
-      ingestUrls,
-      queryUrls: isAlone ? [] : [urlOf('query-1')],
-      standaloneUrls: isAlone ? [urlOf('parse-1')] : [],
+      transport: (scope) => stage.transport(host, scope),
+      http: this.http,
+      ingestUrls: named('ingest'),
+      queryUrls: named('query'),
+      standaloneUrls: named('standalone'),
+      discover,
       clockErrorMs: CLOCK_ERROR_MAX_MS,
       surprised: (error) => loop.surprised(error),
     });
   }
 
   start(): void {
-    for (const node of this.#nodes) node.start();
+    for (const node of this.nodes) node.start();
     this.helper.start();
   }
 
@@ -74,7 +98,7 @@ export class Site {
   async send({ url }: ParseableNode): Promise<boolean> {
     const request = { method: 'POST', path: '/api/v1/ingest', stream: NAME } as const;
     try {
-      return (await this.#http.call(this.#sender, url, request, CALL_TIMEOUT_MS)).status === 200;
+      return (await this.http.call(this.#sender, url, request, CALL_TIMEOUT_MS)).status === 200;
     } catch (error) {
       if (error instanceof HttpFailure) return false;
       throw error;
@@ -94,15 +118,10 @@ export class Site {
   /** True if a query finds every event that a node has accepted. */
   get findsAllEvents(): boolean {
     const { visible } = findEvents(this.#stage.bucket, NAME);
-    return this.#incarnations.events.every(({ id }) => visible.has(id));
+    return this.incarnations.events.every(({ id }) => visible.has(id));
   }
 
-  #node(
-    host: string,
-    kind: ParseableKind,
-    ingestUrls: readonly string[],
-    store: string | undefined,
-  ): ParseableNode {
+  #node(host: string, kind: ParseableKind): ParseableNode {
     const { scheduler, random, trace, bucket } = this.#stage;
     return new ParseableNode({
       host,
@@ -112,13 +131,13 @@ export class Site {
       random: random.fork(host),
       trace,
       bucket,
-      store,
+      store: this.#options.store,
       times: TIMES,
-      incarnations: this.#incarnations,
+      incarnations: this.incarnations,
       clockErrorMs: CLOCK_ERROR_MAX_MS,
-      ingestUrls,
+      registered: () => this.nodes,
       call: (url, request, scope) =>
-        this.#http.call({ host, scope }, url, request, CALL_TIMEOUT_MS).catch((error: unknown) => {
+        this.http.call({ host, scope }, url, request, CALL_TIMEOUT_MS).catch((error: unknown) => {
           if (error instanceof HttpFailure) return undefined;
           throw error;
         }),

@@ -1,13 +1,17 @@
 /**
- * The setting of a scene: a cluster of one member, a bucket, and perhaps a Parseable with the helper. Nothing fails unless the
+ * The setting of a scene: a cluster, a bucket, and perhaps a Parseable with the helper. Nothing fails unless the
  * scene says so. The invariants of the random worlds do not run here, because a member that is rolled back breaks them.
  */
+import { readFeatureLevel } from '../../../src/catalog/cluster/feature-level.js';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
+import { HOUR_MS } from '../../../src/shared/time-units.js';
 import { hostOf } from '../cast.js';
 import { SimulatedClientTransport } from '../client-transport.js';
-import { CommittedLog } from '../committed-log.js';
+import { CommitWatch } from '../commit-watch.js';
+import { CommittedLog, type Committed } from '../committed-log.js';
 import { healthyDisk, SimulatedDisk } from '../disk.js';
 import { dispatch } from '../dispatch.js';
 import { Machine } from '../machine.js';
@@ -21,15 +25,25 @@ import { RunLoop } from '../run-loop.js';
 import { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
 import { Trace } from '../trace.js';
-import type { Turns } from '../turns.js';
+import { Turns } from '../turns.js';
 import { Violation } from '../violation.js';
 import { uuid } from '../workload.js';
-import type { RunOptions } from '../world.js';
+import type { RunOptions, RunResult } from '../world.js';
 
 /** The only sweep runs this long after PURGED. */
 export const SWEEP_AFTER_MS = 60_000;
 const LOOK_EVERY_MS = 2_000;
 const WAIT_MS_MAX = 10 * 60_000;
+/** Longer than any story. */
+const STORY_MS_MAX = 4 * HOUR_MS;
+
+export interface StageOptions extends RunOptions {
+  /** Default: 1. */
+  readonly members?: number;
+  readonly sweepAfterMs?: number;
+  /** Called for each committed entry. No member may be rolled back then. */
+  readonly onCommitted?: (made: Committed) => void;
+}
 
 export class Stage {
   readonly random: Prng;
@@ -38,17 +52,19 @@ export class Stage {
   readonly loop: RunLoop;
   readonly network: Network;
   readonly bucket: SimulatedBucket;
-  readonly member: Machine;
+  readonly members: readonly Machine[];
   /** The client of the people in the scene. */
   readonly client: SextonClient;
-  readonly #clock: SimulatedClock;
+  readonly clock: SimulatedClock;
+  readonly #turns = new Turns();
 
-  constructor(seed: number, options: RunOptions, turns: Turns) {
+  constructor(seed: number, options: StageOptions) {
+    const { members = 1, sweepAfterMs = SWEEP_AFTER_MS, onCommitted } = options;
     const plan = { ...planOf(seed, false), tickMs: 500, electionTicks: 10 };
     const random = new Prng(seed).fork('scene');
-    const scheduler = new Scheduler(() => turns.next());
+    const scheduler = new Scheduler(() => this.#turns.next());
     const trace = new Trace(scheduler, options.trace);
-    const loop = new RunLoop(scheduler, trace, () => undefined);
+    const loop = new RunLoop(scheduler, trace, () => watch?.look(this.members));
     const faults = { latencyMs: plan.networkLatencyMs, loss: 0, duplication: 0, reordering: 0 };
     const network = new Network({ scheduler, random: random.fork('network'), faults });
     const bucket = new SimulatedBucket({
@@ -60,50 +76,108 @@ export class Stage {
     });
     const observed = { machines: [], committed: new CommittedLog(), bucket, hasParseable: true };
     const violated = (violation: Violation): void => loop.violated(violation);
+    const checks = dispatch([], observed, violated);
+    const watch =
+      onCommitted &&
+      new CommitWatch({
+        ...observed,
+        scheduler,
+        trace,
+        checks: { ...checks, committed: (_, made) => onCommitted(made) },
+      });
+    const voters = Array.from({ length: members }, (_, at) => at + 1);
     this.random = random;
     this.scheduler = scheduler;
     this.trace = trace;
     this.loop = loop;
     this.network = network;
     this.bucket = bucket;
-    this.member = new Machine({
-      member: 1,
-      settings: nodeSettingsOf(plan, 1, [1]),
-      purge: PURGE_OPTIONS,
-      sweepAfterMs: [SWEEP_AFTER_MS],
-      scheduler,
-      network,
-      peers: { transportAt: () => undefined, hostOf },
-      disk: new SimulatedDisk({ scheduler, random: random.fork('disk'), faults: healthyDisk() }),
-      bucket,
-      clock: new MachineClock(scheduler),
-      random: random.fork('member'),
-      trace,
-      checks: dispatch([], observed, violated),
-      spoke: () => undefined,
-      died: () => undefined,
-      violated,
-    });
-    const scope = new ProcessScope('people');
-    const ids = random.fork('people');
-    this.#clock = new SimulatedClock(scheduler, scope);
-    this.client = new SextonClient({
-      endpoints: this.endpoints,
-      requestTimeoutMs: 60_000,
-      clock: this.#clock,
-      random: ids,
-      newRequestId: () => uuid(ids),
-      transport: this.transport('people', scope),
-    });
+    this.members = voters.map(
+      (member) =>
+        new Machine({
+          member,
+          settings: nodeSettingsOf(plan, member, voters),
+          purge: PURGE_OPTIONS,
+          sweepAfterMs: [sweepAfterMs],
+          scheduler,
+          network,
+          peers: { transportAt: (host) => this.#memberAt(host)?.transport, hostOf },
+          disk: new SimulatedDisk({
+            scheduler,
+            random: random.fork(`disk ${member}`),
+            faults: healthyDisk(),
+          }),
+          bucket,
+          clock: new MachineClock(scheduler),
+          random: random.fork(`member ${member}`),
+          trace,
+          checks: watch?.checks ?? checks,
+          spoke: () => undefined,
+          died: () => undefined,
+          violated,
+        }),
+    );
+    this.clock = new SimulatedClock(scheduler, new ProcessScope('people'));
+    this.client = this.clientAt('people');
+  }
+
+  /** The first member. */
+  get member(): Machine {
+    return this.members[0]!;
   }
 
   get endpoints(): readonly string[] {
-    return [`${this.member.host}:7401`];
+    return this.members.map(({ host }) => `${host}:7401`);
+  }
+
+  /** Starts the cluster, and plays the story once it has the highest feature level. `faults` is read at the end. */
+  async play(story: () => Promise<void>, faults: RunResult['faults']): Promise<RunResult> {
+    const { member, members, loop, trace, scheduler } = this;
+    const play = async (): Promise<void> => {
+      for (const each of members) each.start();
+      await this.until(
+        () =>
+          member.storage !== undefined && readFeatureLevel(member.storage.catalog)?.level === NEWEST_LEVEL,
+        'the highest feature level',
+      );
+      await story();
+    };
+    const giveBack = this.#turns.take();
+    try {
+      await loop.done(play(), STORY_MS_MAX, 'the end of the story');
+    } finally {
+      giveBack();
+    }
+    return {
+      violation: loop.violation,
+      machines: members.map((each) => each.describe()),
+      trace: trace.lines,
+      events: scheduler.executed,
+      virtualMs: scheduler.nowMs,
+      committed: member.status?.commitIndex ?? 0,
+      calls: 0,
+      purged: 0,
+      undecided: 0,
+      faults,
+    };
+  }
+
+  /** The client of a process that never fails. */
+  clientAt(host: string): SextonClient {
+    const random = this.random.fork(host);
+    return new SextonClient({
+      endpoints: this.endpoints,
+      requestTimeoutMs: 60_000,
+      clock: this.clock,
+      random,
+      newRequestId: () => uuid(random),
+      transport: this.transport(host, new ProcessScope(host)),
+    });
   }
 
   transport(host: string, scope: ProcessScope): SimulatedClientTransport {
     const { scheduler, network } = this;
-    const listenerAt = () => this.member.listener;
+    const listenerAt = (endpoint: string) => this.#memberAt(hostOf(endpoint))?.listener;
     return new SimulatedClientTransport({ host, scope, scheduler, network, listenerAt, hostOf });
   }
 
@@ -112,13 +186,18 @@ export class Stage {
   }
 
   wait(forMs: number): Promise<void> {
-    return delay(this.#clock, forMs);
+    return delay(this.clock, forMs);
   }
 
-  /** Waits until the condition holds. The run fails if that takes ten minutes. */
-  async until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-    const endMs = this.scheduler.nowMs + WAIT_MS_MAX;
+  /** Waits until the condition holds. The run fails if that takes ten minutes in which the wait has no excuse. */
+  async until(
+    holds: () => boolean | Promise<boolean>,
+    what: string,
+    isExcused = (): boolean => false,
+  ): Promise<void> {
+    let endMs = this.scheduler.nowMs + WAIT_MS_MAX;
     while (!(await holdsOrIsUnknown(holds))) {
+      if (isExcused()) endMs = this.scheduler.nowMs + WAIT_MS_MAX;
       if (this.scheduler.nowMs > endMs)
         this.loop.violated(new Violation('liveness', `waited in vain for ${what}`));
       await this.wait(LOOK_EVERY_MS);
@@ -127,6 +206,10 @@ export class Stage {
 
   demand(holds: boolean, invariant: string, facts: string): void {
     if (!holds) this.loop.violated(new Violation(invariant, facts));
+  }
+
+  #memberAt(host: string): Machine | undefined {
+    return this.members.find((each) => each.host === host);
   }
 }
 

@@ -195,7 +195,7 @@ async function withParseable(
   kind: 'standalone' | 'distributed',
   store?: string,
 ): Promise<{ readonly site: Site; readonly oracle: SceneOracle }> {
-  const site = new Site(stage, kind, store);
+  const site = new Site(stage, { ingestNodes: kind === 'standalone' ? 0 : 2, store });
   await stage.client.createStream({ ...STREAM, prefix: PREFIX });
   site.start();
   for (const node of site.writers) await stage.until(() => site.send(node), `${node.host} to take an event`);
