@@ -3,7 +3,6 @@
  * stream becomes PURGED, and nothing of it is left. No object of a living stream is missing. The members agree. All answers to
  * clients are linearizable. Watches leave a member that is cut off.
  */
-import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { TIME_MS_MAX } from '../../src/catalog/limits.js';
 import { readSummary } from '../../src/catalog/queries.js';
 import type { StreamRecord } from '../../src/catalog/types.js';
@@ -34,6 +33,8 @@ export interface DemandsDeps extends CutOffMemberDeps {
   readonly clock: Clock;
   /** True if an incarnation that the catalog cannot assign to a stream uses the prefix. Sweeps never delete anything below it. */
   readonly isHeld: (prefix: string) => boolean;
+  /** True if the purge cannot continue at the cluster's feature level. */
+  readonly needsHigherLevel: (stream: StreamRecord) => boolean;
   /** Checks the contents of the bucket at the end. Default: compares them with the upload log and the catalog. */
   readonly checkBucket?: () => void;
   /** True if the nemesis leaves the machine down until the end of the run. */
@@ -57,8 +58,8 @@ export class Demands {
   /** Number of histories for which the search reached its limit. */
   undecided = 0;
   #isWatched = false;
-  /** A purge may be waiting for the feature level to rise. */
-  #awaitsLevel = false;
+  /** The incarnations whose purges wait for the feature level to rise. */
+  readonly #awaitsLevel = new Set<number>();
 
   constructor(deps: DemandsDeps) {
     this.#deps = deps;
@@ -127,20 +128,18 @@ export class Demands {
 
   /**
    * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost or
-   * restarted early holds the feature level back, and below `lastLook` nobody can answer a failed look. The operator then removes lost
-   * members, and waits for the others.
+   * restarted early holds the feature level back. If a purge needs that level, the operator removes lost members, and waits for the others.
    */
   async #stayResumed(): Promise<void> {
-    const { clock, committed, operator } = this.#deps;
+    const { clock, committed, operator, needsHigherLevel } = this.#deps;
     const healedMs = clock.monotonicMs();
     for (;;) {
       await delay(clock, 5_000);
       if (readSummary(committed).purgesPaused) await this.#resumePurges();
       const isLate = clock.monotonicMs() - healedMs > PURGED_WITHIN_MS / 2;
-      if (!isLate || hasFeature(committed, 'lastLook')) continue;
-      if (!this.#streams.some(({ state }) => state === 'DELETED')) continue;
-      this.#awaitsLevel = true;
-      await operator.removeLost();
+      const waiting = isLate ? this.#streams.filter(isPending).filter(needsHigherLevel) : [];
+      for (const { incarnation } of waiting) this.#awaitsLevel.add(incarnation);
+      if (waiting.length > 0) await operator.removeLost();
     }
   }
 
@@ -153,9 +152,9 @@ export class Demands {
       this.#streams.filter((stream) => isPending(stream) && concerns(stream));
     const what = (): string => `every tombstoned stream PURGED, not ${pending().map(describe).join(', ')}`;
     const { loop } = this.#deps;
-    await loop.until(() => pending().length === 0 || this.#awaitsLevel, PURGED_WITHIN_MS, what);
+    await loop.until(() => pending().every(({ incarnation }) => this.#awaitsLevel.has(incarnation)), PURGED_WITHIN_MS, what);
     // Members that have restarted accept the level only after their rollback window.
-    if (this.#awaitsLevel) await loop.until(() => pending().length === 0, HOUR_MS + PURGED_WITHIN_MS, what);
+    await loop.until(() => pending().length === 0, HOUR_MS + PURGED_WITHIN_MS, what);
   }
 
   /** P8: waits until all sweeps are done and all streams are forgotten, except for those with a permanent fence. */

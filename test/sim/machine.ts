@@ -190,6 +190,11 @@ export class Machine implements ObservedMachine {
     return bytes === undefined ? undefined : decodeStream(bytes);
   }
 
+  /** The last look keeps this stream DELETED until an operator decides. */
+  holdsBack(incarnation: number): boolean {
+    return (this.#process?.purger?.status().heldBack.get(incarnation)?.blockedReason ?? 'NONE') !== 'NONE';
+  }
+
   start(): void {
     if (this.#process !== undefined) return;
     this.ending = undefined;

@@ -2,7 +2,7 @@
 import { MINUTE_MS } from '../../../src/shared/time-units.js';
 import { Prng } from '../prng.js';
 
-/** The steps of a purge, in their order. A standalone node skips those about the query node. */
+/** The steps of a purge, in their order. A standalone node goes from `drained` to `purged`. */
 const STEPS = [
   'in use',
   'deleted',
@@ -11,6 +11,7 @@ const STEPS = [
   'drained',
   'emptied',
   'a query node gets a delete',
+  'an ingest node gets another delete',
   'purged',
   'in use again',
 ] as const;
@@ -63,9 +64,7 @@ export function absencePlanOf(seed: number): AbsencePlan {
   const random = new Prng(seed).fork('absence plan');
   const ingestNodes = random.pick([0, 1, 1, 2]);
   const isAlone = ingestNodes === 0;
-  const steps = STEPS.filter(
-    (step) => !isAlone || (step !== 'emptied' && step !== 'a query node gets a delete'),
-  );
+  const steps = STEPS.filter((_, at) => !isAlone || at < STEPS.indexOf('emptied') || at >= STEPS.indexOf('purged'));
   const parts: Part[] = ['helper', 'helper', 'writer', 'writer', 'leader'];
   const twists: Twist[] = ['none', 'none', 'slow delete', 'slow delete'];
   if (!isAlone) {
@@ -84,7 +83,8 @@ export function absencePlanOf(seed: number): AbsencePlan {
   return {
     ingestNodes,
     queryNodes: random.pick([1, 1, 1, 2]),
-    discovers: random.chance(0.4),
+    // A helper that starts with `--discover` needs the query node, which that twist keeps away until the folder is empty.
+    discovers: random.chance(0.4) && twist !== 'newer stream',
     uploadDeadlineMs: random.pick([8_000, 20_000, 20_000, 100_000]),
     gracePeriodMs: random.pick([0, 5_000, 70_000]),
     sweepAfterMs: random.pick([10_000, 100_000, 60 * MINUTE_MS]),

@@ -148,8 +148,9 @@ export class AbsenceWorld {
   }
 
   #deleteArrives(node: ParseableNode): Stall | undefined {
-    this.#reach(node.kind === 'query' ? 'a query node gets a delete' : 'a writer gets a delete', node);
-    // An ingest node gets another delete from the query node.
+    const ofWriter = this.#reached.has('emptied') ? 'an ingest node gets another delete' : 'a writer gets a delete';
+    this.#reach(node.kind === 'query' ? 'a query node gets a delete' : ofWriter, node);
+    // Either of the deletes of an ingest node may be the slow one.
     if (node !== this.#slowNode || (node.kind === 'ingest' && this.#random.chance(0.5))) return undefined;
     this.#slowNode = undefined;
     const forMs = this.#random.between(2_000, this.#plan.uploadDeadlineMs - 1_000);

@@ -29,8 +29,6 @@ export interface CaretakerDeps {
   };
   /** The times of creation that the nodes report for a stream in their memory. */
   readonly heldCreatedMs: (name: string) => readonly number[];
-  /** Undefined: no standalone node holds the name. Otherwise a function that restarts that node. */
-  readonly restartOfHolder: (name: string) => (() => void) | undefined;
   /** The faults have ended: no hold or pause is wanted any more. */
   readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
@@ -101,22 +99,6 @@ export class Caretaker {
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
-    if (state === 'PURGED') await this.#restartIfAsked(stream);
-  }
-
-  /** A standalone node that has missed a drain gets no delete. Only the alarm makes the operator restart it. */
-  async #restartIfAsked(stream: StreamRecord): Promise<void> {
-    const { client, trace, restartOfHolder } = this.#deps;
-    const isLatest = this.#deps
-      .streams()
-      .every((other) => other.name !== stream.name || other.incarnation <= stream.incarnation);
-    const restart = isLatest ? restartOfHolder(stream.name) : undefined;
-    if (restart === undefined) return;
-    const { alarms } = await client.leaderStatus();
-    if (!alarms.some(({ message }) => message.includes('still has purged streams in memory'))) return;
-    trace.write(CARETAKER, () => `restarts the standalone node because of ${stream.name}`);
-    this.#reasons.add('PURGED, restarts a standalone node');
-    restart();
   }
 
   #stepIn(stream: StreamRecord, step: string): void {

@@ -132,16 +132,6 @@ export class Deployment {
       streams: deps.streams,
       metadataBelow: (prefix) => this.oracle.metadataBelow(prefix),
       heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
-      restartOfHolder: (name) => {
-        const holder = this.#nodes.find(
-          (each) => each.kind === 'standalone' && each.entryOf(name) !== undefined,
-        );
-        if (holder === undefined || this.#active) return undefined;
-        return () => {
-          holder.kill();
-          holder.start();
-        };
-      },
       isHealed: () => !this.#active,
       adopting: deps.adopting,
       stepsIn: (stream, step) =>

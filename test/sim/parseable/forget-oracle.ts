@@ -1,9 +1,9 @@
 /**
- * The gate (P13) for the helper: it sends a node no delete for a stream that is held, whose purge is paused, or of which the node
- * holds a later incarnation.
+ * The gate (P13) for the helper: it sends a node no delete for a stream that is not PURGING, that is held, whose purge is paused,
+ * or of which the node holds a later incarnation.
  *
  * The helper cannot know what changes after its last read. Its previous request to the same node came before that read. The oracle
- * therefore counts only what has been true since that request.
+ * therefore counts only guards that have been in force since that request. The state needs no such allowance: PURGED waits for the helper.
  */
 import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
@@ -71,7 +71,8 @@ export class ForgetOracle {
     this.#deps.violated(new Violation('the helper passes the gate', facts));
   }
 
-  #guardOf({ heldSinceMs, pausedSinceMs }: Watched, { previousMs }: Sent): string | undefined {
+  #guardOf({ record, heldSinceMs, pausedSinceMs }: Watched, { previousMs }: Sent): string | undefined {
+    if (record.state !== 'PURGING') return `it is ${record.state}`;
     if ((heldSinceMs ?? Infinity) < previousMs) return 'it is held';
     if ((pausedSinceMs ?? Infinity) < previousMs) return 'its purge is paused';
     return (this.#clusterPausedSinceMs ?? Infinity) < previousMs ? 'all purges are paused' : undefined;

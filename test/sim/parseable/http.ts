@@ -48,8 +48,8 @@ export class SimulatedHttp {
         const node = this.#deps.nodeAt(hostname);
         if (method === 'DELETE' && node !== undefined)
           this.#deps.deleteSent(node, name, { previousMs, deleted });
-        // Other workers list the bucket through this port, at any time.
-        if (path !== LIST_PATH) previousMs = this.#deps.scheduler.nowMs;
+        // Lists and checks of the node's health use this port too, at any time.
+        if (what !== undefined) previousMs = this.#deps.scheduler.nowMs;
         return this.call(
           caller,
           url,

@@ -43,10 +43,6 @@ class Nodes {
       deleteSent: () => undefined,
     });
     const hostOf = (kind: ParseableKind, at: number): string => `${kind}-${at + 1}`;
-    const ingestUrls = kinds
-      .map(hostOf)
-      .filter((_, at) => kinds[at] === 'ingest')
-      .map(urlOf);
     this.#nodes = kinds.map(
       (kind, at) =>
         new ParseableNode({
@@ -60,7 +56,7 @@ class Nodes {
           times: TIMES,
           incarnations,
           clockErrorMs: 0,
-          ingestUrls,
+          registered: () => this.#nodes,
           call: (url, request, scope) =>
             this.#http.call({ host: hostOf(kind, at), scope }, url, request, 500).catch(() => undefined),
         }),

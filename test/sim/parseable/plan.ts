@@ -71,6 +71,5 @@ export function parseablePlanOf(random: Prng): ParseablePlan {
     guardFaults: random.shuffle(GUARD_FAULTS).slice(0, random.between(0, 2)),
   };
   const drainFault = random.fork('drain').pick(['none', 'none', 'restart', 'give up'] as const);
-  // Purges wait for one more TTL after a release.
-  return { ...plan, drainFault, sessionTtlMs: drainFault === 'give up' ? 60_000 : plan.sessionTtlMs };
+  return { ...plan, drainFault };
 }

@@ -36,7 +36,21 @@ export class SceneOracle {
   }
 
   /** Call it when the grace period is over. The stream must be shown as BLOCKED, and must stay DELETED. */
-  async demandBlocked(): Promise<void> {
+  demandBlocked(): Promise<void> {
+    return this.#demandDeleted(async () => (await this.#blocked()) !== undefined, 'as BLOCKED');
+  }
+
+  /** Like {@link demandBlocked}, for a cause that lies with a node. The stream must name that cause, and an alarm must too. */
+  demandWaiting(cause: string): Promise<void> {
+    const { client } = this.#stage;
+    return this.#demandDeleted(async () => {
+      const { purges } = await client.listPurgesPage({ phases: ['WAITING'] });
+      const { alarms } = await client.leaderStatus();
+      return purges[0]?.stream.purge?.lastError.includes(cause) === true && alarms.some(({ message }) => message.includes(cause));
+    }, 'as WAITING, with its cause and an alarm');
+  }
+
+  async #demandDeleted(isShown: () => Promise<boolean>, how: string): Promise<void> {
     const stage = this.#stage;
     const demandDeleted = async (): Promise<void> => {
       const { state } = await this.#stream();
@@ -44,8 +58,8 @@ export class SceneOracle {
     };
     await stage.until(async () => {
       await demandDeleted();
-      return (await this.#blocked()) !== undefined;
-    }, 'the stream to be shown as BLOCKED');
+      return isShown();
+    }, `the stream to be shown ${how}`);
     await stage.wait(STAYS_MS);
     await demandDeleted();
   }

@@ -124,7 +124,7 @@ async function onCopy(stage: Stage): Promise<void> {
   const { oracle } = await withParseable(stage, stage.random.pick(['standalone', 'distributed']), 'original');
   oracle.protect('Parseable uses another store');
   await stage.client.deleteStream({ ...STREAM, gracePeriodMs: stage.random.pick([0, 5_000]) });
-  await oracle.demandBlocked();
+  await oracle.demandWaiting('original');
 }
 
 /** One member has no other clock to compare its own with, except for that of the store. */
