@@ -197,13 +197,13 @@ describe('rejected', () => {
       ],
     ],
     [
-      'a purge that drains twice',
+      'a purge whose revision goes back',
       [
         created,
         deleted,
         call(GET, [4, 5], stream(5, 'PURGING', 9)),
-        call(GET, [6, 7], stream(5, 'PURGING', 10)),
-        call(GET, [8, 9], stream(5, 'PURGING', 11)),
+        call(GET, [6, 7], stream(5, 'PURGING', 11)),
+        call(GET, [8, 9], stream(5, 'PURGING', 10)),
       ],
     ],
     ['a purge of a stream that nobody deleted', [created, call(GET, [2, 3], stream(5, 'PURGING', 9))]],

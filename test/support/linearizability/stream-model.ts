@@ -7,7 +7,7 @@
  *   one with a lower bound; the first answer that shows it settles it, and it must lie above the bound: the
  *   log has one order.
  * - DELETED -> DRAINING -> PURGING -> PURGED (-> forgotten) happens by itself once a grace period is over; callers see
- *   PURGING for both in the middle, each with a revision of its own. An incarnation's
+ *   PURGING for both in the middle, each with a revision of its own. PURGING repeats whenever the prefix is emptied. An incarnation's
  *   state here is the earliest it may be in; an answer that shows a later one moves it there. Deferring the
  *   step to the last moment allows everything that an earlier moment would.
  *
@@ -202,7 +202,8 @@ function showAs(state: StreamModelState, at: number, as: Incarnation['state'], r
   const incarnation = state.incarnations[at];
   if (incarnation === undefined || ORDER.indexOf(as) < ORDER.indexOf(incarnation.state)) return NONE;
   if (as !== incarnation.state && incarnation.state === 'ACTIVE') return NONE;
-  const moved = as === incarnation.state ? incarnation : advance(incarnation, as);
+  const moved =
+    incarnation.revision === revision && as === incarnation.state ? incarnation : advance(incarnation, as);
   if (moved.revision !== 0 ? moved.revision !== revision : revision <= moved.revisionAbove) return NONE;
   if (revision < moved.incarnation) return NONE;
   return [
@@ -413,7 +414,7 @@ function etagMismatches(incarnations: ReturnType<typeof incarnationsOf>, ifRevis
     if (incarnation === undefined) return [];
     if (incarnation.revision !== ifRevision) return [before];
     // It may have moved on by itself in the meantime.
-    const later = BY_ITSELF.find((each) => ORDER.indexOf(each) > ORDER.indexOf(incarnation.state));
+    const later = BY_ITSELF.find((each) => mayAdvance(incarnation, each));
     if (incarnation.state === 'ACTIVE' || later === undefined) return [];
     return [{ ...before, incarnations: replace(before.incarnations, at, advance(incarnation, later)) }];
   });
@@ -430,7 +431,7 @@ function withRevision(state: StreamModelState, at: number, ifRevision: number): 
       : NONE;
   const asItIs = incarnation.revision === 0 ? withEtag(incarnation) : NONE;
   if (incarnation.state === 'ACTIVE') return asItIs;
-  const later = BY_ITSELF.filter((to) => ORDER.indexOf(to) > ORDER.indexOf(incarnation.state));
+  const later = BY_ITSELF.filter((to) => mayAdvance(incarnation, to));
   return [...asItIs, ...later.flatMap((to) => withEtag(advance(incarnation, to)))];
 }
 
@@ -448,9 +449,13 @@ function change(state: StreamModelState, at: number, to: LifecycleState): Stream
   return { ...state, incarnations: replace(state.incarnations, at, changed) };
 }
 
+function mayAdvance({ state }: Incarnation, to: Incarnation['state']): boolean {
+  return ORDER.indexOf(to) > ORDER.indexOf(state) || (state === 'PURGING' && to === 'PURGING');
+}
+
 /** A change that happened by itself at some time after the last one. */
 function advance(incarnation: Incarnation, to: Incarnation['state']): Incarnation {
-  if (ORDER.indexOf(incarnation.state) >= ORDER.indexOf(to)) return incarnation;
+  if (!mayAdvance(incarnation, to)) return incarnation;
   const revisionAbove = Math.max(incarnation.revision, incarnation.revisionAbove);
   return { ...incarnation, state: to, revision: 0, revisionAbove, isFresh: false };
 }
