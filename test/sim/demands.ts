@@ -152,7 +152,11 @@ export class Demands {
       this.#streams.filter((stream) => isPending(stream) && concerns(stream));
     const what = (): string => `every tombstoned stream PURGED, not ${pending().map(describe).join(', ')}`;
     const { loop } = this.#deps;
-    await loop.until(() => pending().every(({ incarnation }) => this.#awaitsLevel.has(incarnation)), PURGED_WITHIN_MS, what);
+    await loop.until(
+      () => pending().every(({ incarnation }) => this.#awaitsLevel.has(incarnation)),
+      PURGED_WITHIN_MS,
+      what,
+    );
     // Members that have restarted accept the level only after their rollback window.
     await loop.until(() => pending().length === 0, HOUR_MS + PURGED_WITHIN_MS, what);
   }

@@ -64,7 +64,9 @@ export function absencePlanOf(seed: number): AbsencePlan {
   const random = new Prng(seed).fork('absence plan');
   const ingestNodes = random.pick([0, 1, 1, 2]);
   const isAlone = ingestNodes === 0;
-  const steps = STEPS.filter((_, at) => !isAlone || at < STEPS.indexOf('emptied') || at >= STEPS.indexOf('purged'));
+  const steps = STEPS.filter(
+    (_, at) => !isAlone || at < STEPS.indexOf('emptied') || at >= STEPS.indexOf('purged'),
+  );
   const parts: Part[] = ['helper', 'helper', 'writer', 'writer', 'leader'];
   const twists: Twist[] = ['none', 'none', 'slow delete', 'slow delete'];
   if (!isAlone) {
@@ -72,7 +74,8 @@ export function absencePlanOf(seed: number): AbsencePlan {
     twists.push('late write', 'release', 'newer stream');
   }
   const twist = random.pick(twists);
-  const mainStep = random.pick(steps);
+  // A slow delete is most dangerous if something else happens while it runs.
+  const mainStep = random.pick(steps.filter((step) => twist !== 'slow delete' || step.endsWith(' delete')));
   const absence = (): Absence => ({
     part: random.pick(parts),
     how: random.pick(['killed', 'frozen', 'cut off']),

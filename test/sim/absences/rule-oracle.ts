@@ -63,6 +63,13 @@ export class RuleOracle {
     await stage.until(async () => (await this.alarms()).length > 0, `an alarm about ${who.host}`);
   }
 
+  /** Call it when all parts are back. A second helper must stand by. */
+  async hasOneSessionForEachNode(): Promise<boolean> {
+    const { stage, site } = this.#deps;
+    const { sessions } = await stage.client.sessions.listPage({});
+    return site.nodes.every(({ url }) => sessions.filter(({ nodeId }) => nodeId === url).length === 1);
+  }
+
   /** The messages of the alarms about a helper or a node. */
   async alarms(): Promise<readonly string[]> {
     const { alarms } = await this.#deps.stage.client.leaderStatus();

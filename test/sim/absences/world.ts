@@ -99,6 +99,7 @@ export class AbsenceWorld {
     await this.#createAndUse();
     await this.#checkEvents();
     await this.#until(async () => (await this.#rules.alarms()).length === 0, 'the alarms to end');
+    await this.#until(() => this.#rules.hasOneSessionForEachNode(), 'one session for each node');
   }
 
   // ----------------------------------------------------------------------------------------- clients
@@ -148,7 +149,9 @@ export class AbsenceWorld {
   }
 
   #deleteArrives(node: ParseableNode): Stall | undefined {
-    const ofWriter = this.#reached.has('emptied') ? 'an ingest node gets another delete' : 'a writer gets a delete';
+    const ofWriter = this.#reached.has('emptied')
+      ? 'an ingest node gets another delete'
+      : 'a writer gets a delete';
     this.#reach(node.kind === 'query' ? 'a query node gets a delete' : ofWriter, node);
     // Either of the deletes of an ingest node may be the slow one.
     if (node !== this.#slowNode || (node.kind === 'ingest' && this.#random.chance(0.5))) return undefined;

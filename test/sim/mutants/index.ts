@@ -1,4 +1,5 @@
 /** All known bugs that the simulator must find. */
+import { AGREEMENT_MUTANTS } from './agreement-mutants.js';
 import { CATALOG_MUTANTS } from './catalog-mutants.js';
 import { CLIENT_MUTANTS } from './client-mutants.js';
 import { GATE_MUTANTS } from './gate-mutants.js';
@@ -28,4 +29,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLIENT_MUTANTS,
   ...PARSEABLE_MUTANTS,
   ...GATEWAY_MUTANTS,
+  ...AGREEMENT_MUTANTS,
 ];

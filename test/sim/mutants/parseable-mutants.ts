@@ -14,7 +14,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         find: "    case 'ACTIVE':\n    case 'DELETED':\n",
         replace: "    case 'DELETED':\n      return { kind: 'draining', tombstone };\n    case 'ACTIVE':\n",
       },
-      { file: CHECK, find: "    if (facts.stream?.state !== 'PURGING') return 'over';\n", replace: '' },
+      { file: CHECK, find: "facts.stream?.state !== 'PURGING' ||", replace: 'facts.stream === undefined ||' },
       {
         file: CHECK,
         find: '    const { stream, isClusterPaused } = facts;',
@@ -161,9 +161,9 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'An ingest node restarts after its drain and keeps the stream. It cannot record the events of the next one.',
     edits: [
       {
-        file: 'src/parseable/sync/parseable-sync.ts',
-        find: 'worker.require(\n          step.tombstone,',
-        replace: "if (kind !== 'ingest') worker.require(step.tombstone,",
+        file: 'src/node/leader/confirmations.ts',
+        find: "record.nodeKind === 'INGEST' || ",
+        replace: '',
       },
     ],
     withinSeeds: 200,

@@ -34,6 +34,7 @@ export class AftermathOracle {
   readonly #stagedOn = new Map<Incarnation, string>();
   /** By node id: the revision of its release, until it has a new session. */
   readonly #givenUpAt = new Map<string, number>();
+  readonly #open = new Set<number>();
   /** By name, while the stream is PURGING. */
   readonly #deletedByNode = new Map<string, number>();
   /** By name: when metadata was last written. */
@@ -70,11 +71,13 @@ export class AftermathOracle {
     if (session === undefined) return;
     if (session.id === entry.index) this.#givenUpAt.delete(session.nodeId);
     else if (
-      command?.envelope.command.kind === 'closeSession' &&
+      this.#open.has(session.id) &&
+      session.state === 'EXPIRED' &&
       hasFeature(this.#deps.catalog, 'amendReceipt')
-    ) {
-      if (!command.envelope.command.settled) this.#givenUpAt.set(session.nodeId, entry.index);
-    }
+    )
+      this.#givenUpAt.set(session.nodeId, entry.index);
+    if (session.id === entry.index) this.#open.add(session.id);
+    else this.#open.delete(session.id);
   }
 
   #noteStaged({ name, incarnation }: StreamRecord): void {

@@ -18,6 +18,7 @@ import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { isDraining } from './guard-faults.js';
 import { isParquet, nameOf } from './layout.js';
+import type { ParseableNode } from './node.js';
 
 export interface CaretakerDeps {
   readonly client: SextonClient;
@@ -29,6 +30,7 @@ export interface CaretakerDeps {
   };
   /** The times of creation that the nodes report for a stream in their memory. */
   readonly heldCreatedMs: (name: string) => readonly number[];
+  readonly nodes: readonly ParseableNode[];
   /** The faults have ended: no hold or pause is wanted any more. */
   readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
@@ -99,6 +101,30 @@ export class Caretaker {
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
+    if (state === 'PURGED' && purge.discardNewWrites) await this.#restartIfAsked(stream);
+  }
+
+  /**
+   * A purge that discards new writes does not wait for clients to stop. It may remove the metadata of a stream that they have just
+   * made a standalone node create. No other node is ever restarted.
+   */
+  async #restartIfAsked(stream: StreamRecord): Promise<void> {
+    const { client, trace, nodes, isHealed } = this.#deps;
+    const holder = nodes.find(
+      (node) => node.kind === 'standalone' && node.entryOf(stream.name) !== undefined,
+    );
+    if (holder === undefined || !isHealed()) return;
+    const { alarms } = await client.leaderStatus();
+    if (
+      !alarms.some(
+        ({ message }) => message.includes('still has purged streams') && message.includes(stream.name),
+      )
+    )
+      return;
+    trace.write(CARETAKER, () => `restarts the standalone node because of ${stream.name}`);
+    this.#stepIn(stream, 'PURGED, restarts a standalone node after discarding new writes');
+    holder.kill();
+    holder.start();
   }
 
   #stepIn(stream: StreamRecord, step: string): void {

@@ -132,6 +132,7 @@ export class Deployment {
       streams: deps.streams,
       metadataBelow: (prefix) => this.oracle.metadataBelow(prefix),
       heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
+      nodes: this.#nodes,
       isHealed: () => !this.#active,
       adopting: deps.adopting,
       stepsIn: (stream, step) =>

@@ -46,7 +46,10 @@ export class SceneOracle {
     return this.#demandDeleted(async () => {
       const { purges } = await client.listPurgesPage({ phases: ['WAITING'] });
       const { alarms } = await client.leaderStatus();
-      return purges[0]?.stream.purge?.lastError.includes(cause) === true && alarms.some(({ message }) => message.includes(cause));
+      return (
+        purges[0]?.stream.purge?.lastError.includes(cause) === true &&
+        alarms.some(({ message }) => message.includes(cause))
+      );
     }, 'as WAITING, with its cause and an alarm');
   }
 
