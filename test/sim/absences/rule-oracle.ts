@@ -17,6 +17,8 @@ export interface RuleOracleDeps {
 
 /** A report counts for 30 s, and the helper needs some time to miss a node. */
 const NOTICED_WITHIN_MS = 60_000;
+/** Far more than all restarts and takeovers of one world explain. */
+const SESSIONS_PER_NODE_MAX = 20;
 const ABSENCE_ALARMS: ReadonlySet<string> = new Set(['HELPER_GONE', 'INGEST_NODE_DOWN']);
 
 export class RuleOracle {
@@ -25,6 +27,7 @@ export class RuleOracle {
   /** A client has created the name again during the purge. */
   hasNewerStream = false;
   readonly #deps: RuleOracleDeps;
+  #sessions = 0;
   #stream: StreamRecord | undefined;
 
   constructor(deps: RuleOracleDeps) {
@@ -38,6 +41,8 @@ export class RuleOracle {
       const isHeld = site.nodes.some((node) => node.url === nodeId && node !== this.released);
       stage.demand(!isHeld, "a helper's session never expires", `the session of ${nodeId} expires`);
     }
+    if (command?.envelope.command.kind === 'openSession')
+      stage.demand(++this.#sessions <= SESSIONS_PER_NODE_MAX * site.nodes.length, 'a second helper stands by', `${this.#sessions} sessions were opened`);
     if (after === undefined) return;
     this.#stream = after;
     if (before?.state === 'DELETED' && after.state === 'PURGING') this.#checkNoReturn();

@@ -17,6 +17,8 @@ import { Gateway, GATEWAY_HOST } from './gateway.js';
 import { absencePlanOf, type Absence, type AbsencePlan, type Part, type Step } from './plan.js';
 import { RuleOracle } from './rule-oracle.js';
 
+/** The last look takes events for use of a stream if they come this long after its delete, less the errors of the clocks. */
+const USE_AFTER_MS = 58_000;
 const SECOND_HELPER_HOST = 'helper-2';
 /** Longer than a node waits before it repeats an upload. */
 const UPLOADED_WITHIN_MS = 90_000;
@@ -39,6 +41,7 @@ export class AbsenceWorld {
   #slowNode: ParseableNode | undefined;
   #lateWrite: (() => void) | undefined;
   #isUsed = true;
+  #deletedMs = Infinity;
 
   constructor(seed: number, options: RunOptions) {
     const plan = absencePlanOf(seed);
@@ -89,6 +92,7 @@ export class AbsenceWorld {
       if (!this.#reached.has('deleted')) await stage.client.deleteStream({ name: NAME, gracePeriodMs });
       return true;
     }, 'the delete');
+    this.#begin(this.#decideAboutLateEvents());
     await twist;
     await this.#untilReached('purged');
     await this.#createAndUse();
@@ -141,6 +145,7 @@ export class AbsenceWorld {
     this.#rules.committed(made);
     if (after === undefined) return;
     this.#events.changed(after);
+    if (after.state === 'DELETED') this.#deletedMs = Math.min(this.#deletedMs, this.#stage.scheduler.nowMs);
     if (after.state === 'DELETED') this.#reach('deleted');
     if (after.state === 'PURGING') this.#reach(isDraining(after) ? 'draining' : 'drained');
     if (after.state === 'PURGED' || after.purge.emptied !== undefined) this.#reach('emptied');
@@ -192,6 +197,22 @@ export class AbsenceWorld {
       absentees.comeBack(who);
     }
     this.#absences -= 1;
+  }
+
+  /**
+   * The one return that needs an operator. A node that was frozen with an event in its socket files that event under the minute of its
+   * return. The last look cannot tell that from a client that still uses the stream.
+   */
+  async #decideAboutLateEvents(): Promise<void> {
+    const { client } = this.#stage;
+    await this.#until(async () => {
+      if (this.#reached.has('draining')) return true;
+      if (this.#site.incarnations.events.at(-1)!.acknowledgedMs < this.#deletedMs + USE_AFTER_MS) return false;
+      if ((await client.listPurgesPage({ phases: ['BLOCKED'] })).purges.length === 0) return false;
+      await client.retryPurge({ name: NAME, discardNewWrites: true });
+      this.#count('operator discards a late event');
+      return true;
+    }, 'the drain to begin');
   }
 
   #machinesOf(part: Part): readonly Absentee[] {

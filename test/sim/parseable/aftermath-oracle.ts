@@ -35,6 +35,8 @@ export class AftermathOracle {
   /** By node id: the revision of its release, until it has a new session. */
   readonly #givenUpAt = new Map<string, number>();
   readonly #open = new Set<number>();
+  /** The ids of the nodes that were released when a stream became PURGED. */
+  readonly #missedBy = new Map<Incarnation, readonly string[]>();
   /** By name, while the stream is PURGING. */
   readonly #deletedByNode = new Map<string, number>();
   /** By name: when metadata was last written. */
@@ -62,7 +64,13 @@ export class AftermathOracle {
     if (before === undefined || after === undefined) return;
     if (!isDraining(before) && isDraining(after)) this.#deletedByNode.set(after.name, 0);
     if (isDraining(before) && !isDraining(after)) this.#noteStaged(after);
-    if (before.state === 'PURGING' && after.state === 'PURGED') this.#checkReceipt(after);
+    if (before.state !== 'PURGING' || after.state !== 'PURGED') return;
+    this.#missedBy.set(after.incarnation, [...this.#givenUpAt.keys()]);
+    this.#checkReceipt(after);
+  }
+
+  hasMissed({ url }: ParseableNode, { incarnation }: StreamRecord): boolean {
+    return this.#missedBy.get(incarnation)?.includes(url) === true;
   }
 
   #followSessions({ entry, command }: Committed): void {

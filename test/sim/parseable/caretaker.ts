@@ -31,6 +31,8 @@ export interface CaretakerDeps {
   /** The times of creation that the nodes report for a stream in their memory. */
   readonly heldCreatedMs: (name: string) => readonly number[];
   readonly nodes: readonly ParseableNode[];
+  /** The node was released, and had no session when the stream became PURGED. */
+  readonly hasMissed: (node: ParseableNode, stream: StreamRecord) => boolean;
   /** The faults have ended: no hold or pause is wanted any more. */
   readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
@@ -101,28 +103,22 @@ export class Caretaker {
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
-    if (state === 'PURGED' && purge.discardNewWrites) await this.#restartIfAsked(stream);
+    if (state === 'PURGED') await this.#restartIfAsked(stream);
   }
 
   /**
-   * A purge that discards new writes does not wait for clients to stop. It may remove the metadata of a stream that they have just
-   * made a standalone node create. No other node is ever restarted.
+   * Only two kinds of nodes may need a restart, and only the alarm makes the operator do it. One was released. The other is a standalone
+   * node on which clients created the stream again while a purge discarded their writes.
    */
   async #restartIfAsked(stream: StreamRecord): Promise<void> {
-    const { client, trace, nodes, isHealed } = this.#deps;
-    const holder = nodes.find(
-      (node) => node.kind === 'standalone' && node.entryOf(stream.name) !== undefined,
-    );
+    const { client, trace, nodes, hasMissed, isHealed } = this.#deps;
+    const { name, purge } = stream;
+    const holder = nodes.find((node) => node.entryOf(name) !== undefined && (node.kind === 'standalone' ? purge.discardNewWrites : hasMissed(node, stream)));
     if (holder === undefined || !isHealed()) return;
     const { alarms } = await client.leaderStatus();
-    if (
-      !alarms.some(
-        ({ message }) => message.includes('still has purged streams') && message.includes(stream.name),
-      )
-    )
-      return;
-    trace.write(CARETAKER, () => `restarts the standalone node because of ${stream.name}`);
-    this.#stepIn(stream, 'PURGED, restarts a standalone node after discarding new writes');
+    if (!alarms.some(({ message }) => message.includes(`${holder.url}: still has purged streams`) && message.includes(name))) return;
+    trace.write(CARETAKER, () => `restarts ${holder.host} because of ${name}`);
+    this.#reasons.add(`PURGED, restarts a ${holder.kind === 'standalone' ? 'node after a discard' : 'released node'}`);
     holder.kill();
     holder.start();
   }

@@ -133,6 +133,7 @@ export class Deployment {
       metadataBelow: (prefix) => this.oracle.metadataBelow(prefix),
       heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
       nodes: this.#nodes,
+      hasMissed: (...args) => this.#aftermath.hasMissed(...args),
       isHealed: () => !this.#active,
       adopting: deps.adopting,
       stepsIn: (stream, step) =>

@@ -26,7 +26,7 @@ export interface DrainFaultsDeps {
   readonly surprised: (error: unknown) => void;
 }
 
-/** A helper that restarts waits for the node again. */
+/** The release may fail, and the purge then waits for the node. */
 const AWAY_MS_MAX = 120_000;
 
 export class DrainFaults {
