@@ -101,6 +101,10 @@ export class ConfirmationPlan {
     this.#listed = undefined;
   }
 
+  get isEmpty(): boolean {
+    return this.#tasks.size === 0;
+  }
+
   /** Some streams did not fit, and there is room again. */
   get wantsListing(): boolean {
     return this.#hasOverflowed && this.#tasks.size < this.#options.tombstonesMax / 2;

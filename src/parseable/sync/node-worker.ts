@@ -146,17 +146,13 @@ export class NodeWorker {
 
   /** `confirmsUpTo`: streams that were emptied after this revision are not confirmed yet. Undefined: there is nothing to report. */
   report(reportedRevision: number, confirmsUpTo: number): Report | undefined {
-    const { node, clock } = this.#deps;
     const { drains, confirmations } = this.#duties;
     const report = this.#viewRevision === 0 ? undefined : drains.report(this.#viewRevision, reportedRevision);
     if (report === undefined) return undefined;
     const failing = confirmations.unanswered.flatMap(({ tombstone: { incarnation }, problem }) =>
       problem === undefined ? [] : { incarnation, lastSeenTimeMs: undefined, problem },
     );
-    // A query node passes its delete on to the ingest nodes, and one that was frozen executes it late.
-    const isSteady =
-      node.kind !== 'ingest' ||
-      clock.monotonicMs() >= this.#answeringSinceMs + this.#options.uploadDeadlineMs;
+    const isSteady = this.node.kind !== 'ingest' || this.#isSteady();
     return {
       drainedRevision: report.drainedRevision,
       takenUp: [...report.takenUp, ...failing].slice(0, NAMED_MAX),
@@ -264,6 +260,18 @@ export class NodeWorker {
     return new NodeDuties({ ...this.#deps, hasHotTier, onAcknowledged }, this.#options);
   }
 
+  /**
+   * A query node passes its delete on to the ingest nodes, and one that is frozen executes it late. The query node's confirmation then
+   * takes one upload deadline. That of the ingest node must be withdrawn sooner, and return only when it has answered for that long.
+   */
+  #isSteady(): boolean {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const { uploadDeadlineMs } = this.#options;
+    return (
+      nowMs >= this.#answeringSinceMs + uploadDeadlineMs && nowMs <= this.#identifiedMs + uploadDeadlineMs / 2
+    );
+  }
+
   /** Does one step. Returns how long to wait before the next one. */
   async #turn(signal: AbortSignal): Promise<number> {
     const { clock, stale } = this.#deps;
@@ -271,11 +279,14 @@ export class NodeWorker {
     if (nowMs < this.#restUntilMs) return this.#restUntilMs - nowMs;
     const duties = this.#duties;
     const dueMs = Math.min(duties.nextTimeMs(), stale.nextTimeMs());
+    const idleMs = duties.confirmations.isEmpty
+      ? IDENTITY_MS
+      : Math.min(IDENTITY_MS, this.#options.uploadDeadlineMs / 4);
     try {
-      if (nowMs - this.#identifiedMs >= (dueMs <= nowMs ? FRESH_IDENTITY_MS : IDENTITY_MS))
+      if (nowMs - this.#identifiedMs >= (dueMs <= nowMs ? FRESH_IDENTITY_MS : idleMs))
         await this.#identify(signal);
       else if (nowMs - this.#probedMs >= PROBE_EVERY_MS) await this.#probe(signal);
-      else if (dueMs > nowMs) return Math.max(1, Math.min(dueMs, this.#identifiedMs + IDENTITY_MS) - nowMs);
+      else if (dueMs > nowMs) return Math.max(1, Math.min(dueMs, this.#identifiedMs + idleMs) - nowMs);
       else
         await whileAnswering(this.#deps, signal, (limited) =>
           duties.nextTimeMs() <= nowMs ? duties.sendNext(limited) : stale.checkNext(limited),
