@@ -53,6 +53,19 @@ export interface AbsencePlan {
   readonly absences: readonly Absence[];
 }
 
+/** Moments that chance seldom hits. */
+const AIMED: readonly Absence[] = [
+  { part: 'helper', how: 'killed', step: 'a query node gets a delete', afterMs: 0, forMs: 1_000 },
+  {
+    part: 'writer',
+    how: 'frozen',
+    step: 'an ingest node gets another delete',
+    afterMs: 0,
+    forMs: 3 * MINUTE_MS,
+  },
+  { part: 'helper', how: 'frozen', step: 'deleted', afterMs: 0, forMs: 3 * MINUTE_MS },
+];
+
 /** Share of the default seeds. */
 const ABSENCE_SHARE = 0.15;
 
@@ -83,6 +96,8 @@ export function absencePlanOf(seed: number): AbsencePlan {
     afterMs: random.between(0, random.pick([0, 0, 100, 10_000])),
     forMs: lengthOf(random),
   });
+  const aim = random.fork('aim');
+  const aimed = twist === 'slow delete' && aim.chance(0.6) ? [aim.pick(AIMED)] : [];
   return {
     ingestNodes,
     queryNodes: random.pick([1, 1, 1, 2]),
@@ -94,7 +109,10 @@ export function absencePlanOf(seed: number): AbsencePlan {
     isStubborn: random.chance(0.5),
     secondHelperAt: random.chance(0.25) ? random.pick(['in use', ...steps]) : undefined,
     twist,
-    absences: Array.from({ length: random.between(1, 3) - (twist === 'none' ? 0 : 1) }, absence),
+    absences: [
+      ...aimed,
+      ...Array.from({ length: random.between(1, 3) - (twist === 'none' ? 0 : 1) }, absence),
+    ],
   };
 }
 

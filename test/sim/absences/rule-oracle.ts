@@ -42,7 +42,11 @@ export class RuleOracle {
       stage.demand(!isHeld, "a helper's session never expires", `the session of ${nodeId} expires`);
     }
     if (command?.envelope.command.kind === 'openSession')
-      stage.demand(++this.#sessions <= SESSIONS_PER_NODE_MAX * site.nodes.length, 'a second helper stands by', `${this.#sessions} sessions were opened`);
+      stage.demand(
+        ++this.#sessions <= SESSIONS_PER_NODE_MAX * site.nodes.length,
+        'a second helper stands by',
+        `${this.#sessions} sessions were opened`,
+      );
     if (after === undefined) return;
     this.#stream = after;
     if (before?.state === 'DELETED' && after.state === 'PURGING') this.#checkNoReturn();

@@ -41,6 +41,7 @@ export class AbsenceWorld {
   #slowNode: ParseableNode | undefined;
   #lateWrite: (() => void) | undefined;
   #isUsed = true;
+  #isDiscarded = false;
   #deletedMs = Infinity;
 
   constructor(seed: number, options: RunOptions) {
@@ -207,8 +208,10 @@ export class AbsenceWorld {
     const { client } = this.#stage;
     await this.#until(async () => {
       if (this.#reached.has('draining')) return true;
-      if (this.#site.incarnations.events.at(-1)!.acknowledgedMs < this.#deletedMs + USE_AFTER_MS) return false;
+      if (this.#site.incarnations.events.at(-1)!.acknowledgedMs < this.#deletedMs + USE_AFTER_MS)
+        return false;
       if ((await client.listPurgesPage({ phases: ['BLOCKED'] })).purges.length === 0) return false;
+      this.#isDiscarded = true;
       await client.retryPurge({ name: NAME, discardNewWrites: true });
       this.#count('operator discards a late event');
       return true;
@@ -267,9 +270,12 @@ export class AbsenceWorld {
     for (const node of site.queryNodes) this.#absentees.leave(node, this.#random.pick(['frozen', 'cut off']));
     await this.#untilReached('emptied');
     await this.#stage.wait(10_000);
-    this.#rules.hasNewerStream = true;
-    await this.#until(() => site.send(site.writers[0]), 'an event past the gateway');
-    this.#events.promise(site.incarnations.events.at(-1)!.id);
+    // An operator who discards new writes gives up a newer stream too.
+    if (!this.#isDiscarded) {
+      this.#rules.hasNewerStream = true;
+      await this.#until(() => site.send(site.writers[0]), 'an event past the gateway');
+      this.#events.promise(site.incarnations.events.at(-1)!.id);
+    }
     await this.#stage.wait(20_000);
     const stale = site.queryNodes.filter((node) => node.incarnationOf(NAME) !== undefined);
     for (const node of site.queryNodes) this.#absentees.comeBack(node);

@@ -74,6 +74,17 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
       find: ' || task.revision <= this.#sessionRevision',
       replace: '',
     },
+    // This wait would hide the bug, unless the helper has been standing by.
+    { file: WORKER, find: 'nowMs >= this.#answeringSinceMs + uploadDeadlineMs', replace: 'true' },
+  ),
+  mutant(
+    'frozen-ingest-node-stays-confirmed',
+    "A name becomes free while a frozen ingest node has the query node's delete in its socket.",
+    {
+      file: WORKER,
+      find: 'isSteady ? confirmsUpTo : 0',
+      replace: 'confirmsUpTo',
+    },
   ),
   mutant(
     'no-listing-after-the-confirmations',

@@ -113,12 +113,24 @@ export class Caretaker {
   async #restartIfAsked(stream: StreamRecord): Promise<void> {
     const { client, trace, nodes, hasMissed, isHealed } = this.#deps;
     const { name, purge } = stream;
-    const holder = nodes.find((node) => node.entryOf(name) !== undefined && (node.kind === 'standalone' ? purge.discardNewWrites : hasMissed(node, stream)));
+    const holder = nodes.find(
+      (node) =>
+        node.entryOf(name) !== undefined &&
+        (node.kind === 'standalone' ? purge.discardNewWrites : hasMissed(node, stream)),
+    );
     if (holder === undefined || !isHealed()) return;
     const { alarms } = await client.leaderStatus();
-    if (!alarms.some(({ message }) => message.includes(`${holder.url}: still has purged streams`) && message.includes(name))) return;
+    if (
+      !alarms.some(
+        ({ message }) =>
+          message.includes(`${holder.url}: still has purged streams`) && message.includes(name),
+      )
+    )
+      return;
     trace.write(CARETAKER, () => `restarts ${holder.host} because of ${name}`);
-    this.#reasons.add(`PURGED, restarts a ${holder.kind === 'standalone' ? 'node after a discard' : 'released node'}`);
+    this.#reasons.add(
+      `PURGED, restarts a ${holder.kind === 'standalone' ? 'node after a discard' : 'released node'}`,
+    );
     holder.kill();
     holder.start();
   }
