@@ -125,6 +125,8 @@ const KIND_OF_MODE: ReadonlyMap<string, NodeKind> = new Map([
 
 const ABOUT_PATH = '/api/v1/about';
 const NODES_PATH = '/api/v1/cluster/info';
+/** For its list of nodes, a query node waits 30 s for one that hangs. */
+const NODES_TIMEOUT_MS_MIN = 45_000;
 
 /** Answers to /about and to deletes are short. A list of nodes has a few hundred bytes per node. */
 const ANSWER_BYTES_MAX = 64 * 1024;
@@ -181,7 +183,10 @@ export class ParseableNode {
     }
     const kind = KIND_OF_MODE.get(identity.mode);
     if (kind !== this.kind) {
-      const advice = kind === undefined ? '' : `; name it in --${kind}-node`;
+      const advice =
+        kind === undefined
+          ? ''
+          : `; name it in --${kind}-node, or in --${kind === 'standalone' ? 'node' : kind} of 'sexton parseable run'`;
       const mode = excerpt(identity.mode);
       throw new NodeProblem(
         `is not a node of the kind '${this.kind}': it says that its mode is ${mode}${advice}`,
@@ -321,7 +326,8 @@ export class ParseableNode {
   ): Promise<HttpAnswer> {
     const headers = { authorization: this.#authorization, accept: 'application/json', ...moreHeaders };
     const { callTimeoutMs, queryTimeoutMs = callTimeoutMs } = this.#settings;
-    const timeoutMs = this.kind === 'query' && path !== ABOUT_PATH ? queryTimeoutMs : callTimeoutMs;
+    const usualMs = this.kind === 'query' && path !== ABOUT_PATH ? queryTimeoutMs : callTimeoutMs;
+    const timeoutMs = path === NODES_PATH ? Math.max(usualMs, NODES_TIMEOUT_MS_MIN) : usualMs;
     const request = { method, url: `${this.url}${path}`, headers, timeoutMs, bodyBytesMax };
     let answer: HttpAnswer;
     try {

@@ -4,7 +4,8 @@
  *
  * - A starting helper opens a new session, and the leader closes the node's older ones before it answers the first report. Only one
  *   helper at a time therefore works on a node.
- * - A helper whose session was replaced stands by, and takes over when nobody renews the other session.
+ * - A helper stands by if its session was replaced, or if it could not do the work of a running one. It takes over when nobody renews
+ *   the other session.
  * - A released node gets a new session only when it answers again, also after a restart of the helper.
  * - A session that was opened before the cluster could record the kind of its node is replaced when the cluster can.
  */
@@ -20,11 +21,10 @@ import type {
 import { onAbort } from '../shared/abort.js';
 import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
 import { type Clock, delay, sleep } from '../shared/clock.js';
-import { WakeUp } from '../shared/condition.js';
+import { Condition } from '../shared/condition.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
-import { MINUTE_MS } from '../shared/time-units.js';
 
 /**
  * The interval of reports, independent of the TTL. A new leader waits for a report of each session before it begins a purge, and
@@ -106,6 +106,8 @@ export interface RepresentedNode {
   sessions(signal: AbortSignal): Promise<NodeSessions>;
   /** The first request to the node has ended. */
   isKnown(): boolean;
+  /** This helper could do its work on the node now. */
+  isReady(): boolean;
   isDown(): boolean;
   hasAnsweredSince(sinceMs: number): boolean;
   /** The session has replaced all others by this revision. */
@@ -137,7 +139,7 @@ export interface SessionStatus {
 export class SessionKeeper {
   readonly #deps: SessionKeeperDeps;
   readonly #holder: LeaseHolder;
-  readonly #wakeUp: WakeUp;
+  readonly #changed = new Condition();
   #state: SessionState = 'OPENING';
   /** The next report cannot go below this revision. */
   #reportedRevision = 0;
@@ -152,7 +154,6 @@ export class SessionKeeper {
 
   constructor(deps: SessionKeeperDeps) {
     this.#deps = deps;
-    this.#wakeUp = new WakeUp(deps.clock);
     this.#holder = {
       nodeKind: deps.nodeKind,
       drainedRevision: (reportedRevision) => {
@@ -191,7 +192,7 @@ export class SessionKeeper {
 
   /** Call this when the node has answered or a stream may have drained. */
   notify(): void {
-    this.#wakeUp.notify();
+    this.#changed.notify();
     this.#nudgeIfWorthIt();
   }
 
@@ -287,6 +288,13 @@ export class SessionKeeper {
       } else if (openIds.length > 0 && !node.isKnown()) {
         // The first report must continue an alarm about the node.
         await this.#until(() => node.isKnown(), signal);
+      } else if (isRenewed && !node.isReady()) {
+        await this.#until(() => node.isReady(), signal, REPORT_EVERY_MS);
+        if (!node.isReady())
+          this.#enter(
+            'STANDBY',
+            'this helper cannot work on the node yet, and leaves it to the previous one',
+          );
       } else if (openIds.length === 0 && (isReleased || wasClosed) && !node.hasAnsweredSince(sinceMs)) {
         this.#enter('RELEASED', 'the node is released until it answers');
         await this.#until(() => node.hasAnsweredSince(sinceMs), signal);
@@ -299,8 +307,8 @@ export class SessionKeeper {
     this.#state = state;
   }
 
-  async #until(holds: () => boolean, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && !holds()) await this.#wakeUp.wait(MINUTE_MS, signal);
+  async #until(holds: () => boolean, signal: AbortSignal, maxMs = Infinity): Promise<void> {
+    await this.#changed.until(holds, { clock: this.#deps.clock, maxMs, signal });
   }
 
   /** Rejects when `signal` aborts, and with errors that no retry can cure. */

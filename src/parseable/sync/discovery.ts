@@ -5,7 +5,7 @@
  * - With `--discover`, the listed nodes are added. One that is no longer listed is kept until an operator releases it, because it may
  *   still be writing. One unreadable row hides no other node.
  * - Without it, the operator has named the nodes, perhaps by other addresses. Only their number is compared then, and only if the
- *   helper's login may read the list.
+ *   helper's login may read the list. A surplus node gets a session, so that purges still wait for it when it is down.
  */
 import { SextonError } from '../../shared/errors.js';
 import type { Clock } from '../../shared/clock.js';
@@ -35,6 +35,7 @@ export interface DiscoveryDeps {
   readonly addsNodes: boolean;
   /** The query node to ask. Undefined: none answers. */
   readonly querier: () => ParseableNode | undefined;
+  /** Without the surplus ones. */
   readonly knownNodes: () => readonly {
     readonly url: string;
     readonly kind: NodeKind;
@@ -53,6 +54,7 @@ export class Discovery {
   #error: string | undefined;
   #doubt: string | undefined;
   #hasListed = false;
+  #hasTried = false;
   #wantedRevision = 0;
   #listedRevision = 0;
 
@@ -76,6 +78,10 @@ export class Discovery {
     return this.#deps.addsNodes && !this.#hasListed && this.#doubt === undefined;
   }
 
+  get hasTried(): boolean {
+    return this.#hasTried;
+  }
+
   /** The nodes have been listed since the catalog reached this revision. A node that starts later cannot load what was emptied by then. */
   get listedRevision(): number {
     return this.#listedRevision;
@@ -97,6 +103,7 @@ export class Discovery {
         const node = querier();
         const isListed = node !== undefined && (await this.#list(node, signal));
         if (isListed || !addsNodes) this.#listedRevision = revision;
+        this.#hasTried = true;
         onChange();
         const isSettled = node !== undefined && this.#error === undefined;
         await this.#wakeUp.wait(isSettled ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS), signal);
@@ -143,16 +150,21 @@ export class Discovery {
 
   /** Returns a problem if more nodes of this kind are running than the helper has. */
   #compare(rows: readonly ListedNode[], kind: NodeKind): string | undefined {
-    const running = new Set(
-      rows
-        .filter(({ type, isReachable }) => isReachable && KIND_OF_TYPE.get(type) === kind)
-        .map(({ address }) => address.replace(/\/$/, '')),
+    const reachable = rows.filter(({ isReachable }) => isReachable);
+    const ofOtherKinds = new Set(reachable.filter(({ type }) => KIND_OF_TYPE.get(type) !== kind).map(urlOf));
+    // Parseable keeps the old row of a node that has changed its kind, and the list does not show which row is true.
+    const running = new Map(
+      reachable.filter((row) => !ofOtherKinds.has(urlOf(row))).map((row) => [urlOf(row), row]),
     );
     const known = this.#deps
       .knownNodes()
-      .filter((node) => node.kind === kind && (!node.isReleased || running.has(node.url)));
+      .filter(({ url, isReleased }) => !ofOtherKinds.has(url) && (!isReleased || running.has(url)))
+      .filter((node) => node.kind === kind);
     if (running.size <= known.length) return undefined;
-    const others = [...running].filter((address) => known.every(({ url }) => url !== address));
+    const surplus = [...running.values()].filter((row) => known.every(({ url }) => url !== urlOf(row)));
+    const unusable = surplus.map((row) => this.#take(row)).find((problem) => problem !== undefined);
+    if (unusable !== undefined) return unusable;
+    const others = surplus.map(urlOf);
     return `reaches more ${kind} nodes (${running.size}) than the helper has (${known.length}), among them ${excerpt(others.join(', '))}. Restart the helper with all nodes, or with --discover`;
   }
 
@@ -173,4 +185,8 @@ export class Discovery {
       return `lists a node with an unusable address: ${error.rawMessage}`;
     }
   }
+}
+
+function urlOf({ address }: ListedNode): string {
+  return address.replace(/\/$/, '');
 }

@@ -17,7 +17,7 @@ import { BACKOFF, CatalogFollower } from '../catalog-follower.js';
 import { stepOf, type CatalogStep } from '../catalog-step.js';
 import { CatalogComparison } from '../compare/catalog-comparison.js';
 import type { ComparisonClient } from '../compare/stream-actions.js';
-import type { HttpPort } from '../http-call.js';
+import { HttpFailure, type HttpPort } from '../http-call.js';
 import { ParseableNode, type NodeKind } from '../parseable-node.js';
 import { SessionKeeper, type SessionPort } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
@@ -50,6 +50,8 @@ export interface ParseableSyncDeps {
 interface Member {
   readonly worker: NodeWorker;
   readonly keeper: SessionKeeper;
+  /** Parseable lists the node, but the operator has neither named it nor set `--discover`. */
+  readonly isSurplus: boolean;
 }
 
 const SESSION_KIND = { ingest: 'INGEST', query: 'QUERY', standalone: 'STANDALONE' } as const;
@@ -58,6 +60,12 @@ const NO_QUERY_NODE =
   'purges wait, because the helper knows ingest nodes but no query node, which must forget deleted streams too. Restart the helper with --query-node or --discover';
 const AWAITS_UPGRADE =
   'the helper waits for feature level 35. Purges continue by themselves when every member has run the new version for its rollback window, which is one hour by default';
+
+/** The credentials go only where the operator has sent the helper. */
+const NOT_CONTACTED: HttpPort = {
+  call: () => Promise.reject(new HttpFailure("belongs to the deployment, but is not in the helper's flags")),
+  close: () => undefined,
+};
 
 export class ParseableSync {
   readonly #settings: ParseableSyncSettings;
@@ -96,15 +104,17 @@ export class ParseableSync {
       addsNodes: discover !== undefined,
       querier: () => this.#querier(),
       knownNodes: () =>
-        Array.from(this.#members, ([url, { worker, keeper }]) => ({
-          url,
-          kind: worker.node.kind,
-          isReleased: keeper.status().session === 'RELEASED',
-        })),
+        [...this.#members]
+          .filter(([, { isSurplus }]) => !isSurplus)
+          .map(([url, { worker, keeper }]) => ({
+            url,
+            kind: worker.node.kind,
+            isReleased: keeper.status().session === 'RELEASED',
+          })),
       clock,
       logger,
       intervalMs: DISCOVERY_INTERVAL_MS,
-      onNode: (url, kind) => this.#add(url, kind),
+      onNode: (url, kind) => this.#add(url, kind, discover === undefined),
       onChange: () => this.#each(({ keeper }) => keeper.notify()),
     });
     for (const url of ingestNodes) this.#add(url, 'ingest');
@@ -157,7 +167,7 @@ export class ParseableSync {
     };
   }
 
-  #add(url: string, kind: NodeKind): void {
+  #add(url: string, kind: NodeKind, isSurplus = false): void {
     const { client, clock, random, logger, sessions, openHttp } = this.#deps;
     if (this.#members.has(url)) return;
     if (this.#members.size >= NODES_MAX) {
@@ -165,7 +175,12 @@ export class ParseableSync {
     }
     const { uploadDeadlineMs, callTimeoutMs } = this.#settings;
     const queryTimeoutMs = Math.max(callTimeoutMs, uploadDeadlineMs);
-    const node = new ParseableNode(url, kind, { ...this.#settings, queryTimeoutMs }, openHttp());
+    const node = new ParseableNode(
+      url,
+      kind,
+      { ...this.#settings, queryTimeoutMs },
+      isSurplus ? NOT_CONTACTED : openHttp(),
+    );
     const common = { node, client, clock, random, logger, amender: this.#amender };
     const permission = new ForgetPermission({
       ...common,
@@ -199,22 +214,31 @@ export class ParseableSync {
       node: {
         sessions: (signal) => sessions.list(url, signal),
         isKnown: () => worker.state !== 'UNKNOWN',
+        isReady: () => this.#isReady(worker),
         isDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
         hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
         sessionBegan: (revision) => worker.sessionBegan(revision),
         sessionEnded: () => worker.sessionEnded(),
       },
     });
-    const member: Member = { worker, keeper };
+    const member: Member = { worker, keeper, isSurplus };
     this.#members.set(url, member);
-    if (kind === 'query') this.#queryWorkers.push(worker);
+    if (kind === 'query' && !isSurplus) this.#queryWorkers.push(worker);
     this.#start?.(member);
+  }
+
+  #doubtAboutNodes({ kind }: ParseableNode): string | undefined {
+    return kind === 'ingest' && this.#queryWorkers.length === 0 ? NO_QUERY_NODE : this.#discovery.doubt;
+  }
+
+  #isReady({ node, state, problems }: NodeWorker): boolean {
+    const hasListed = this.#discovery.hasTried || this.#queryWorkers.length === 0;
+    return state === 'UP' && hasListed && (problems.objection ?? this.#doubtAboutNodes(node)) === undefined;
   }
 
   /** Why the helper vouches for nothing on this node. A doubt that ends by itself raises no alarm of its own. */
   #doubtOf({ worker: { node }, keeper }: Member): NodeProblems | undefined {
-    const doubt =
-      node.kind === 'ingest' && this.#queryWorkers.length === 0 ? NO_QUERY_NODE : this.#discovery.doubt;
+    const doubt = this.#doubtAboutNodes(node);
     if (doubt !== undefined) return { nodeProblem: doubt, objection: doubt };
     if (this.#discovery.isStarting) return { objection: "the helper has not listed Parseable's nodes yet" };
     if (node.kind === 'standalone') return undefined;
@@ -281,7 +305,7 @@ export class ParseableSync {
   #querier(): ParseableNode | undefined {
     const named = this.#queryWorkers.find(({ node }) => node.url === this.#settings.discover);
     if (named !== undefined && named.state !== 'DOWN') return named.node;
-    return (this.#queryWorkers.find(({ state }) => state === 'UP') ?? named)?.node;
+    return (this.#queryWorkers.find(({ state }) => state !== 'DOWN') ?? named)?.node;
   }
 
   /** Only a node of the same deployment can list the streams of its bucket. */

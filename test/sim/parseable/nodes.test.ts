@@ -9,7 +9,7 @@ import { Trace } from '../trace.js';
 import { SimulatedHttp } from './http.js';
 import { Incarnations } from './incarnations.js';
 import { decodeStreamJson, isStreamJson, streamJsonKey } from './layout.js';
-import { ParseableNode, urlOf, type ParseableKind } from './node.js';
+import { ParseableNode, type ParseableKind } from './node.js';
 import { findEvents } from './visible-events.js';
 
 const TIMES = {

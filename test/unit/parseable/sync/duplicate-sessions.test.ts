@@ -59,7 +59,7 @@ const sessions: SessionsClient['sessions'] = {
 };
 
 /** Its node is down throughout. */
-async function startHelper(isKnown = () => true) {
+async function startHelper(isKnown = () => true, isReady = () => true) {
   const port = new ClientSessions({ sessions }, TIMES);
   const keeper = new SessionKeeper({
     nodeId: NODE,
@@ -73,6 +73,7 @@ async function startHelper(isKnown = () => true) {
     node: {
       sessions: (signal) => port.list(NODE, signal),
       isKnown,
+      isReady,
       isDown: () => true,
       hasAnsweredSince: () => false,
       sessionBegan: () => undefined,
@@ -87,7 +88,7 @@ async function startHelper(isKnown = () => true) {
   };
   ends.push(stop);
   await clock.advance(1_000);
-  return { stop, state: () => keeper.status().session };
+  return { stop, notify: () => keeper.notify(), state: () => keeper.status().session };
 }
 
 beforeEach(() => {
@@ -101,6 +102,16 @@ afterEach(async () => {
 });
 
 describe('of two helpers for one node', () => {
+  it('one that cannot do the work takes over only when the other has stopped', async () => {
+    const first = await startHelper();
+    const second = await startHelper(undefined, () => false);
+    await clock.advance(MINUTE_MS);
+    expect([first.state(), second.state()]).toEqual(['OPEN', 'STANDBY']);
+    await first.stop();
+    await clock.advance(29_000);
+    expect(second.state()).toBe('OPEN');
+  });
+
   it('the first stands by, and takes over before an alarm when the second stops', async () => {
     // An ingest client with the same node id is no helper.
     rows.push({ sessionId: 'client', openedRevision: 3, end: deferred() });
@@ -125,9 +136,10 @@ describe('of two helpers for one node', () => {
   it('the second asks the node before it takes over, so that an alarm continues', async () => {
     const first = await startHelper();
     let isKnown = false;
-    await startHelper(() => isKnown);
+    const second = await startHelper(() => isKnown);
     expect(first.state()).toBe('OPEN');
     isKnown = true;
+    second.notify();
     await clock.advance(MINUTE_MS);
     expect(first.state()).toBe('STANDBY');
   });

@@ -142,6 +142,28 @@ describe('a helper that may not know all nodes', () => {
     expect([problemsOf(ingest), sessions.answer(query.url, revision)]).toEqual([{}, 'forgotten']);
   });
 
+  it('keeps a session for a node that it was not given, without contacting it', async () => {
+    const [query, ingest, surplus] = [await node('Distributed (Query)'), await node(), await node()];
+    query.clusterInfo = [row(ingest.url), row(surplus.url)];
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    query.clusterInfo = [row(ingest.url), row(surplus.url, false)];
+    await clock.advance(2 * MINUTE_MS);
+    expect(problemsOf(surplus)).toMatchObject({
+      nodeFault: 'AWAY',
+      nodeProblem: `${surplus.url}: belongs to the deployment, but is not in the helper's flags`,
+    });
+    expect(surplus.requests).toEqual([]);
+  });
+
+  it('does not count the old row of a node that has changed its kind', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    query.clusterInfo = [row(ingest.url), row(query.url), { ...row(query.url), node_type: 'querier' }];
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    expect(problemsOf(ingest)).toEqual({});
+  });
+
   it('confirms a stream only when a node that has just joined has a session', async () => {
     const [query, ingest] = [await node('Distributed (Query)'), await node()];
     run({ discover: query.url });
