@@ -81,7 +81,11 @@ function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   return `${text}. If a node was removed for good, or the helper now has it under another URL, run ${command}`;
 }
 
-function helperText({ unreportedNodeIds, helperSilentMs }: SessionTroubles): string | undefined {
+function helperText({
+  unreportedNodeIds,
+  helperSilentMs,
+  unusableNodes,
+}: SessionTroubles): string | undefined {
   if (unreportedNodeIds.length === 0) return undefined;
   const command = releaseCommand(unreportedNodeIds.slice(0, NAMED_MAX));
   if (helperSilentMs !== undefined)
@@ -90,6 +94,9 @@ function helperText({ unreportedNodeIds, helperSilentMs }: SessionTroubles): str
       "Start 'sexton parseable sync' or 'sexton parseable run', or see its log. " +
       `Only if you have removed the helper for good, run ${command}; a running Parseable then needs a restart after each purge`
     );
+  // These nodes may be healthy, so no release is offered.
+  if (unusableNodes.some(({ isQueryNode }) => isQueryNode))
+    return `the helper does not report for ${some(unreportedNodeIds, ', ')}. First correct what the other alarm says: with --discover, the helper finds its nodes only through a query node`;
   return (
     `the helper runs, but no longer reports for ${some(unreportedNodeIds, ', ')}, and purges wait for every node. ` +
     `If a node was removed for good, or has another URL now, run ${command}. Otherwise name it in the helper's flags`

@@ -253,12 +253,23 @@ export class ParseableSync {
     return this.#discovery.listedRevision;
   }
 
+  /** A query node can answer, and still give no list in time. */
+  #listProblemOf({ node }: NodeWorker): string | undefined {
+    const { error, hasTried } = this.#discovery;
+    if (error === undefined || !hasTried || node !== this.#querier()) return undefined;
+    return `${node.url}: gives no list of the nodes, and no purge can end without one: ${error}`;
+  }
+
   #problemsOf(member: Member): NodeProblems {
     const own = member.worker.problems;
     const doubt = this.#doubtOf(member);
     return {
       nodeFault: own.nodeFault,
-      nodeProblem: own.nodeProblem ?? doubt?.nodeProblem ?? this.#comparison?.nodeProblem,
+      nodeProblem:
+        own.nodeProblem ??
+        doubt?.nodeProblem ??
+        this.#listProblemOf(member.worker) ??
+        this.#comparison?.nodeProblem,
       objection: own.objection ?? doubt?.objection,
     };
   }

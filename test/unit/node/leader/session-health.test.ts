@@ -78,6 +78,16 @@ describe('alarms', () => {
     }
   }
 
+  it('offer no release of an unreported node while the query node, which would list it, is down', async () => {
+    world.open(HELPER, NODE);
+    const query = world.open({ ...HELPER, nodeKind: 'QUERY' }, 'http://query');
+    await reportFor(40_000, query, 0, { nodeDown: true });
+    expect(alarms()[1]).toMatch(/^HELPER_GONE: the helper does not report for/);
+    expect(alarms()[1]).not.toContain('release');
+    await world.keepAlive(query, 0);
+    expect(alarms()).toEqual([expect.stringContaining(`release ${NODE}`)]);
+  });
+
   it('name the problem of a node although no purge waits, and end with it', async () => {
     const id = world.open(HELPER, NODE);
     await world.keepAlive(id, 0, { nodeDown: true, nodeProblem: `${NODE}: refuses the credentials` });
