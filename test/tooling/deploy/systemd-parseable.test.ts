@@ -37,7 +37,9 @@ describe.each([
   });
 
   it('is as restricted as the node, except for what only a node needs', () => {
-    const own = /^Service\.(StateDirectory|LogsDirectory|UMask|Limit|Restart|Kill|Timeout|Exec|Environment)/;
+    const own =
+      /^Service\.(StateDirectory|LogsDirectory|UMask|Limit|Restart|Kill|Timeout|Exec|Environment|OOMPolicy|ProtectHome)/;
+    expect(unit.get('Service.ProtectHome')).toEqual(['yes']);
     const expected = [...node.keys()].filter((key) => key.startsWith('Service.') && !own.test(key));
     for (const key of expected) expect([key, unit.get(key)]).toEqual([key, node.get(key)]);
   });

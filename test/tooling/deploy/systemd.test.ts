@@ -85,6 +85,7 @@ describe(file, () => {
   it('is restricted, but allows V8 to write executable memory', () => {
     expect(only('Service.NoNewPrivileges')).toBe('yes');
     expect(only('Service.ProtectSystem')).toBe('strict');
+    expect(only('Service.ProtectHome')).toBe('read-only');
     expect(only('Service.CapabilityBoundingSet')).toBe('');
     expect(unit.has('Service.MemoryDenyWriteExecute')).toBe(false);
   });
