@@ -32,6 +32,8 @@ Examples:
   sexton token revoke 3f9c0a1b2d4e5f60 --access-file access.json
   sexton token revoke alice --access-file access.json`;
 
+const DISTRIBUTE_ADVICE = 'Give every node the changed file. It takes effect there within 10 seconds.\n';
+
 const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
 
 const CREATE_FLAGS = [
@@ -82,6 +84,8 @@ async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   }
   if (tokenTo === undefined) io.stdout(`Token, shown only now:\n  ${token}\n`);
   io.stdout(output);
+  // Not on stdout, from which a script may read the token.
+  if (entryTo !== undefined) io.stderr(`Changed ${entryTo}. ${DISTRIBUTE_ADVICE}`);
 }
 
 interface Change {
@@ -127,7 +131,7 @@ async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean)
     io.stdout(
       `${before.name} can still use a certificate or a JWT; remove these from the file to end that.\n`,
     );
-  io.stdout('Give every node the changed file. It takes effect there within 10 seconds.\n');
+  io.stdout(DISTRIBUTE_ADVICE);
 }
 
 function read(field: string, path: string): string {

@@ -48,12 +48,17 @@ it.each([
 ])('%s has only settings of its command', (file, known) => {
   const [, settings = ''] = guides.split(new RegExp(`cat >/etc/sexton/${file} <<END\n`));
   const [block = ''] = settings.split('\nEND\n');
-  const standalone = [...guides.matchAll(/^(SEXTON_[A-Z_]+)=\S+ +# in (\S+)$/gm)].filter(
-    ([, , to]) => to === file,
-  );
+  const standalone = guides.matchAll(new RegExp(`^# in ${file}\n(SEXTON_[A-Z_]+)=`, 'gm'));
   const names = [...block.matchAll(/^(SEXTON_[A-Z_]+)=/gm), ...standalone].map(([, name]) => name);
   expect(names.length).toBeGreaterThan(4);
   expect(names.filter((name) => !known.includes(name))).toEqual([]);
+});
+
+it('copy the access file to the nodes in every section that changes it', () => {
+  const sections = guides.split(/^## /m).filter((text) => text.includes('--entry-to'));
+  expect(sections).not.toEqual([]);
+  for (const text of sections)
+    expect(text.split('--entry-to').at(-1)).toMatch(/scp .*access\.json root@\$host/);
 });
 
 /** The first group of every match in `pages`. */
@@ -64,6 +69,11 @@ function namesIn(pages: string, pattern: RegExp): readonly string[] {
 }
 
 const manual = textOf('docs', '.md');
+
+it('no setting has a comment after its value, which systemd and Docker would read as part of it', () => {
+  const text = [guides, textOf('deploy', '.service'), textOf('deploy', '.example')].join('\n');
+  expect(text.match(/^[# ]*[A-Z][A-Z0-9_]*=\S*[ \t]+#.*/gm)).toBeNull();
+});
 
 it('the manual names only alerts that exist', () => {
   const alerts = readText('deploy/prometheus/alerts.yaml');

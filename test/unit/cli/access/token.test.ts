@@ -34,7 +34,7 @@ it('writes both to files, and keeps the other entries of the access file', async
     expect(await create(name, '--token-to', file, '--entry-to', access)).toEqual({
       status: 0,
       stdout: '',
-      stderr: '',
+      stderr: expect.stringContaining(`Changed ${access}. Give every node`) as string,
     });
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const { tokens } = parseAccessRules(readFileSync(access, 'utf8'));
