@@ -65,6 +65,7 @@ initialPolicy:
 
 # The helper and the gateway for a Parseable that you run. Its clients and its console then use the Service sexton-gateway, on port
 # 8080. Let only these pods and Parseable's own reach its nodes: a delete that reaches a node directly cannot be undone.
+# deploy/helm/beside-parseable.yaml is an example for Parseable's own chart.
 parseable:
   enabled: false
   # The URL of a Parseable that runs as one process.
@@ -124,6 +125,8 @@ resources:
     memory: 1Gi
 
 storage:
+  # The size and the class count only at installation: Kubernetes refuses a `helm upgrade` that changes them. To grow the volumes,
+  # keep this value, and edit the claims data-sexton-1 to data-sexton-3. Their class must allow expansion.
   size: 10Gi
   # Empty: the default class of the Kubernetes cluster.
   className: ''

@@ -143,6 +143,17 @@ describe('helm', () => {
     );
   });
 
+  it("renders the example for Parseable's chart, whose commands create every Secret that the pods use", () => {
+    const file = 'deploy/helm/beside-parseable.yaml';
+    const manifests = rendered(readYaml(file)[0] as object);
+    const used = JSON.stringify(manifests).matchAll(/"secret(?:Name|(?:Key)?Ref":\{"name)":"(.+?)"/g);
+    const created = readText(file).matchAll(/^# +secret (\S+)/gm);
+    const { secretName: issued } = manifests['Certificate/sexton']!.spec as { secretName: string };
+    expect(new Set(Array.from(used, ([, name]) => name))).toEqual(
+      new Set([issued, ...Array.from(created, ([, name]) => name)]),
+    );
+  });
+
   it('restarts the members when a setting changes, but not when one member is replaced', () => {
     const podWith = (values: object) => podOf(rendered(values)['StatefulSet/sexton']);
     const before = podWith({});
