@@ -64,6 +64,8 @@ it.runIf(hasOpenssl)(
       },
     });
     store.createBucket('sexton');
+    const backups = store.createBucket('sexton-backup');
+    env['SEXTON_BACKUP_TO'] = environment['SEXTON_BACKUP_TO']!.replace('http://s3:7070', store.url);
     const bucket = environment['SEXTON_OBJECT_STORE']!.replace('http://s3:7070', store.url);
     const members = cluster.members.map((member) => {
       const own = services[`sexton-${member.id}`]!.environment;
@@ -89,6 +91,10 @@ it.runIf(hasOpenssl)(
       expect(JSON.parse(stdout)).toMatchObject({
         policy: { defaultGracePeriodMs: 60_000, purgesPerHourMax: 20 },
       });
+
+      await expect
+        .poll(() => backups.keys('sexton/'), { timeout: 60_000 })
+        .toContainEqual(expect.stringMatching(/\.backup$/));
 
       const [, , , ...health] = services['sexton-1']!.healthcheck.test;
       const check = health.map((argument) => argument.replace('127.0.0.1:7401', cluster.endpoints[0]!));

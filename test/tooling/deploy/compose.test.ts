@@ -64,10 +64,10 @@ describe('deploy/compose.yaml', () => {
     }
   });
 
-  it('creates the bucket that the members use, on the server that they use', () => {
-    const store = new URL(nodes[0]?.[1].environment?.['SEXTON_OBJECT_STORE'] ?? '');
+  it.each(['SEXTON_OBJECT_STORE', 'SEXTON_BACKUP_TO'])('creates the bucket of %s on its server', (name) => {
+    const store = new URL(nodes[0]?.[1].environment?.[name] ?? '');
     const creator = compose.services['create-bucket'];
-    expect(JSON.stringify(creator)).toContain(`create-bucket --bucket ${store.host}`);
+    expect(JSON.stringify(creator)).toContain(`create-bucket --bucket ${store.host}\\n`);
     expect(creator?.environment?.['AWS_ENDPOINT_URL']).toBe(store.searchParams.get('endpoint'));
     const endpoint = new URL(store.searchParams.get('endpoint') ?? '');
     const server = compose.services[endpoint.hostname];
