@@ -1,5 +1,3 @@
-# syntax=docker/dockerfile:1
-#
 # The Sexton image: one node, or the command line. Build it from the repository's root:
 #
 #   docker build -f deploy/Dockerfile -t sexton:0.5.0 .
