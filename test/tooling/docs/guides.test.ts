@@ -71,7 +71,7 @@ function namesIn(pages: string, pattern: RegExp): readonly string[] {
 const manual = textOf('docs', '.md');
 
 it('no setting has a comment after its value, which systemd and Docker would read as part of it', () => {
-  const text = [guides, textOf('deploy', '.service'), textOf('deploy', '.example')].join('\n');
+  const text = [manual, textOf('deploy', '.service'), textOf('deploy', '.example')].join('\n');
   expect(text.match(/^[# ]*[A-Z][A-Z0-9_]*=\S*[ \t]+#.*/gm)).toBeNull();
 });
 
