@@ -75,7 +75,11 @@ async function ingestSome(session: IngestSession): Promise<boolean> {
   let hasProgressed = false;
   for (const name of await namesIn(INGEST_SPOOL, 'isDirectory')) {
     if (stopping.signal.aborted) break;
-    const files = await namesIn(join(INGEST_SPOOL, name), 'isFile');
+    if (name === 'lost+found') continue; // The spool may be the root of a volume.
+    const files = await namesIn(join(INGEST_SPOOL, name), 'isFile').catch((error: unknown) => {
+      console.error(`skipped the folder ${name}: ${String(error)}`);
+      return [];
+    });
     const tries = files.slice(0, FILES_AT_ONCE).map(async (file) => {
       try {
         await ingest(session, name, file);
