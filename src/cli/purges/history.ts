@@ -98,9 +98,7 @@ function receiptRow(receipt: PurgeReceipt): string[] {
     adminsText(receipt),
     atLeast + count(receipt.objectsDeleted),
     atLeast + bytes(receipt.bytesDeleted),
-    receipt.sweeps === 0 && receipt.lateObjectsDeleted === 0
-      ? 'not swept'
-      : count(receipt.lateObjectsDeleted),
+    lateObjectsText(receipt),
     receipt.mayRemain.join(', ') || '-',
   ];
 }
@@ -144,3 +142,9 @@ const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> 
   grace_ended_by: ({ graceEnd }) => graceEnd?.endedBy,
   grace_end_time: ({ graceEnd }) => date(graceEnd?.endTimeMs),
 };
+
+function lateObjectsText({ sweeps, lateObjectsDeleted, mayRemain }: PurgeReceipt): string {
+  if (lateObjectsDeleted > 0) return count(lateObjectsDeleted);
+  if (mayRemain.includes('LATE_OBJECTS_KEPT')) return 'kept';
+  return sweeps === 0 ? 'not swept' : '0';
+}

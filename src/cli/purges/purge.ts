@@ -40,7 +40,7 @@ Examples:
 
 const RETRY_HELP = `
 Use --discard-new-writes to purge a stream that Sexton holds back because it seems to be in use: clients still send to it,
-a writer has created it again, or it has folders from before its adoption, such as 2025/ or .hoodie/.
+a writer has created it again, or it has folders that are older than the stream, such as 2025/ or .hoodie/.
 Everything below the prefix is then removed, including events that nodes accept until the purge ends.
 The grace period still applies, and only an undelete takes the decision back.
 
