@@ -1,8 +1,8 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
+import { markOutdated } from '../catalog/purges/commands.js';
 import type { CatalogSummary, Command } from '../catalog/types.js';
 import type { AlarmView } from '../node/api/alarm.js';
 import type { ClusterApi } from '../node/api/cluster-api.js';
-import { PAUSE_ALL_PURGES } from '../node/monitoring/lost-entries.js';
 import type { Environment } from '../objectstore/settings.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { Duty } from '../shared/duty.js';
@@ -115,7 +115,7 @@ export async function openScheduledBackups(
         clusterId: cluster.clusterId,
         clusterUid: cluster.clusterUid(),
         revision: catalog.summary().revision,
-        pausePurges: (reason) => catalog.propose({ ...PAUSE_ALL_PURGES, reason }),
+        pausePurges: (reason) => catalog.propose(markOutdated(reason)),
         logger,
       });
       const check = newer.check(leading).catch((error: unknown) => {

@@ -128,8 +128,8 @@ export class NewerBackups {
 function pauseReason(name: string, backupRevision: number, revision: number): string {
   return (
     `the backup ${name} has revision ${backupRevision}, but the catalog had only reached ${revision}. ` +
-    'A disk was probably restored from an older copy, and undeletes or holds may be lost. ' +
-    'Restore that backup, or repeat the lost changes before you resume purges. ' +
+    'A disk was probably restored from an older copy, and streams, undeletes or holds may be lost. ' +
+    'Restore that backup, or repeat the lost changes and then run `sexton purge resume --all`. ' +
     'See "A backup that is newer than the catalog" in docs/backup.md'
   );
 }

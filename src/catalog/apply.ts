@@ -205,14 +205,7 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
     case 'clusterPauseChanged':
       return {
         result,
-        // P10: an operator who pauses or resumes purges has taken note of the restore.
-        meta: {
-          ...meta,
-          revision: index,
-          purgesPaused: outcome.paused,
-          pause: outcome.pause,
-          pausedByRestore: false,
-        },
+        meta: { ...meta, ...outcome.change, revision: index },
         event: undefined,
         writes: [],
       };

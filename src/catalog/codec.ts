@@ -179,6 +179,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
       by: principal(2),
       isNotAdmin: added(3, trueOrNone),
       reason: added(4, textOrNone),
+      isOutdated: added(5, trueOrNone),
     },
   },
   beginSweep: { version: 1, fields: { incarnation: varint, reusableAfterMs: varint } },

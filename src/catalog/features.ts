@@ -61,6 +61,8 @@ const OTHER_FEATURES = {
   severalHolds: 37,
   /** The decision to discard older dot folders, and objects that a sweep has kept in receipts. */
   keptObjects: 39,
+  /** The leader can mark the catalog as outdated, and the end of that state leaves a person's pause. */
+  outdatedCatalog: 40,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -12,7 +12,7 @@ import type {
   CommandResult,
   EventKind,
   Incarnation,
-  Pause,
+  CatalogSummary,
   PurgeProgress,
   Refusal,
   Revision,
@@ -45,7 +45,12 @@ export type Outcome =
   | { readonly kind: 'refused'; readonly refusal: Refusal }
   | { readonly kind: 'unchanged'; readonly stream: StreamRecord | undefined }
   | { readonly kind: 'changed'; readonly change: StreamChange }
-  | { readonly kind: 'clusterPauseChanged'; readonly paused: boolean; readonly pause: Pause | undefined }
+  | {
+      readonly kind: 'clusterPauseChanged';
+      readonly change: Partial<
+        Pick<CatalogSummary, 'purgesPaused' | 'pause' | 'pausedByRestore' | 'outdatedBecause'>
+      >;
+    }
   | { readonly kind: 'bucketBound'; readonly bucketId: string }
   /** A record that exists once in the cluster. */
   | { readonly kind: 'clusterRecordChanged'; readonly write: CatalogWrite; readonly enablesGuards?: boolean }

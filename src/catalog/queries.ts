@@ -56,6 +56,7 @@ export function readSummary(reader: CatalogReader): CatalogSummary {
     purges: meta.purges,
     purgesPaused: meta.purgesPaused,
     pausedByRestore: meta.pausedByRestore,
+    outdatedBecause: meta.outdatedBecause,
     pause: meta.pause,
     bucketId: meta.bucketId,
     pausedStreams: meta.pausedStreams,

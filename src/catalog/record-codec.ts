@@ -64,9 +64,9 @@ const RECORD_VERSION = 11;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
- * 8: `pause`, whose feature level implies `hasGuards`.
+ * 8: `pause`, whose feature level implies `hasGuards`. 9: `outdatedBecause`.
  */
-const META_VERSION = 8;
+const META_VERSION = 9;
 const NODE_VERSION = 1;
 const POINTER_VERSION = 1;
 
@@ -423,6 +423,7 @@ export const EMPTY_META: CatalogMeta = {
   purges: { DRAINING: 0, RUNNING: 0, RETRYING: 0, BLOCKED: 0 },
   purgesPaused: false,
   pausedByRestore: false,
+  outdatedBecause: undefined,
   pause: undefined,
   bucketId: undefined,
   pausedStreams: 0,
@@ -442,7 +443,7 @@ export const EMPTY_META: CatalogMeta = {
 /** All fields except the digest, which is computed over these bytes (S7) and comes last. */
 export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
   const writer = new BinaryWriter(96)
-    .u8(meta.pause !== undefined ? 8 : meta.hasGuards ? 7 : 6)
+    .u8(meta.outdatedBecause !== undefined ? 9 : meta.pause !== undefined ? 8 : meta.hasGuards ? 7 : 6)
     .varint(meta.lastIndex)
     .varint(meta.committedTimeMs)
     .varint(meta.revision)
@@ -468,6 +469,10 @@ export function encodeMetaBody(meta: Omit<CatalogMeta, 'digest'>): Uint8Array {
     .bool(meta.pausedByRestore)
     .varint(meta.purges.DRAINING)
     .string(meta.bucketId ?? '');
+  if (meta.outdatedBecause !== undefined) {
+    text.write(writer, meta.outdatedBecause);
+    writer.bool(meta.pause !== undefined);
+  }
   if (meta.pause !== undefined) PAUSE.write(writer, meta.pause);
   return writer.finish();
 }
@@ -516,6 +521,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
     bytesSweptTotal: version >= 2 ? reader.varint() : 0,
     pausedStreams: version >= 3 ? reader.varint() : 0,
     pausedByRestore: version >= 4 && reader.bool(),
+    outdatedBecause: EMPTY_META.outdatedBecause,
     pause: EMPTY_META.pause,
     bucketId: EMPTY_META.bucketId,
     hasGuards: version >= 7,
@@ -525,7 +531,8 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
   if (meta.requestsFirst < meta.requestsEnd) meta.oldestRequestMs ??= 0;
   if (version >= 5) meta.purges.DRAINING = reader.varint();
   if (version >= 6) meta.bucketId = unlessEmpty(reader.string());
-  if (version >= 8) meta.pause = PAUSE.read(reader);
+  if (version >= 9) meta.outdatedBecause = text.read(reader);
+  if (version >= 9 ? reader.bool() : version === 8) meta.pause = PAUSE.read(reader);
   meta.digest = { high: reader.u32(), low: reader.u32() };
   reader.end();
   return meta;

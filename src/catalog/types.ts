@@ -419,6 +419,8 @@ export interface SetPurgePaused {
   readonly by?: string;
   readonly isNotAdmin?: true | undefined;
   readonly reason?: string | undefined;
+  /** By the leader, with a pause of the cluster: `reason` is evidence that the catalog is outdated. */
+  readonly isOutdated?: true | undefined;
 }
 
 /** Changes nothing if the stream already has a hold with this reason. */
@@ -663,8 +665,10 @@ export interface CatalogSummary {
   /** Number of PURGING streams in each phase. */
   readonly purges: Readonly<Record<PurgingPhase, number>>;
   readonly purgesPaused: boolean;
-  /** P10: paused because the state came from a backup, and no operator has resumed purges since. See `cluster/after-restore.ts`. */
+  /** P10: paused because the state came from a backup or is outdated, and no operator has resumed purges since. See `cluster/after-restore.ts`. */
   readonly pausedByRestore: boolean;
+  /** The leader's evidence for `pausedByRestore`. Undefined after `sexton restore`. */
+  readonly outdatedBecause?: string | undefined;
   /** Of all purges. Undefined: not paused, paused only by a restore, or paused below the level of `pauseReason`. */
   readonly pause?: Pause | undefined;
   /** P9: the id that the marker of the bucket must have. Undefined: no bucket has been marked yet. */

@@ -310,7 +310,11 @@ export class SextonClient {
    */
   openIngestSession(options: IngestSessionOptions): Promise<IngestSession> {
     const watch = (given: WatchOptions) => this.watchStreams(given);
-    const read = async (name: StreamName, call: CallOptions) => (await this.getStream(name, call)).stream;
+    const read = async (name: StreamName, call: CallOptions) => {
+      const request = { ...selector(name), consistency: WIRE_CONSISTENCY.linearizable, forWriter: true };
+      const answer = await this.#calls.read('GetStream', request, call, routeOf('linearizable'));
+      return this.#shown(toStream(present(answer.stream)));
+    };
     const streams = { watch, read, unseenOfSessions: this.#unseenOfSessions };
     return openIngestSession({ ...this.#deps, ...this.#sessionWrites, ...streams }, options);
   }

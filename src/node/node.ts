@@ -190,6 +190,12 @@ export class SextonNode implements NodeApi {
     };
   }
 
+  /** Undefined: this node does not lead. */
+  get leadingTerm(): number | undefined {
+    const leadership = this.engine?.driver.leadership;
+    return leadership?.isLeader === true ? leadership.term : undefined;
+  }
+
   /** Writes that wait for their result on this node. */
   get pendingProposals(): number {
     return this.engine?.proposals.pendingCount ?? 0;

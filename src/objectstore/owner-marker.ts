@@ -2,6 +2,8 @@
 
 export interface OwnerMarker {
   readonly clusterId: string;
+  /** Of the catalog that wrote the marker. Older versions wrote none. */
+  readonly clusterUid: string | undefined;
   /** Undefined in markers from versions without ids. */
   readonly bucketId: string | undefined;
   /** When the marker was set, as its writer formatted it. */
@@ -24,5 +26,10 @@ export function parseOwnerMarker(bytes: Uint8Array): OwnerMarker | undefined {
   };
   const clusterId = textOf('cluster_id');
   if (clusterId === undefined) return undefined;
-  return { clusterId, bucketId: textOf('bucket_id'), claimedTime: textOf('claimed_time') };
+  return {
+    clusterId,
+    clusterUid: textOf('cluster_uid'),
+    bucketId: textOf('bucket_id'),
+    claimedTime: textOf('claimed_time'),
+  };
 }

@@ -22,7 +22,7 @@ import type { PurgeCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
 import { watchStalls } from './stall-watch.js';
 import { BatchSize } from './store/batch-size.js';
-import { BucketOwnership } from './store/ownership-marker.js';
+import { BucketOwnership, type CatalogIdentity } from './store/ownership-marker.js';
 import { Remainders } from './store/remainders.js';
 import { StoreReadiness } from './store/store-readiness.js';
 import { StoreRequests } from './store/store-requests.js';
@@ -55,6 +55,8 @@ export interface PurgerDeps {
   readonly takeOverBucketFrom?: string | undefined;
   /** The id of a lost bucket that this one replaces (P9), see `--bucket-replaces`. Default: none. */
   readonly bucketReplaces?: string | undefined;
+  /** P10: tells this catalog's marker from that of a lost catalog with the same name. Default: they are not told apart. */
+  readonly identity?: CatalogIdentity;
   /** What to do with a stream that was re-created outside Sexton below a purged prefix (P12). Default: adopt. */
   readonly recreatedPolicy?: RecreatedPolicy;
   /** Whether an alarm already says why purges wait for nodes. Default: false. */
@@ -102,6 +104,7 @@ export function startPurger(deps: PurgerDeps): Purger {
     clock,
     logger,
     clusterId: cluster.clusterId,
+    identity: deps.identity,
     takeOverFrom: deps.takeOverBucketFrom,
     bucketReplaces: deps.bucketReplaces,
     random,
@@ -196,8 +199,8 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   if (env.cluster.inDoubt()) {
     return { kind: 'stateInDoubt', because: 'members differ, and no majority shows whose state is right' };
   }
-  const { purgesPaused, pausedByRestore } = env.cluster.summary();
-  if (pausedByRestore) return { kind: 'restored', because: RESTORED };
+  const { purgesPaused, pausedByRestore, outdatedBecause } = env.cluster.summary();
+  if (pausedByRestore) return { kind: 'restored', because: outdatedBecause ?? RESTORED };
   if (purgesPaused) return { kind: 'paused', because: 'paused' };
   if (readiness.notReadyReason === undefined) return undefined;
   if (readiness.isStarting) return { kind: 'starting', because: 'the object store has not been probed yet' };

@@ -6,6 +6,7 @@ import { statfs } from 'node:fs/promises';
 import type { ScheduledBackups } from '../backup/leader-backups.js';
 import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import { levelOf } from '../catalog/features.js';
+import { readSummary } from '../catalog/queries.js';
 import { CheckBudget } from '../check/budget.js';
 import { ParserProcess } from '../check/parser-process.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
@@ -52,6 +53,7 @@ import { createGrpcServer, type GrpcServer } from './grpc/grpc-server.js';
 import { createHttpServer, type HttpServer } from './http/http-server.js';
 import { createMetrics } from './metrics.js';
 import { AlarmLog } from './process/alarm-log.js';
+import { CatalogCheck, catalogIdentity } from './process/catalog-check.js';
 import { probeObjectStore } from './process/object-store-probe.js';
 import { connectionShares, lowLimitWarning, openFilesMax } from './process/open-files.js';
 import {
@@ -260,6 +262,13 @@ class RunningNode {
     });
     const storeWatch = new StoreWatch(systemClock);
     storeWatch.run(store, logger, this.#closing.signal).catch((error: unknown) => this.#fail(error));
+    const catalogCheck: CatalogCheck = new CatalogCheck({
+      clock: systemClock,
+      summary: () => readSummary(storage.catalog),
+      hasBackups: this.#backups !== undefined,
+      leadingTerm: () => node.leadingTerm,
+      arePurgesRunning: () => this.#purgeStatus().running,
+    });
     const node: SextonNode = new SextonNode({
       options: resolveNodeOptions({
         ...settings.node,
@@ -294,6 +303,7 @@ class RunningNode {
           this.#purger = undefined;
           if (backups !== undefined) await backups.checked;
           if (signal.aborted) return;
+          catalogCheck.backupsChecked(cluster.term);
           this.#purger = startPurger({
             cluster,
             store,
@@ -309,6 +319,7 @@ class RunningNode {
             recreatedPolicy: settings.recreatedPolicy,
             takeOverBucketFrom: settings.takeOverBucketFrom,
             bucketReplaces: settings.bucketReplaces,
+            identity: catalogIdentity(cluster, () => node.cluster.clusterUid(), systemClock, signal),
             hasSessionAlarm: () => hasSessionAlarm(node.sessions.asLeader()),
           });
           await this.#purger.done;
@@ -335,6 +346,7 @@ class RunningNode {
       defaultGracePeriodMs: settings.defaultGracePeriodMs,
       connectionsMax: shares.grpc,
       backupTo: this.#backups?.description ?? 'off',
+      isCatalogUnchecked: () => catalogCheck.isPending,
       audits: { store, budget, random: systemRandom, metrics: metrics.audit },
       scans: () => scans.current,
       extraServices: [{ definition: raftServiceDefinition, implementation: transport.service }],

@@ -15,12 +15,12 @@ import { MultiplexedCalls, multiplexedHandlers } from './grpc/multiplexed-calls.
 import { guardHandlers } from './guards/handlers.js';
 import { SERVED_METHODS, type ServedMethod } from './methods.js';
 import { purgeHandlers } from './purges/handlers.js';
-import { refusingWritersDuringRestore } from './sessions/during-restore.js';
+import { refusingWritersDuringRestore, type WriterDeps } from './sessions/during-restore.js';
 import { sessionHandlers } from './sessions/handlers.js';
 import { streamHandlers, type StreamHandlersDeps } from './streams/handlers.js';
 import { type CurrentScans, usageHandlers } from './usage/handlers.js';
 
-export interface ServicesDeps extends StreamHandlersDeps, Pick<NodeApi, 'purges' | 'sessions'> {
+export interface ServicesDeps extends StreamHandlersDeps, WriterDeps, Pick<NodeApi, 'purges'> {
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;
@@ -38,7 +38,7 @@ export function createServices(deps: ServicesDeps): UntypedServiceImplementation
   const { calls, clock, limits, audits } = deps;
   // A method without a handler does not compile.
   const features: HandlersOf<Exclude<Method, BucketMethod | 'MultiplexCalls'>> = {
-    ...refusingWritersDuringRestore(deps.sessions, streamHandlers(deps)),
+    ...refusingWritersDuringRestore(deps, streamHandlers(deps)),
     ...sessionHandlers(deps),
     ...guardHandlers(deps),
     ...purgeHandlers(deps),

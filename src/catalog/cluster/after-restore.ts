@@ -48,6 +48,7 @@ export function writesAfterRestore(restored: CatalogReader, index: LogIndex): re
     eventFloor: asRevision(index),
     purgesPaused: true,
     pausedByRestore: true,
+    outdatedBecause: undefined,
   });
   const lost = [
     ...readLostRevisions(restored),

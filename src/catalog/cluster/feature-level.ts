@@ -114,8 +114,10 @@ export function forLevelAboveGuards(command: Command, catalog: CatalogReader): C
     const { nodeKind: _nodeKind, ...older } = command;
     return older;
   }
-  if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'pauseReason')) return command;
-  const { reason: _reason, ...older } = command;
+  if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'outdatedCatalog')) return command;
+  const { isOutdated: _isOutdated, ...ordinary } = command;
+  if (hasFeature(catalog, 'pauseReason')) return ordinary;
+  const { reason: _reason, ...older } = ordinary;
   return older;
 }
 

@@ -293,11 +293,37 @@ export function pauseStream(context: ExecutionContext, command: SetPurgePaused, 
   });
 }
 
+/** P10: an outdated catalog and a person's pause are separate causes. One resume ends one of them, the outdated state first. */
 export function pauseCluster(context: ExecutionContext, command: SetPurgePaused): Outcome {
-  const { paused } = command;
-  return readMeta(context.reader).purgesPaused === paused
+  const kind = 'clusterPauseChanged';
+  const { paused, isOutdated, reason } = command;
+  const meta = readMeta(context.reader);
+  const pause = pauseOf(context, command);
+  if (hasFeature(context.reader, 'outdatedCatalog')) {
+    if (paused && isOutdated)
+      return { kind, change: { purgesPaused: true, pausedByRestore: true, outdatedBecause: reason } };
+    if (meta.pausedByRestore && !paused) {
+      const purgesPaused = meta.pause !== undefined;
+      return { kind, change: { purgesPaused, pausedByRestore: false, outdatedBecause: undefined } };
+    }
+    if (meta.pausedByRestore && meta.pause === undefined) return { kind, change: { pause } };
+  }
+  return meta.purgesPaused === paused
     ? unchanged(undefined)
-    : { kind: 'clusterPauseChanged', paused, pause: pauseOf(context, command) };
+    : { kind, change: { purgesPaused: paused, pause, pausedByRestore: false } };
+}
+
+/** For a leader that has evidence. Below the level of `outdatedCatalog`, this is an ordinary pause of all purges. */
+export function markOutdated(reason: string): SetPurgePaused {
+  return {
+    kind: 'setPurgePaused',
+    tenant: '',
+    name: undefined,
+    incarnation: undefined,
+    paused: true,
+    reason,
+    isOutdated: true,
+  };
 }
 
 /** A second pause changes nothing. The first caller and reason therefore stay. */

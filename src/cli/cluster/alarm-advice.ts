@@ -35,7 +35,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   FOREIGN_MARKER: () => ['check that --object-store names the right bucket', 'sexton status'],
   PURGES_PAUSED_AFTER_RESTORE: () => [
-    `ingest nodes wait too; repeat the creates, undeletes, holds, pauses and policy changes from after the backup, then run 'sexton purge resume --all'`,
+    `the catalog may be outdated, and ingest nodes wait too; restore a newer backup, or repeat the lost creates, undeletes, holds, pauses and policy changes, then run 'sexton purge resume --all'`,
     'sexton stream list --all',
   ],
   PURGES_AWAIT_APPROVAL: () => [
@@ -55,7 +55,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   STREAMS_DAMAGED: () => [`repair the streams, then run 'sexton usage --scan'`, 'sexton check'],
   COMMITTED_TIME_AHEAD: () => ['check time synchronisation on all members', CHECK_CLOCK],
-  CLOCK_OFFSET: (member) => [`check time synchronisation on ${member}`, CHECK_CLOCK],
+  CLOCK_OFFSET: (member) => [`check time synchronisation on ${member} and on the leader`, CHECK_CLOCK],
   CERTIFICATE_EXPIRING: (member) => [
     `renew the certificate that the alarm of ${member} names`,
     'sexton doctor',

@@ -172,8 +172,7 @@ export function purgeSummaryText(purges: PurgeSummary): string {
   if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')) {
     const stored = since(purges.clusterPause);
     if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;
-    // One resume ends both the pause after the restore and the pause that the backup contained.
-    return `${counts}; ALL PAUSED after a restore${stored && `, and before it${stored}`}`;
+    return `${counts}; ALL PAUSED after a restore${stored && `, and also${stored}`}`;
   }
   return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
 }

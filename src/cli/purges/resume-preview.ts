@@ -10,6 +10,7 @@ import { renderTable } from '../terminal/table.js';
 const STREAMS_SHOWN = 50;
 const PAGE_PURGES = 500;
 const PAGES_MAX = 20;
+const LEVEL_THAT_KEEPS_PAUSE = 40;
 
 const RESTORED =
   'This cluster was restored from a backup. Undeletes, holds and pauses from after the backup are lost: repeat them first.\n';
@@ -33,6 +34,12 @@ export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: bo
 /** Also shows whose pause a resume ends. False: no purge is due. */
 export async function showDuePurges(io: CliIo, client: SextonClient): Promise<boolean> {
   const { streams, isComplete, isRestored, pause } = await dueAtOnce(client);
+  if (pause !== undefined && isRestored && (await keepsPause(client))) {
+    io.stderr(
+      `a resume finishes the restore and admits the writers. Only a second one ends the pause of ${printable(pauseText(pause))}\n`,
+    );
+    return false;
+  }
   if (pause !== undefined) io.stderr(`a resume ends the pause of ${printable(pauseText(pause))}\n`);
   if (streams.length === 0) return false;
   const rows = streams.slice(0, STREAMS_SHOWN).map(streamRow);
@@ -44,6 +51,10 @@ export async function showDuePurges(io: CliIo, client: SextonClient): Promise<bo
       (isRestored ? RESTORED : ''),
   );
   return true;
+}
+
+async function keepsPause(client: SextonClient): Promise<boolean> {
+  return (await client.leaderStatus()).featureLevel >= LEVEL_THAT_KEEPS_PAUSE;
 }
 
 /** Empty unless the cluster is paused. */

@@ -25,7 +25,8 @@
  * The marker is read once a minute. A local directory can change at any moment, so that store compares the marker itself before
  * each request (`ObjectStore.expectMarker`).
  *
- * Two clusters that were given the same id cannot be distinguished: ids must differ.
+ * A catalog that has no bucket yet, and finds its name with another uid, has replaced a lost one. It is marked as outdated before it
+ * binds the marker (P10). Later the uid is not compared, so the ids of two clusters must differ.
  */
 import { bucketIdViolations } from '../../catalog/names.js';
 import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
@@ -39,7 +40,16 @@ import { abortable } from '../../shared/abort.js';
 /** Longer than a write in flight usually takes. Used only where the store does not honour If-None-Match. */
 const SETTLE_MS = 5_000;
 
+export interface CatalogIdentity {
+  /** May wait a moment in a new cluster. Undefined: none is assigned yet. */
+  readonly uid: () => Promise<string | undefined>;
+  /** Commits that the catalog is outdated. */
+  readonly foundEarlierCatalog: () => Promise<unknown>;
+}
+
 interface OwnershipDeps {
+  /** Absent: every marker with our name counts as this catalog's. */
+  readonly identity?: CatalogIdentity | undefined;
   readonly store: ObjectStore;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -60,6 +70,7 @@ type Marker =
   | {
       readonly kind: 'owned';
       readonly clusterId: string;
+      readonly clusterUid: string | undefined;
       /** The id of the bucket. Undefined: the marker contains none. */
       readonly bucketId: string | undefined;
       readonly sinceText: string;
@@ -93,11 +104,20 @@ export class BucketOwnership {
     } else if (this.#mayTakeOver(marker)) {
       await this.#takeOver(marker, signal);
       marker = await this.#read(signal);
+    } else {
+      await this.#reportEarlierCatalog(marker);
     }
     await this.#bindTo(marker);
     this.#obstacle = this.#obstacleOf(marker);
     if (this.#obstacle === undefined && marker.kind === 'owned')
       this.#deps.store.expectMarker?.(marker.bytes);
+  }
+
+  async #reportEarlierCatalog(marker: Marker): Promise<void> {
+    const { identity, clusterId, boundId } = this.#deps;
+    if (identity === undefined || boundId() !== undefined) return;
+    if (marker.kind !== 'owned' || marker.clusterId !== clusterId || marker.bucketId === undefined) return;
+    if (marker.clusterUid !== (await identity.uid())) await identity.foundEarlierCatalog();
   }
 
   #mayBindAnew(): boolean {
@@ -155,12 +175,17 @@ export class BucketOwnership {
     );
   }
 
-  #write(options: { readonly ifNoneMatch?: boolean }, signal: AbortSignal, bucketId?: string): Promise<void> {
-    const { store, clock, clusterId, random } = this.#deps;
+  async #write(
+    options: { readonly ifNoneMatch?: boolean },
+    signal: AbortSignal,
+    bucketId?: string,
+  ): Promise<void> {
+    const { store, clock, clusterId, random, identity } = this.#deps;
     const text = JSON.stringify(
       {
         format: 1,
         cluster_id: clusterId,
+        cluster_uid: identity && (await identity.uid()),
         bucket_id: bucketId ?? randomHexId(random),
         claimed_time: new Date(clock.wallMs()).toISOString(),
         about:
@@ -222,11 +247,11 @@ export class BucketOwnership {
 function markerOf(bytes: Uint8Array): Marker {
   const marker = parseOwnerMarker(bytes);
   if (marker === undefined) return { kind: 'unreadable' };
-  const { clusterId, claimedTime = '' } = marker;
+  const { clusterId, clusterUid, claimedTime = '' } = marker;
   // Older versions set no id. The time identifies the marker: no other marker was set at that time.
   const bucketId = [marker.bucketId ?? '', claimedTime].find(
     (text) => bucketIdViolations('', text).length === 0,
   );
   const sinceText = /^\d{4}-[\d:.TZ-]{6,24}$/.test(claimedTime) ? ` since ${claimedTime}` : '';
-  return { kind: 'owned', clusterId, bucketId, sinceText, bytes };
+  return { kind: 'owned', clusterId, clusterUid, bucketId, sinceText, bytes };
 }

@@ -63,6 +63,8 @@ export interface GrpcServerOptions {
   readonly scans?: CurrentScans | undefined;
   /** Where this node saves scheduled backups, or "off". Only for its status. */
   readonly backupTo?: string | undefined;
+  /** Writers wait while this is true. Default: false. */
+  readonly isCatalogUnchecked?: () => boolean;
   /** The maximum number of open connections, without those of members. Default: no limit. */
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may do everything. */
@@ -134,6 +136,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { audits, scans } = options;
   const services = createServices({
     backupTo: options.backupTo,
+    isCatalogUnchecked: options.isCatalogUnchecked,
     streams,
     purges,
     sessions,

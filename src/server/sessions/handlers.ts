@@ -7,7 +7,6 @@ import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { compareSessions, type LeaderSessions, type SessionsApi } from '../../node/api/session-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
-import type { Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
@@ -17,7 +16,7 @@ import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { propose } from '../streams/write.js';
-import { refuseSessionDuringRestore } from './during-restore.js';
+import { admitWriter, type WriterDeps } from './during-restore.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import {
   fromListSessions,
@@ -27,11 +26,9 @@ import {
   toSession,
 } from './messages.js';
 
-export interface SessionHandlersDeps {
-  readonly sessions: SessionsApi;
+export interface SessionHandlersDeps extends WriterDeps {
   readonly cluster: ClusterApi;
   readonly leader: LeaderRouter;
-  readonly clock: Clock;
 }
 
 export function sessionHandlers(
@@ -47,13 +44,15 @@ export function sessionHandlers(
 
 /** Undefined when this node does not lead. */
 async function openSession(
-  { sessions, cluster }: SessionHandlersDeps,
+  deps: SessionHandlersDeps,
   open: WriteRequest<OpenSession>,
   context: CallScope,
 ): Promise<ResponseOf<'OpenSession'> | undefined> {
+  const { sessions, cluster } = deps;
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
-  refuseSessionDuringRestore(sessions, open.command);
+  // A session that covers earlier drains stands for a program that writes anyway. The first purges after a restore must wait for it.
+  if (!open.command.coversEarlier) await admitWriter(deps, context);
   const scope = sessionScopeOf(context.principal);
   const command = scope === undefined ? open.command : { ...open.command, scope };
   const { session, changed } = await propose(sessions, { ...open, command }, context);

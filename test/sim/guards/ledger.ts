@@ -132,9 +132,13 @@ export class Ledger {
     }
     if (command.kind === 'raiseFeatureLevel') account.featureLevel = command.level;
     if (command.kind !== 'setPurgePaused') return undefined;
-    account.pauseNote = this.#noteOf(command);
-    const role = account.pause === 'restore' && account.policy !== undefined ? 'admin' : 'operator';
-    account.pause = command.paused ? 'ordered' : 'none';
+    const endsRestore = account.pause === 'restore' && !command.paused;
+    const role = endsRestore && account.policy !== undefined ? 'admin' : 'operator';
+    // The end of a restore leaves a person's pause, and such a pause does not end the restore.
+    if (!endsRestore || (account.featureLevel ?? 0) < levelOf('outdatedCatalog'))
+      account.pauseNote = this.#noteOf(command);
+    if (endsRestore || account.pause !== 'restore')
+      account.pause = command.paused || account.pauseNote !== undefined ? 'ordered' : 'none';
     return hasRight(command.by, role, undefined) ? undefined : `${command.by} has no right to it`;
   }
 

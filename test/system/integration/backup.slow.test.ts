@@ -115,6 +115,12 @@ it('restores every write that was acknowledged before the backup, and purges not
   await client.undeleteStream({ name: 'alive' });
   expect(await readdir(join(bucket, dead.prefix))).toEqual(['object']);
   await run('purge', 'resume', '--all', `--endpoints=${cluster.endpoints.join(',')}`, '--timeout=60s');
+  // The pause from before the backup outlasts the restore.
+  expect((await client.listPurgesPage()).summary).toMatchObject({
+    clusterPaused: true,
+    pauseReason: 'OPERATOR',
+  });
+  await run('purge', 'resume', '--all', `--endpoints=${cluster.endpoints.join(',')}`, '--timeout=60s');
   await expect.poll(async () => (await client.getStream({ name: 'dead' })).stream.state, POLL).toBe('PURGED');
   await expect(readdir(join(bucket, dead.prefix))).rejects.toMatchObject({ code: 'ENOENT' });
   expect(await readdir(join(bucket, alive.prefix))).toEqual(['object']);

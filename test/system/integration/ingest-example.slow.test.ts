@@ -1,6 +1,7 @@
 /** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startProcess } from '../../support/run-process.js';
@@ -120,4 +121,47 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
   await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
   expect(await readFile(join(bucket, prefix, 'n1.2'), 'utf8')).toBe('during');
   expect(await example.stop('SIGTERM')).toBe(0);
+});
+
+it.each([
+  ['lost', /earlier cluster with the same name/],
+  ['rolled back', /the backup .* has revision/],
+])('keeps its files when the disk of the only member is %s', async (fate, evidence) => {
+  const backups = await mkdtemp(join(tmpdir(), 'sexton-backups-'));
+  onTestFinished(() => rm(backups, { recursive: true, force: true }));
+  const running = await oneMember({ serveArguments: [`--backup-to=${backups}`] });
+  const { cluster, client, directory } = running;
+  const { endpoint, options } = cluster.member(1);
+  const sexton = async (...words: string[]) =>
+    (await runProgram([...words, `--endpoints=${endpoint}`])).stdout;
+  const bucket = join(directory, 'bucket');
+  const snapshot = join(directory, 'snapshot');
+  cluster.start();
+  await client.createStream({ name: 'web' });
+  const example = startExample(running, { INGEST_BUCKET: bucket });
+  await example.add('lost+found', '1', 'of the file system');
+  await example.add('web', '1', 'before');
+  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  // The snapshot contains the open session.
+  await cluster.kill();
+  await cp(options.dataDirectory, snapshot, { recursive: true });
+  cluster.start();
+  for (const name of ['a', 'b', 'c']) await client.createStream({ name });
+  const { prefix } = await client.createStream({ name: 'orders' });
+  await sexton('backup', 'save', join(backups, 'integration-20200101T000000Z.backup'));
+  await cluster.kill();
+  await rm(options.dataDirectory, { recursive: true });
+  if (fate === 'rolled back') await rename(snapshot, options.dataDirectory);
+  await example.add('orders', '2', 'during');
+
+  cluster.start();
+  await expect.poll(() => sexton('status'), POLL).toMatch(evidence);
+  const metrics = async () => (await fetch(`${cluster.member(1).httpUrl}/metrics`)).text();
+  await expect.poll(metrics, POLL).toMatch(/(OpenSession|GetStream).*FAILED_PRECONDITION.* [1-9]/);
+  await sexton('stream', 'create', 'orders', `--prefix=${prefix}`);
+  expect(await example.waiting('orders')).toEqual(['2']);
+  await sexton('purge', 'resume', '--all');
+  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  expect(await readFile(join(bucket, prefix, 'n1.2'), 'utf8')).toBe('during');
+  expect(await example.waiting('lost+found')).toEqual(['1']);
 });

@@ -1,5 +1,7 @@
 /** P10: after a restore from a backup, purges wait for an operator. */
 import { describe, expect, it } from 'vitest';
+import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
+import { markOutdated } from '../../../src/catalog/purges/commands.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
@@ -69,6 +71,41 @@ describe('a cluster restored from a backup (P10)', () => {
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: false, pausedByRestore: false });
     world.catalog.pause(undefined, true);
     expect(world.catalog.summary()).toMatchObject({ purgesPaused: true, pausedByRestore: false });
+  });
+});
+
+describe("an outdated catalog and a person's pause", () => {
+  it.each([
+    ['pause', 'restore'],
+    ['restore', 'pause'],
+    ['pause', 'evidence'],
+    ['evidence', 'pause'],
+  ] as const)('%s, then %s: the first resume leaves the pause', (first, second) => {
+    const { catalog } = new PurgeWorld();
+    catalog.apply({ kind: 'raiseFeatureLevel', level: 40, programVersion: '0.0.0' });
+    const steps = {
+      pause: () => catalog.apply({ ...markOutdated('case 88'), isOutdated: undefined }),
+      restore: () => catalog.restored(),
+      evidence: () => catalog.apply(markOutdated('a newer backup')),
+    };
+    steps[first]();
+    steps[second]();
+    expect(catalog.summary().pausedByRestore).toBe(true);
+    catalog.pause(undefined, false);
+    expect(catalog.summary()).toMatchObject({
+      purgesPaused: true,
+      pause: { reason: 'case 88' },
+      pausedByRestore: false,
+      outdatedBecause: undefined,
+    });
+    catalog.pause(undefined, false);
+    expect(catalog.summary().purgesPaused).toBe(false);
+  });
+
+  it('are one ordinary pause while older members may return', () => {
+    expect(forAgreedLevel(markOutdated('a newer backup'), { get: () => undefined })).not.toHaveProperty(
+      'isOutdated',
+    );
   });
 });
 

@@ -16,7 +16,7 @@ const ALARM_TITLES = {
   DISK_NEARLY_FULL: "A member's disk is nearly full.",
   STORAGE_NOT_READY: 'Nothing is purged, because the object store is not ready.',
   FOREIGN_MARKER: "Nothing is purged, because the bucket's marker is not this cluster's.",
-  PURGES_PAUSED_AFTER_RESTORE: 'Purges are paused after a restore.',
+  PURGES_PAUSED_AFTER_RESTORE: 'Purges and writers wait, because the catalog may be outdated.',
   PURGES_AWAIT_APPROVAL: 'Deletes wait for approval.',
   GRACE_PERIOD_RAISED: 'Somebody asked for less than the minimum grace period.',
   GRACE_PERIOD_SHORT: 'Data will be destroyed sooner than usual.',

@@ -259,7 +259,7 @@ describe('purge', () => {
     const clusterPause = { reason: 'case-9', pausedBy: 'bob', pauseTimeMs: 0 };
     expect(purgeSummaryText(restored)).toMatch(/ALL PAUSED after a restore$/);
     expect(purgeSummaryText({ ...restored, clusterPause })).toMatch(
-      /after a restore, and before it since 1970-01-01T00:00:00Z by bob: case-9$/,
+      /after a restore, and also since 1970-01-01T00:00:00Z by bob: case-9$/,
     );
   });
 });

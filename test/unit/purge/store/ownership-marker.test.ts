@@ -303,6 +303,32 @@ describe('the bucket that a cluster has marked (P9)', () => {
     },
   );
 
+  it.each([
+    ['the same catalog, whose leader died before the binding', 'a', 0],
+    ['a new catalog', 'b', 1],
+  ])('is found again by %s', async (_who, uid, reports) => {
+    const world = new PurgeWorld();
+    const store = world.store.as('one');
+    const capabilities = await world.clock.run(store.probe(call));
+    let found = 0;
+    for (const own of ['a', uid]) {
+      const identity = {
+        uid: () => Promise.resolve(own),
+        foundEarlierCatalog: () => Promise.resolve(found++),
+      };
+      const ownership = new BucketOwnership({
+        store,
+        clock: world.clock,
+        logger: silentLogger,
+        clusterId: 'ours',
+        identity,
+        ...unbound(),
+      });
+      for (let look = 0; look < 2; look++) await world.clock.run(ownership.verify(capabilities, call.signal));
+    }
+    expect(found).toBe(reports);
+  });
+
   it('keeps its id when it is taken over', async () => {
     const { world, id, stream } = await bound();
     mark(world, markerText(world).replace('test-cluster', 'former'));

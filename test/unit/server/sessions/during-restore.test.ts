@@ -22,6 +22,13 @@ it.each([
   expect(await outcome('writer', method, request)).toBe(answer);
 });
 
+it('a read for a writer is refused, whatever the role', async () => {
+  const { outcome } = await restored();
+  expect(await outcome('bob', 'StreamService/GetStream', { name: 'orders', forWriter: true })).toBe(
+    'SESSION_NOT_READY',
+  );
+});
+
 it('the role ingest opens no pipeline', async () => {
   const { leader, bearer } = await restored();
   const errors = await once(leader.streams.mutateStreams(bearer('writer')).resume(), 'error');
