@@ -66,6 +66,7 @@ export class World {
     const world = new World(settings, deployment, await partsOf(settings, deployment, directory), directory);
     try {
       await world.#start();
+      await world.untilGatewayIsReady();
     } catch (error) {
       await world.close(false);
       throw error;
@@ -165,7 +166,12 @@ export class World {
     this.helper.start();
     await untilTrue('the helper has a session for each node', START_WITHIN_MS, () => this.#hasSessions());
     this.gateway.process.start();
-    await untilTrue('the gateway lets writes through', START_WITHIN_MS, () => isReady(this.gateway.node.url));
+  }
+
+  untilGatewayIsReady(): Promise<void> {
+    return untilTrue('the gateway lets writes through', START_WITHIN_MS, () =>
+      isReady(this.gateway.node.url),
+    );
   }
 
   /** The helper looks for streams that Parseable made by itself, and may be faster than a sweep. */

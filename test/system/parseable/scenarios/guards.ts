@@ -81,6 +81,7 @@ async function restore(stage: Stage): Promise<void> {
   const before = await stream.dataKeys();
   // The purge also waits until the session of the earlier gateway has expired, which takes over six minutes.
   await world.client.resumePurges('cluster');
+  await world.untilGatewayIsReady();
   await untilTrue(
     'the restored purge has ended, and the second incarnation is adopted',
     2 * stream.purgedWithinMs,
