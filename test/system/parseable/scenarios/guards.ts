@@ -8,6 +8,8 @@ const EVENTS = 100;
 const LATER_EVENTS = 30;
 /** A helper that has just started sends its first request within seconds. */
 const WATCH_MS = 45_000;
+/** A restored purge waits for the earlier gateway's session to expire, and for its last writes. */
+const EARLIER_GATEWAY_MS = 420_000;
 const CONFLICT = 409;
 const RETENTION = [{ description: 'one day', action: 'delete', duration: '1d' }];
 
@@ -79,12 +81,11 @@ async function restore(stage: Stage): Promise<void> {
   );
   await mustBeKept(stage, stream, events, Date.now() + WATCH_MS, 'after the restore');
   const before = await stream.dataKeys();
-  // The purge also waits until the session of the earlier gateway has expired, which takes over six minutes.
   await world.client.resumePurges('cluster');
   await world.untilGatewayIsReady();
   await untilTrue(
     'the restored purge has ended, and the second incarnation is adopted',
-    2 * stream.purgedWithinMs,
+    EARLIER_GATEWAY_MS + 2 * stream.purgedWithinMs,
     async () => {
       await stream.mustStillHold(before, 'after the resume');
       return stream.isAdopted();
