@@ -93,7 +93,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'grace-period-forgotten': 1,
   'purge-ignores-a-hold': 40,
   'purge-ignores-a-pause': 36,
-  'purge-of-a-lost-incarnation': 379,
+  'purge-of-a-lost-incarnation': 169,
   'sweep-of-a-lost-incarnation': 3,
   'own-create-not-seen': 2,
   'not-seen-taken-for-deleted': 21,
