@@ -35,7 +35,9 @@ export class AftermathOracle {
   /** By node id: the revision of its release, until it has a new session. */
   readonly #givenUpAt = new Map<string, number>();
   readonly #open = new Set<number>();
-  /** The ids of the nodes that were released when a stream became PURGED. */
+  /** The ids of the nodes that have ever had a session. */
+  readonly #known = new Set<string>();
+  /** The ids of the nodes that were not known yet when a drain began, or were released when the stream became PURGED. */
   readonly #missedBy = new Map<Incarnation, readonly string[]>();
   /** By name, while the stream is PURGING. */
   readonly #deletedByNode = new Map<string, number>();
@@ -62,10 +64,19 @@ export class AftermathOracle {
     if (command?.envelope.command.kind === 'forgetStream' && before !== undefined)
       this.#checkMemories(before);
     if (before === undefined || after === undefined) return;
-    if (!isDraining(before) && isDraining(after)) this.#deletedByNode.set(after.name, 0);
+    if (!isDraining(before) && isDraining(after)) {
+      this.#deletedByNode.set(after.name, 0);
+      this.#missedBy.set(
+        after.incarnation,
+        this.#deps.nodes.map(({ url }) => url).filter((url) => !this.#known.has(url)),
+      );
+    }
     if (isDraining(before) && !isDraining(after)) this.#noteStaged(after);
     if (before.state !== 'PURGING' || after.state !== 'PURGED') return;
-    this.#missedBy.set(after.incarnation, [...this.#givenUpAt.keys()]);
+    this.#missedBy.set(after.incarnation, [
+      ...(this.#missedBy.get(after.incarnation) ?? []),
+      ...this.#givenUpAt.keys(),
+    ]);
     this.#checkReceipt(after);
   }
 
@@ -77,6 +88,7 @@ export class AftermathOracle {
     const session =
       command?.result.ok === true && command.result.changed ? command.result.session : undefined;
     if (session === undefined) return;
+    this.#known.add(session.nodeId);
     if (session.id === entry.index) this.#givenUpAt.delete(session.nodeId);
     else if (
       this.#open.has(session.id) &&

@@ -31,7 +31,7 @@ export interface CaretakerDeps {
   /** The times of creation that the nodes report for a stream in their memory. */
   readonly heldCreatedMs: (name: string) => readonly number[];
   readonly nodes: readonly ParseableNode[];
-  /** The node was released, and had no session when the stream became PURGED. */
+  /** The purge could not wait for the node, because it was released or had never had a session. */
   readonly hasMissed: (node: ParseableNode, stream: StreamRecord) => boolean;
   /** The faults have ended: no hold or pause is wanted any more. */
   readonly isHealed: () => boolean;
@@ -107,7 +107,7 @@ export class Caretaker {
   }
 
   /**
-   * Only two kinds of nodes may need a restart, and only the alarm makes the operator do it. One was released. The other is a standalone
+   * Only two kinds of nodes may need a restart, and only the alarm makes the operator do it. One had no session. The other is a standalone
    * node on which clients created the stream again while a purge discarded their writes.
    */
   async #restartIfAsked(stream: StreamRecord): Promise<void> {
@@ -116,7 +116,7 @@ export class Caretaker {
     const holder = nodes.find(
       (node) =>
         node.entryOf(name) !== undefined &&
-        (node.kind === 'standalone' ? purge.discardNewWrites : hasMissed(node, stream)),
+        (hasMissed(node, stream) || (node.kind === 'standalone' && purge.discardNewWrites)),
     );
     if (holder === undefined || !isHealed()) return;
     const { alarms } = await client.leaderStatus();
@@ -129,7 +129,7 @@ export class Caretaker {
       return;
     trace.write(CARETAKER, () => `restarts ${holder.host} because of ${name}`);
     this.#reasons.add(
-      `PURGED, restarts a ${holder.kind === 'standalone' ? 'node after a discard' : 'released node'}`,
+      `PURGED, restarts a node ${hasMissed(holder, stream) ? 'that had no session' : 'after a discard'}`,
     );
     holder.kill();
     holder.start();
