@@ -23,7 +23,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'log-written-without-sync': 9,
   'journal-record-written-once': 49618,
   'journal-segment-reused-early': 8,
-  'commit-index-beyond-its-record': 90244,
+  'commit-index-beyond-its-record': 18304,
   'applied-index-apart-from-its-effects': 20,
   'answered-before-the-commit': 1,
   'applied-writes-missing-in-a-snapshot': 12,
