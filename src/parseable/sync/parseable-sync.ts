@@ -233,7 +233,15 @@ export class ParseableSync {
 
   #isReady({ node, state, problems }: NodeWorker): boolean {
     const hasListed = this.#discovery.hasTried || this.#queryWorkers.length === 0;
-    return state === 'UP' && hasListed && (problems.objection ?? this.#doubtAboutNodes(node)) === undefined;
+    const lacksNode = [...this.#members.values()].some(
+      ({ isSurplus, keeper }) => isSurplus && keeper.status().session !== 'RELEASED',
+    );
+    return (
+      state === 'UP' &&
+      hasListed &&
+      !lacksNode &&
+      (problems.objection ?? this.#doubtAboutNodes(node)) === undefined
+    );
   }
 
   /** Why the helper vouches for nothing on this node. A doubt that ends by itself raises no alarm of its own. */
