@@ -130,7 +130,8 @@ export function failureOf(
 
 /** What the operator can do. It comes first in the text, because the end of a long text is cut. */
 function remedyFor(kind: BlockingKind, remedy: string | undefined): string {
-  const again = 'Sexton retries within minutes; to retry at once, run `sexton purge retry NAME`';
+  const again =
+    'Sexton retries within minutes; to retry an unfinished purge at once, run `sexton purge retry NAME`';
   switch (kind) {
     case 'ACCESS_DENIED':
       return `access denied: ${remedy ?? "allow this request to Sexton's identity"}; ${again}`;

@@ -75,7 +75,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   PURGE_OVERDUE: () => [
     'remove the cause that the alarm names, unless it says that the wait ends by itself',
-    PURGES,
+    'sexton status',
   ],
   BACKUP_OVERDUE: () => [
     'check the place in --backup-to, its free space and its permissions; the leader retries within ten minutes',

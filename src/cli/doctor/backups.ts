@@ -27,9 +27,5 @@ export function judgeBackups(
     const message = `each member saves backups to its own directory ${place}, and only while it leads`;
     return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];
   }
-  return [
-    ok(
-      `the place for backups is ${place}; whether they succeed is not checked, so look there for a recent file`,
-    ),
-  ];
+  return [ok(`the place for backups is ${place}; a backup that keeps failing raises an alarm`)];
 }

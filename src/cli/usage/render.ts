@@ -89,6 +89,8 @@ export function totalsText(
   const { internal = { objectCount: 0, byteCount: 0 }, acknowledgedStreams = 0 } = totals;
   const { uncheckedStreams = 0, partlyCheckedStreams = 0, oversizedStreams = 0 } = totals;
   const unchecked = Math.max(uncheckedStreams, oversizedStreams);
+  const isComplete = (scans.last?.incompleteReason ?? '') === '';
+  const noResidue = isComplete ? 'none older than a day' : 'none found, but the scan is not complete';
   const fastest = growing.flatMap((stream) =>
     (stream.growthWeek?.byteCount ?? 0) > 0
       ? [`${qualifiedName(stream)} ${growthText(stream.growthWeek)}`]
@@ -104,10 +106,7 @@ export function totalsText(
       `${amountText(unknown)}, not checked; see 'sexton adopt --all'`,
     ),
     ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
-    [
-      'residue',
-      residue.objectCount === 0 ? 'none older than a day' : `${amountText(residue)}; see 'sexton audit'`,
-    ],
+    ['residue', residue.objectCount === 0 ? noResidue : `${amountText(residue)}; see 'sexton audit'`],
     [
       'damage',
       damagedStreams === 0

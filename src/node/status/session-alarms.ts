@@ -11,6 +11,8 @@ import type { AlarmKind, AlarmView } from '../api/alarm.js';
 import type { LeaderSessions, OverduePurge, ReportedRefusal, SessionTroubles } from '../api/session-api.js';
 
 const NAMED_MAX = 5;
+/** No other report shows these streams, so the alarm names more of them, without their commands. */
+const REFUSED_NAMED_MAX = 50;
 /** Events that arrive so soon after a delete may come from a shipper that is just being stopped. */
 const LAST_EVENTS_MS = MINUTE_MS;
 
@@ -58,9 +60,11 @@ export function refusalAlarms(
   if (streams.size === 0) return [];
   const texts = [...streams.values()]
     .sort((a, b) => tombstoneOf(a).purgeAfterMs - tombstoneOf(b).purgeAfterMs)
-    .map((stream) => `${nameOf(stream)} (keep it with \`${undeleteCommand(stream)}\`)`);
+    .map((stream, at) =>
+      at >= NAMED_MAX ? nameOf(stream) : `${nameOf(stream)} (keep it with \`${undeleteCommand(stream)}\`)`,
+    );
   const message =
-    `clients still send to deleted streams, and the gateway refuses their events: ${some(texts, ', ')}. ` +
+    `clients still send to deleted streams, and the gateway refuses their events: ${some(texts, ', ', REFUSED_NAMED_MAX)}. ` +
     'This alarm does not delay the purge. If the delete was intended, stop the clients; ' +
     `the alarm ends ${durationText(REFUSAL_SHOWN_MS)} after the last event`;
   return [{ kind: 'EVENTS_REFUSED', memberId: undefined, message, raisedMs: undefined }];
@@ -149,9 +153,9 @@ function releaseCommand(nodeIds: readonly string[]): string {
   return `'sexton parseable release ${words.join(' ')}'`;
 }
 
-function some(texts: readonly string[], separator = '; '): string {
-  const more = texts.length > NAMED_MAX ? `${separator}and ${texts.length - NAMED_MAX} more` : '';
-  return texts.slice(0, NAMED_MAX).join(separator) + more;
+function some(texts: readonly string[], separator = '; ', namedMax = NAMED_MAX): string {
+  const more = texts.length > namedMax ? `${separator}and ${texts.length - namedMax} more` : '';
+  return texts.slice(0, namedMax).join(separator) + more;
 }
 
 /** Coarse, so that the text of an alarm does not change with every request. */

@@ -68,3 +68,14 @@ it('reports at most 100 streams, and forgets the silent ones', () => {
   expect(refusals.report(1_000)).toHaveLength(100);
   expect(refusals.report(300_000)).toEqual([{ incarnation: 1, agoMs: 299_000 }]);
 });
+
+it('names the newest of many deleted streams too', async () => {
+  const others = ['a', 'b', 'c', 'd', 'e', 'newest'].map((name, at) => {
+    world.apply(create(name));
+    const incarnation = world.catalog.index;
+    world.apply(markDeleted(name, { gracePeriodMs: (2 + at) * HOUR_MS }));
+    return { incarnation, agoMs: 0 };
+  });
+  await refuseAfter(70_000, { refusedEvents: others });
+  expect(alarm()).toContain('`), newest. ');
+});
