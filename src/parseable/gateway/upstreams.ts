@@ -18,7 +18,8 @@ import { NodeConnections } from './node-connections.js';
 const REST = { initialMs: 1_000, maxMs: 30_000 };
 /** One failed request marks a node as down until the next check. That alone is no outage. */
 const OUTAGE_AFTER_MS = 3_000;
-const ERROR_HALF_LIFE_MS = 5_000;
+/** It grows with the time for which a node has only failed, so that the errors outlast the pause between two batches of a shipper. */
+const ERROR_HALF_LIFE = { minMs: 5_000, maxMs: 40_000 };
 
 export interface NodeAddress {
   readonly protocol: string;
@@ -50,6 +51,8 @@ export class Upstream {
   #rests = 0;
   #restsUntilMs = -Infinity;
   #errors = { weight: 0, atMs: -Infinity };
+  /** The time of the first error since the last success. */
+  #errorsSinceMs: number | undefined;
 
   constructor(url: string, { ca, logger }: UpstreamOptions) {
     const { origin, protocol, hostname, port, pathname } = new URL(url);
@@ -84,6 +87,7 @@ export class Upstream {
   /** Parseable answers some bad events with 500, and closes the connection after some bad headers. A sick node does the same. */
   countError(nowMs: number): void {
     this.#errors = { weight: this.#errorWeight(nowMs) + 1, atMs: nowMs };
+    this.#errorsSinceMs ??= nowMs;
   }
 
   recentErrors(nowMs: number): number {
@@ -92,12 +96,15 @@ export class Upstream {
 
   #errorWeight(nowMs: number): number {
     const { weight, atMs } = this.#errors;
-    return weight * 2 ** ((atMs - nowMs) / ERROR_HALF_LIFE_MS);
+    const failingMs = this.#errorsSinceMs === undefined ? 0 : atMs - this.#errorsSinceMs;
+    const halfLifeMs = Math.min(ERROR_HALF_LIFE.maxMs, Math.max(ERROR_HALF_LIFE.minMs, failingMs));
+    return weight * 2 ** ((atMs - nowMs) / halfLifeMs);
   }
 
   /** A node that shuts down still answers the requests that it had begun. Only a request after the failure counts. */
   requestPassed(sentAtMs: number): void {
     if (sentAtMs <= this.#failedAtMs) return;
+    this.#errorsSinceMs = undefined;
     this.#rests = 0;
     this.#restsUntilMs = -Infinity;
   }

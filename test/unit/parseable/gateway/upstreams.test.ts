@@ -57,7 +57,19 @@ describe('the choice of a node', () => {
     }
     expect(failed).toBeLessThan(100);
     b.inFlight = 0;
-    expect([chosen(60_000), chosen(90_000)]).toEqual(['bbbb', 'aabb']);
+    expect([chosen(60_000), chosen(240_000)]).toEqual(['bbbb', 'aabb']);
+  });
+
+  it('tries a node that keeps failing about once a minute when requests are rare', () => {
+    const { pool, a } = poolOf('a:1', 'b:1');
+    let failed = 0;
+    for (let nowMs = 0; nowMs < 600_000; nowMs += 5_000) {
+      if (pool.next(nowMs) !== a) continue;
+      a.countError(nowMs);
+      failed += 1;
+    }
+    expect(failed).toBeGreaterThan(5);
+    expect(failed).toBeLessThan(15);
   });
 
   it.each([2, 3, 50])('shares the good events evenly when one request in %i is bad', (period) => {
@@ -66,7 +78,10 @@ describe('the choice of a node', () => {
     for (let at = 0; at < 6_000; at++) {
       const node = pool.next(at * 10);
       if (at % period === 0) node?.countError(at * 10);
-      else good.push(node === a);
+      else {
+        node?.requestPassed(at * 10);
+        good.push(node === a);
+      }
     }
     expect(good.filter(Boolean).length / good.length).toBeCloseTo(0.5, 1);
   });
