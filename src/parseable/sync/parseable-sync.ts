@@ -52,6 +52,8 @@ interface Member {
   readonly keeper: SessionKeeper;
   /** Parseable lists the node, but the operator has neither named it nor set `--discover`. */
   readonly isSurplus: boolean;
+  /** When the list last showed a surplus node as running. That stands for its answer, and ends its release. */
+  listedMs: number;
 }
 
 const SESSION_KIND = { ingest: 'INGEST', query: 'QUERY', standalone: 'STANDALONE' } as const;
@@ -169,7 +171,11 @@ export class ParseableSync {
 
   #add(url: string, kind: NodeKind, isSurplus = false): void {
     const { client, clock, random, logger, sessions, openHttp } = this.#deps;
-    if (this.#members.has(url)) return;
+    const known = this.#members.get(url);
+    if (known !== undefined) {
+      known.listedMs = clock.monotonicMs();
+      return;
+    }
     if (this.#members.size >= NODES_MAX) {
       throw new SextonError('INVALID_ARGUMENT', `the deployment has more than ${NODES_MAX} nodes`);
     }
@@ -216,12 +222,13 @@ export class ParseableSync {
         isKnown: () => worker.state !== 'UNKNOWN',
         isReady: () => this.#isReady(worker),
         isDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
-        hasAnsweredSince: (sinceMs) => worker.hasAnsweredSince(sinceMs),
+        hasAnsweredSince: (sinceMs) =>
+          isSurplus ? member.listedMs > sinceMs : worker.hasAnsweredSince(sinceMs),
         sessionBegan: (revision) => worker.sessionBegan(revision),
         sessionEnded: () => worker.sessionEnded(),
       },
     });
-    const member: Member = { worker, keeper, isSurplus };
+    const member: Member = { worker, keeper, isSurplus, listedMs: clock.monotonicMs() };
     this.#members.set(url, member);
     if (kind === 'query' && !isSurplus) this.#queryWorkers.push(worker);
     this.#start?.(member);

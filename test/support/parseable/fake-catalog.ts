@@ -217,8 +217,9 @@ export class FakeCatalog {
       const item = this.#events.shift();
       if (item !== undefined) yield item;
       else {
-        this.#wakeUp = deferred();
-        await this.#wakeUp.promise;
+        const wakeUp = this.#wakeUp;
+        await wakeUp.promise;
+        if (this.#wakeUp === wakeUp) this.#wakeUp = deferred();
       }
     }
   }

@@ -156,6 +156,27 @@ describe('a helper that may not know all nodes', () => {
     expect(surplus.requests).toEqual([]);
   });
 
+  it('ends the release of a node that it was not given when that node runs again', async () => {
+    const [query, ingest, surplus] = [await node('Distributed (Query)'), await node(), await node()];
+    sessions.released.add(surplus.url);
+    query.clusterInfo = [row(ingest.url), row(surplus.url)];
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    expect(sessions.holders.has(surplus.url)).toBe(true);
+  });
+
+  it('does not take over from a helper that has all nodes while it lacks one', async () => {
+    const [query, ingest, other] = [await node('Distributed (Query)'), await node(), await node()];
+    query.clusterInfo = [row(ingest.url), row(other.url)];
+    run({ ingestNodes: [ingest.url, other.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    const second = run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    query.clusterInfo = [row(ingest.url), row(other.url, false)];
+    await clock.advance(2 * MINUTE_MS);
+    expect(second.status().nodes.map(({ session }) => session)).toEqual(['STANDBY', 'STANDBY', 'STANDBY']);
+  });
+
   it('does not count the old row of a node that has changed its kind', async () => {
     const [query, ingest] = [await node('Distributed (Query)'), await node()];
     query.clusterInfo = [row(ingest.url), row(query.url), { ...row(query.url), node_type: 'querier' }];
