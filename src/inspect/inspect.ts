@@ -26,7 +26,7 @@ import { mapParallel } from '../shared/parallel.js';
 import { systemRandom, type Random } from '../shared/random.js';
 import type { InspectedPrefix, Inspection, InspectionProgress } from './inspection.js';
 import { isComplete, LiveStreams, STREAMS_MAX } from './live-streams.js';
-import { blankRow, rowsOf, totalsOf } from './rows.js';
+import { blankRow, rowsOf, totalsOf, type Hidden } from './rows.js';
 import { findStrayFolders, withStrays } from './stray-folders.js';
 
 /** Findings about prefixes that are not live streams. */
@@ -136,7 +136,7 @@ export async function inspect(deps: InspectDeps, request: InspectRequest): Promi
     findingCount > FINDINGS_MAX ? `only ${FINDINGS_MAX} other prefixes are counted` : undefined,
   ].filter((reason) => reason !== undefined);
   return {
-    verdict: verdictOf(prefixes, incompleteReasons, strays.length > 0),
+    verdict: verdictOf(prefixes, incompleteReasons, { hasStrays: strays.length > 0, ...capabilities }),
     description: store.description,
     ...bucket,
     incompleteReasons,
@@ -196,12 +196,13 @@ async function doubtAbout(lister: Lister, { prefix, isDamaged }: ScannedStream):
 function verdictOf(
   rows: readonly InspectedPrefix[],
   incompleteReasons: readonly string[],
-  hasStrays: boolean,
+  { hasStrays, hidesVersions = false, hidesUploads = false }: Hidden & { readonly hasStrays: boolean },
 ): Inspection['verdict'] {
   if (rows.some(({ damaged }) => damaged)) return 'DAMAGE';
   if (incompleteReasons.length > 0) return 'INCOMPLETE';
   const unowned = (['RESIDUE', 'UNCLEAR'] as const).find((kind) => rows.some((row) => row.kind === kind));
-  return unowned ?? (hasStrays ? 'UNCLEAR' : rows.some(({ leftOut }) => leftOut !== '') ? 'PARTIAL' : 'OK');
+  const isPartial = hidesVersions || hidesUploads || rows.some(({ leftOut }) => leftOut !== '');
+  return unowned ?? (hasStrays ? 'UNCLEAR' : isPartial ? 'PARTIAL' : 'OK');
 }
 
 function unknownsOf(

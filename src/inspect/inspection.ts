@@ -53,7 +53,7 @@ export interface InspectedPrefix extends Size {
 }
 
 export interface Inspection {
-  /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, PARTIAL, OK. PARTIAL: something in a live stream was left out. */
+  /** The first that applies: DAMAGE, INCOMPLETE, RESIDUE, UNCLEAR, PARTIAL, OK. PARTIAL: something was left out. */
   readonly verdict: 'DAMAGE' | 'INCOMPLETE' | 'RESIDUE' | 'UNCLEAR' | 'PARTIAL' | 'OK';
   readonly description: string;
   /** The Sexton cluster that owns the bucket. '' = its marker cannot be read. Undefined: no cluster owns it. */

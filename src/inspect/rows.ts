@@ -11,7 +11,7 @@ import { joinNotes } from '../shared/text.js';
 import { judge, notCompared } from '../shared/verdict.js';
 import type { InspectedFinding, InspectedPrefix, Inspection, PrefixKind, Size } from './inspection.js';
 
-type Hidden = Pick<ReadCapabilities, 'hidesVersions' | 'hidesUploads'>;
+export type Hidden = Pick<ReadCapabilities, 'hidesVersions' | 'hidesUploads'>;
 
 const ORDER: readonly PrefixKind[] = ['RESIDUE', 'UNCLEAR', 'LIVE', 'INTERNAL', 'FOREIGN'];
 

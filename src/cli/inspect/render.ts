@@ -123,6 +123,8 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
       `${bytes(totals.residue.byteCount)} in ${counted(residue, 'stream')} without metadata, probably deleted`,
     unclear > 0 && `${counted(unclear, 'prefix', 'prefixes')} that may be residue or still in use`,
     residue + unclear === 0 && 'no residue found',
+    totals.oldVersions === undefined && 'old versions not listed',
+    totals.unfinishedUploads === undefined && 'unfinished uploads not listed',
     incompleteReasons.length > 0 && 'there may be more',
   ];
   return `${verdict}: ${parts.filter((part) => part !== false).join('; ')}`;

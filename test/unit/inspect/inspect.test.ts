@@ -188,7 +188,8 @@ describe('S3', () => {
     });
     expect([...methods]).toEqual(['GET']);
     endpoint.quirks = { denyListVersions: true };
-    const { unknowns, totals, prefixes } = await inspect();
+    const { unknowns, totals, prefixes, verdict } = await inspect();
+    expect(verdict).toBe('PARTIAL');
     expect(unknowns).toContainEqual(expect.stringContaining('old versions are not counted'));
     expect([totals.oldVersions, prefixes[0]?.oldVersions]).toEqual([undefined, undefined]);
   });
