@@ -17,10 +17,11 @@
  */
 import { laterOf } from '../../shared/absent.js';
 import { assert, assertDefined } from '../../shared/assert.js';
+import { asRevision } from '../../shared/ids.js';
 import { type LostRevisions, readLostRevisions } from '../cluster/after-restore.js';
 import { type CatalogRange, prefixKey } from '../keys.js';
 import { TIME_MS_MAX } from '../limits.js';
-import { readStreamByIncarnation } from '../queries.js';
+import { readMeta, readStreamByIncarnation } from '../queries.js';
 import { decodePrefixNode, encodePrefixNode, type PrefixNode } from '../record-codec.js';
 import { describeName, timeText } from '../refusals.js';
 import type { CatalogReader, CatalogWrite, Incarnation, Refusal, StreamRecord } from '../types.js';
@@ -250,6 +251,9 @@ export interface PrefixOwnership {
   readonly lostRevisions: readonly LostRevisions[];
 }
 
+/** A catalog that was rolled back or lost, unlike a restored one, does not know which revisions it lacks. */
+const ANY_REVISION: LostRevisions = { after: asRevision(0), upTo: asRevision(Number.MAX_SAFE_INTEGER) };
+
 export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnership {
   const own = readNode(reader, prefix);
   let fencedUntilMs = laterOf(own.fencedUntilMs, own.belowFencedUntilMs);
@@ -265,7 +269,8 @@ export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnersh
     above,
     ownedBelow: own.ownedBelow,
     fencedUntilMs,
-    lostRevisions: readLostRevisions(reader),
+    lostRevisions:
+      readMeta(reader).outdatedBecause === undefined ? readLostRevisions(reader) : [ANY_REVISION],
   };
 }
 

@@ -144,9 +144,11 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
         ? []
         : followerStoreAlarms(engine.reports.storeProblems())),
-      // While all purges are stopped, the alarm about that has the cause.
+      // While all purges are stopped, the alarm about that has the cause. A gateway gets no session during a restore.
       ...(troubles ? sessionAlarms(troubles, purge.stalled) : []).filter(
-        ({ kind }) => kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined,
+        ({ kind }) =>
+          (kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined) &&
+          (kind !== 'GATEWAY_GONE' || purge.stopKind !== 'restored'),
       ),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),

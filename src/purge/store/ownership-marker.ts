@@ -204,7 +204,8 @@ export class BucketOwnership {
   #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
     const remedy =
-      `If that cluster no longer exists, start every node of this one with --take-over-bucket-from NAME (for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=NAME); ` +
+      `If that cluster no longer exists, restore its backup, or create its streams here, because writers discard the data of all others. ` +
+      `Then start every node of this one with --take-over-bucket-from NAME (for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=NAME); ` +
       `otherwise give this cluster its own bucket`;
     switch (marker.kind) {
       case 'owned':
