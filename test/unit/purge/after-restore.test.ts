@@ -1,7 +1,9 @@
 /** P10: after a restore from a backup, purges wait for an operator. */
 import { describe, expect, it } from 'vitest';
+import { isLostPrefix } from '../../../src/audit/judgement.js';
 import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
 import { markOutdated } from '../../../src/catalog/purges/commands.js';
+import { readPrefix } from '../../../src/catalog/streams/ownership.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
@@ -100,6 +102,17 @@ describe("an outdated catalog and a person's pause", () => {
     });
     catalog.pause(undefined, false);
     expect(catalog.summary().purgesPaused).toBe(false);
+  });
+
+  it('let an audit take any numbered folder for a lost stream, until the resume', () => {
+    const { catalog } = new PurgeWorld();
+    catalog.apply({ kind: 'raiseFeatureLevel', level: 40, programVersion: '0.0.0' });
+    const isLost = () =>
+      isLostPrefix('new/8/', { ...readPrefix(catalog.reader, 'new/8/'), revision: 2, anyBelow: false });
+    catalog.apply(markOutdated('a newer backup'));
+    expect(isLost()).toBe(true);
+    catalog.pause(undefined, false);
+    expect(isLost()).toBe(false);
   });
 
   it('are one ordinary pause while older members may return', () => {
