@@ -51,6 +51,8 @@ export interface DiscoveryDeps {
 export class Discovery {
   readonly #deps: DiscoveryDeps;
   readonly #wakeUp: WakeUp;
+  /** The listed addresses when their number last matched. The operator may have named these nodes by other addresses. */
+  readonly #matched = new Map<NodeKind, ReadonlySet<string>>();
   #error: string | undefined;
   #doubt: string | undefined;
   #hasListed = false;
@@ -160,8 +162,12 @@ export class Discovery {
       .knownNodes()
       .filter(({ url, isReleased }) => !ofOtherKinds.has(url) && (!isReleased || running.has(url)))
       .filter((node) => node.kind === kind);
-    if (running.size <= known.length) return undefined;
-    const surplus = [...running.values()].filter((row) => known.every(({ url }) => url !== urlOf(row)));
+    const excess = running.size - known.length;
+    if (excess === 0) this.#matched.set(kind, new Set(running.keys()));
+    if (excess <= 0) return undefined;
+    const unnamed = [...running.values()].filter((row) => known.every(({ url }) => url !== urlOf(row)));
+    const added = unnamed.filter((row) => this.#matched.get(kind)?.has(urlOf(row)) !== true);
+    const surplus = added.length >= excess ? added : unnamed;
     const unusable = surplus.map((row) => this.#take(row)).find((problem) => problem !== undefined);
     if (unusable !== undefined) return unusable;
     const others = surplus.map(urlOf);

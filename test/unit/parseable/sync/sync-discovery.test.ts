@@ -156,6 +156,19 @@ describe('a helper that may not know all nodes', () => {
     expect(surplus.requests).toEqual([]);
   });
 
+  it('opens no second session for a node that it has under another address', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    query.clusterInfo = [row('http://alias:1')];
+    run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+    await clock.advance(10_000);
+    query.clusterInfo = [row('http://alias:1'), row('http://added:1')];
+    await clock.advance(2 * MINUTE_MS);
+    expect(['http://alias:1', 'http://added:1'].map((url) => sessions.holders.has(url))).toEqual([
+      false,
+      true,
+    ]);
+  });
+
   it('ends the release of a node that it was not given when that node runs again', async () => {
     const [query, ingest, surplus] = [await node('Distributed (Query)'), await node(), await node()];
     sessions.released.add(surplus.url);
