@@ -55,6 +55,6 @@ it('also writes the same trace for a world with a Parseable', async () => {
 });
 
 it('writes another trace for another seed', async () => {
-  const [one, other] = await tracesOf([4711, 4712]);
+  const [one, other] = await tracesOf([4711, 20688]);
   expect(other).not.toBe(one);
 });

@@ -5,6 +5,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient, type Stream } from '../../../src/client/index.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { collect, runProgram, testCluster, type TestCluster } from './processes.js';
@@ -43,6 +44,8 @@ it('restores every write that was acknowledged before the backup, and purges not
     await old.client.deleteStream({ name, gracePeriodMs: 0 });
     return stream;
   };
+  // A new cluster records who has paused only once it has agreed on its feature level.
+  await expect.poll(async () => (await old.client.leaderStatus()).featureLevel, POLL).toBe(NEWEST_LEVEL);
   await old.client.pausePurges('cluster');
   const [alive, dead] = [await makeDue('alive'), await makeDue('dead')];
 
