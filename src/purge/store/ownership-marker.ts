@@ -43,6 +43,7 @@ const SETTLE_MS = 5_000;
 export interface CatalogIdentity {
   /** May wait a moment in a new cluster. Undefined: none is assigned yet. */
   readonly uid: () => Promise<string | undefined>;
+  readonly hasStreams: () => boolean;
   /** Commits that the catalog is outdated. */
   readonly foundEarlierCatalog: () => Promise<unknown>;
 }
@@ -117,6 +118,8 @@ export class BucketOwnership {
     const { identity, clusterId, boundId } = this.#deps;
     if (identity === undefined || boundId() !== undefined) return;
     if (marker.kind !== 'owned' || marker.clusterId !== clusterId || marker.bucketId === undefined) return;
+    // The first release wrote no uid, and did not bind its catalog to its own marker.
+    if (marker.clusterUid === undefined && identity.hasStreams()) return;
     if (marker.clusterUid !== (await identity.uid())) await identity.foundEarlierCatalog();
   }
 
@@ -204,7 +207,7 @@ export class BucketOwnership {
   #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
     const remedy =
-      `If that cluster no longer exists, restore its backup, or create its streams here, because writers discard the data of all others. ` +
+      `If that cluster no longer exists, restore its backup, or stop the writers until you have created its streams here, because they discard the data of all others. ` +
       `Then start every node of this one with --take-over-bucket-from NAME (for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=NAME); ` +
       `otherwise give this cluster its own bucket`;
     switch (marker.kind) {

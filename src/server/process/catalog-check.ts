@@ -37,8 +37,7 @@ export class CatalogCheck {
     const { clock, summary, hasBackups, leadingTerm, arePurgesRunning } = this.#deps;
     if (!this.#isEstablished) {
       const { bucketId, streams } = summary();
-      this.#isEstablished =
-        bucketId !== undefined || Object.values(streams).some((count) => count > 0) || arePurgesRunning();
+      this.#isEstablished = bucketId !== undefined || hasAny(streams) || arePurgesRunning();
       if (!this.#isEstablished) return true;
     }
     const term = leadingTerm();
@@ -53,7 +52,7 @@ export class CatalogCheck {
 }
 
 export function catalogIdentity(
-  cluster: Pick<PurgeCluster, 'hasFeature' | 'propose'>,
+  cluster: Pick<PurgeCluster, 'hasFeature' | 'propose' | 'summary'>,
   clusterUid: () => string | undefined,
   clock: Clock,
   leading: AbortSignal,
@@ -64,9 +63,14 @@ export function catalogIdentity(
   };
   return {
     uid: () => waitFor(() => clusterUid() !== undefined).then(clusterUid),
+    hasStreams: () => hasAny(cluster.summary().streams),
     async foundEarlierCatalog() {
       await waitFor(() => cluster.hasFeature('outdatedCatalog'));
       await cluster.propose(markOutdated(EARLIER_CATALOG));
     },
   };
+}
+
+function hasAny(streams: CatalogSummary['streams']): boolean {
+  return Object.values(streams).some((count) => count > 0);
 }

@@ -304,16 +304,19 @@ describe('the bucket that a cluster has marked (P9)', () => {
   );
 
   it.each([
-    ['the same catalog, whose leader died before the binding', 'a', 0],
-    ['a new catalog', 'b', 1],
-  ])('is found again by %s', async (_who, uid, reports) => {
+    ['the same catalog, whose leader died before the binding', ['a', 'a'], false, 0],
+    ['a new catalog', ['a', 'b'], true, 1],
+    ['a new catalog, after one without a uid', [undefined, 'b'], false, 1],
+    ['the upgraded catalog of the first release', [undefined, 'b'], true, 0],
+  ])('is found again by %s', async (_who, uids, hasStreams, reports) => {
     const world = new PurgeWorld();
     const store = world.store.as('one');
     const capabilities = await world.clock.run(store.probe(call));
     let found = 0;
-    for (const own of ['a', uid]) {
+    for (const own of uids) {
       const identity = {
         uid: () => Promise.resolve(own),
+        hasStreams: () => hasStreams,
         foundEarlierCatalog: () => Promise.resolve(found++),
       };
       const ownership = new BucketOwnership({
