@@ -8,6 +8,7 @@
 import { randomUUID } from 'node:crypto';
 import { clearScratch } from '../../shared/destruction-gate.js';
 import type { Logger } from '../../shared/logger.js';
+import { forEachParallel } from '../../shared/parallel.js';
 import { listPages } from '../lister.js';
 import {
   isStoreError,
@@ -26,6 +27,8 @@ import type { S3Transport } from './transport.js';
 const BODY = Buffer.from('probe\n');
 /** Limit on pages of old scratch objects that one probe removes. The next probe continues. */
 const CLEANED_PAGES_MAX = 10;
+/** A new leader's first purge waits for the removal. */
+const DELETES_AT_ONCE = 8;
 /** The server has no versions that we can use: it does not support them, or does not allow us to list or delete them. */
 export const NO_VERSIONS: readonly StoreErrorKind[] = ['UNSUPPORTED', 'ACCESS_DENIED', 'INVALID'];
 
@@ -103,8 +106,9 @@ export class Scratch {
     const removeListed = async (list: List, skipped: ReadonlySet<string>): Promise<void> => {
       let pages = 0;
       for await (const { items } of listPages({ prefix }, (page) => list(this.#transport, page, call))) {
-        for (const { key, versionId } of items.filter(isDue))
+        await forEachParallel([items.filter(isDue)], DELETES_AT_ONCE, async ({ key, versionId }) => {
           if (!skipped.has(key) && (await this.#isRetained(key, versionId, call))) retained.add(key);
+        });
         if (++pages === CLEANED_PAGES_MAX) break;
       }
     };
