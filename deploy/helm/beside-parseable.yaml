@@ -26,7 +26,7 @@
 
 image:
   # Where you have pushed the image of deploy/Dockerfile.
-  repository: registry.example.com/sexton
+  repository: example.com/sexton
 
 settings:
   SEXTON_CLUSTER_ID: logs-eu-1
