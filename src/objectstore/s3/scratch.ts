@@ -32,11 +32,8 @@ const DELETES_AT_ONCE = 8;
 /** The server has no versions that we can use: it does not support them, or does not allow us to list or delete them. */
 export const NO_VERSIONS: readonly StoreErrorKind[] = ['UNSUPPORTED', 'ACCESS_DENIED', 'INVALID'];
 
-type List = (
-  transport: S3Transport,
-  options: ListOptions,
-  call: CallOptions,
-) => Promise<Page<ObjectInfo & { readonly versionId?: string }>>;
+type Item = ObjectInfo & { readonly versionId?: string };
+type List = (transport: S3Transport, options: ListOptions, call: CallOptions) => Promise<Page<Item>>;
 
 export class Scratch {
   readonly prefix = `${SCRATCH_PREFIX}${randomUUID()}/`;
@@ -106,7 +103,8 @@ export class Scratch {
     const removeListed = async (list: List, skipped: ReadonlySet<string>): Promise<void> => {
       let pages = 0;
       for await (const { items } of listPages({ prefix }, (page) => list(this.#transport, page, call))) {
-        await forEachParallel([items.filter(isDue)], DELETES_AT_ONCE, async ({ key, versionId }) => {
+        const due: Item[] = items.filter(isDue);
+        await forEachParallel([due], DELETES_AT_ONCE, async ({ key, versionId }) => {
           if (!skipped.has(key) && (await this.#isRetained(key, versionId, call))) retained.add(key);
         });
         if (++pages === CLEANED_PAGES_MAX) break;
