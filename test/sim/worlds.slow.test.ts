@@ -25,6 +25,10 @@ it.each([
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');
 });
 
+it('gives the helper its sessions in a cluster that cannot agree on a feature level', async () => {
+  expect(await failuresIn(simulator, [9_103_152], {})).toBe('');
+});
+
 /** Returns one trace for each seed, in the order in which the runs end. */
 async function tracesOf(
   seeds: Iterable<number>,

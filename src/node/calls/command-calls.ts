@@ -62,6 +62,8 @@ export interface CommandCallsDeps {
 
 export class CommandCalls implements CommandsApi {
   readonly #deps: CommandCallsDeps;
+  /** A session also works without its kind, so one wait is enough. A wait in each try can outlast the caller every time. */
+  #hasAwaitedGuards = false;
 
   constructor(deps: CommandCallsDeps) {
     this.#deps = deps;
@@ -70,8 +72,11 @@ export class CommandCalls implements CommandsApi {
   async propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
     const needsGuards =
       isGuardCommand(command) ||
-      (command.kind === 'openSession' && (command.scope ?? command.nodeKind) !== undefined);
-    if (needsGuards && !this.#hasGuards()) await this.#awaitGuards(command, options);
+      (command.kind === 'openSession' &&
+        (command.scope !== undefined || (command.nodeKind !== undefined && !this.#hasAwaitedGuards)));
+    if (needsGuards && !this.#hasGuards()) {
+      await this.#awaitGuards(command, options).finally(() => (this.#hasAwaitedGuards = true));
+    }
     if (command.kind === 'amendReceipt')
       await this.#requireLevel(command.kind, amendmentsNotEnabled(), options);
     if (command.kind === 'endGracePeriod')
