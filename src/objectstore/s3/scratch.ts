@@ -103,8 +103,8 @@ export class Scratch {
     const removeListed = async (list: List, skipped: ReadonlySet<string>): Promise<void> => {
       let pages = 0;
       for await (const { items } of listPages({ prefix }, (page) => list(this.#transport, page, call))) {
-        const due: Item[] = items.filter(isDue);
-        await forEachParallel([due], DELETES_AT_ONCE, async ({ key, versionId }) => {
+        const due = items.filter(isDue);
+        await forEachParallel<Item>([due], DELETES_AT_ONCE, async ({ key, versionId }) => {
           if (!skipped.has(key) && (await this.#isRetained(key, versionId, call))) retained.add(key);
         });
         if (++pages === CLEANED_PAGES_MAX) break;
