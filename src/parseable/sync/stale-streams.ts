@@ -15,7 +15,7 @@ import { RequestSchedule } from './request-schedule.js';
 
 const CHECK_AGAIN_MS = 30_000;
 const NAMED_MAX = 5;
-/** However young: a stale node goes on writing. */
+/** These findings count as residue at any age, because a stale node keeps writing. */
 const RESIDUE: ReadonlySet<string> = new Set(['RESIDUE', 'PURGED_PREFIX', 'UNFINISHED_UPLOAD']);
 
 interface Suspect {
