@@ -27,7 +27,7 @@ x-node: &node
   read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
-  # All three start together, because the first start needs every member for a moment (see docs/deploy.md).
+  # All three start together, because the first start needs every member for a moment (see docs/operating/deploy.md).
   depends_on:
     create-bucket:
       condition: service_completed_successfully

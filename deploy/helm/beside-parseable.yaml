@@ -12,7 +12,7 @@
 #   secret sexton-parseable --from-literal=P_USERNAME="$(value username)" --from-literal=P_PASSWORD="$(value password)"
 #
 # Create the other Secrets, and install the chart. The keys for the store need more permissions than Parseable's: see
-# "Permissions" in docs/object-stores.md.
+# "Permissions" in docs/reference/object-stores.md.
 #
 #   sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
 #   sexton token create --name parseable --role operator --token-to parseable.token --entry-to access.json

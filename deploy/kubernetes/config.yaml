@@ -11,7 +11,7 @@ data:
   # Another bucket. Without backups, holds and undeletes are lost with the volumes.
   SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
   # Plain text: network-policy.yaml decides who reaches the port. To remove this, mount certificates and set the
-  # SEXTON_TLS_* settings (docs/security.md).
+  # SEXTON_TLS_* settings (docs/operating/security.md).
   SEXTON_INSECURE: 'true'
   SEXTON_LOG_LEVEL: info
   # The leader's scan of the bucket for damage, residue and storage use. 'off': only on request.

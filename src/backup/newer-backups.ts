@@ -130,6 +130,6 @@ function pauseReason(name: string, backupRevision: number, revision: number): st
     `the backup ${name} has revision ${backupRevision}, but the catalog had only reached ${revision}. ` +
     'A disk was probably restored from an older copy, and streams, undeletes or holds may be lost. ' +
     'Restore that backup, or repeat the lost changes and then run `sexton purge resume --all`. ' +
-    'See "A backup that is newer than the catalog" in docs/backup.md'
+    'See "A backup that is newer than the catalog" in docs/operating/backup.md'
   );
 }

@@ -2,7 +2,7 @@
  * The purge settings that an operator may change. Every number has a unit in its name, a default and bounds.
  * {@link resolvePurgeOptions} applies the defaults once, so that no code below it handles a missing value.
  *
- * The defaults suit one bucket on a general-purpose store. docs/purges.md describes when to change which setting.
+ * The defaults suit one bucket on a general-purpose store. docs/operating/purges.md describes when to change which setting.
  */
 import { SextonError, type FieldViolation } from '../shared/errors.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../shared/time-units.js';

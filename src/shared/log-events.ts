@@ -1,6 +1,6 @@
 /**
  * The lines of the log that operators search for or alert on. Each has its name in the field `event`, which stays the same when the
- * text of the line is improved. `docs/log-events.md` lists them, and a test compares that list with this one.
+ * text of the line is improved. `docs/reference/log-events.md` lists them, and a test compares that list with this one.
  *
  * A line without a meaning for operators has no event. A new event needs only an entry here.
  */

@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: measures Sexton beside its peers, in turns on the same machine. `npm run bench -- --help` shows how to
- * use it, and docs/performance.md has the results. Nothing here asserts a time.
+ * use it, and docs/reference/performance.md has the results. Nothing here asserts a time.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

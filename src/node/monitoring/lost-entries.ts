@@ -17,7 +17,7 @@ import type { AlarmView } from '../api/alarm.js';
 import type { Leadership } from '../driver/driver.js';
 
 /** The document with the steps of the recovery. */
-export const RUNBOOK = 'docs/troubleshooting.md, "A restored disk"';
+export const RUNBOOK = 'docs/operating/troubleshooting.md, "A restored disk"';
 
 /** The contradiction as the member saw it, for the mark in its directory. */
 export function describeContradiction(memberId: MemberId, contradiction: Contradiction): string {

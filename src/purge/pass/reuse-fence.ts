@@ -11,7 +11,7 @@
  *
  * In a store without any of them, a caller-chosen prefix is never reusable. Default prefixes need no fence: they contain
  * the incarnation, which is never reused. At most stores an etag is a digest of the content. With a condition alone, a late
- * request can therefore delete a new object with the same key and the same bytes (see docs/fences.md).
+ * request can therefore delete a new object with the same key and the same bytes (see docs/internals/fences.md).
  *
  * The clocks of members matter in one place: one leader writes the fence, and another may compare it with the time of a new
  * stream. Both use the clocks of a majority (`node/time/cluster-clock.ts`), so one wrong clock does not shorten the fence.

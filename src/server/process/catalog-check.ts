@@ -13,7 +13,7 @@ const POLL_MS = 10;
 
 const EARLIER_CATALOG =
   'this catalog is new, but an earlier cluster with the same name has marked the bucket. Its data directories were probably lost. ' +
-  'Restore a backup (docs/backup.md). To start afresh instead, create or adopt your streams, and then run `sexton purge resume --all`';
+  'Restore a backup (docs/operating/backup.md). To start afresh instead, create or adopt your streams, and then run `sexton purge resume --all`';
 
 export interface CatalogCheckDeps {
   readonly clock: Clock;

@@ -38,7 +38,7 @@ export async function admitWriter(
   }
   if (sessions.isRestoreUnfinished())
     throw tryAgain(
-      'the catalog may be outdated, and writers wait until an operator has finished the restore (docs/backup.md)',
+      'the catalog may be outdated, and writers wait until an operator has finished the restore (docs/operating/backup.md)',
     );
 }
 

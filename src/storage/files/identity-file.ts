@@ -129,7 +129,7 @@ export function condemnedError(what: string, owner: DirectoryOwner): FatalError 
   return new FatalError(
     'CATALOG_DIVERGED',
     `${owner.directory}: ${what}\nFirst make a copy of ${owner.directory} and keep it: if disks of other members were restored from ` +
-      `older copies, this directory has the data that they lost (docs/troubleshooting.md, "A restored disk").\n${rejoinAdvice(owner)}`,
+      `older copies, this directory has the data that they lost (docs/operating/troubleshooting.md, "A restored disk").\n${rejoinAdvice(owner)}`,
   );
 }
 
@@ -141,7 +141,7 @@ export function lostEntriesError(what: string, owner: DirectoryOwner): FatalErro
       `${owner.directory}: ${what}.`,
       'The disk of at least one other member was restored from an older copy. Keep this directory: it has acknowledged',
       'entries that the others have lost. Make a copy of it now, delete nothing, and start no node on it.',
-      'For the next steps see docs/troubleshooting.md, "A restored disk".',
+      'For the next steps see docs/operating/troubleshooting.md, "A restored disk".',
     ].join('\n'),
   );
 }

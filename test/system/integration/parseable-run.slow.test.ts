@@ -80,7 +80,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
 
   await deploy(parseable.deploymentId);
   const first = await start();
-  const guide = await readFile(new URL('../../../docs/parseable-setup.md', import.meta.url), 'utf8');
+  const guide = await readFile(new URL('../../../docs/parseable/setup.md', import.meta.url), 'utf8');
   const shown = /```text\n([^]*?)\n\.\.\.\n```/.exec(guide)?.[1] ?? 'the output in the guide';
   const asInGuide = () =>
     output

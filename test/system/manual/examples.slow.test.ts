@@ -19,9 +19,10 @@ import { stepsOf, withOutputs } from './transcript.js';
 const SETUP = join(import.meta.dirname, 'setup');
 const PAGE_TIMEOUT_MS = 200_000;
 
-const pages = ['README.md', ...readdirSync(join(root, 'docs')).map((name) => `docs/${name}`)].filter(
-  (name) => name.endsWith('.md') && stepsOf(readText(name)).length > 0,
-);
+const pages = [
+  'README.md',
+  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
+].filter((name) => name.endsWith('.md') && stepsOf(readText(name)).length > 0);
 
 /** Writes a token for each principal, and returns the flags with which a node accepts them. */
 function secure(folder: string): string[] {

@@ -19,7 +19,7 @@ const value = (name: string) => example.find((setting) => setting.name === name)
 const elsewhere = [
   'deploy/Dockerfile',
   'deploy/compose.yaml',
-  'docs/deploy.md',
+  'docs/operating/deploy.md',
   'deploy/kubernetes/config.yaml',
   'deploy/kubernetes/statefulset.yaml',
 ];

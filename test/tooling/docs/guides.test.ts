@@ -12,7 +12,7 @@ import { readText, root } from '../deploy/deploy-files.js';
 import { refusedCommands } from '../deploy/documented-commands.js';
 import { exportedSeries } from '../deploy/exported-metrics.js';
 
-const guides = readText('docs/deploy.md') + readText('docs/parseable-setup.md');
+const guides = readText('docs/operating/deploy.md') + readText('docs/parseable/setup.md');
 
 /** The text of all files below `folder` whose names end in `ending`. */
 const textOf = (folder: string, ending: string): string =>
@@ -29,7 +29,7 @@ function variablesOf(name: string): readonly (string | undefined)[] {
 }
 
 it('give only commands that the program accepts', async () => {
-  const text = guides + readText('docs/operations.md');
+  const text = guides + readText('docs/operating/members.md');
   // These need no node, and therefore do not fail like the others.
   const withNodes = text.replace(
     /^sexton (token create|backup verify|parseable run) .*$|`sexton permissions`/gm,

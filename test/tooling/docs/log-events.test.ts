@@ -9,8 +9,8 @@ import { silentLogger } from '../../../src/shared/logger.js';
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 describe('the events of the log', () => {
-  it('are those of the table in docs/log-events.md, with the same meaning', () => {
-    const page = readFileSync(join(ROOT, 'docs/log-events.md'), 'utf8');
+  it('are those of the table in docs/reference/log-events.md, with the same meaning', () => {
+    const page = readFileSync(join(ROOT, 'docs/reference/log-events.md'), 'utf8');
     const rows = [...page.matchAll(/^\| `([a-z_]+\.[a-z_]+)` *\| (.*?) *\|$/gm)];
     expect(rows.map(([, event, meaning]) => [event, meaning])).toEqual(Object.entries(LOG_EVENTS));
   });

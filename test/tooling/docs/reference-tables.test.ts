@@ -6,29 +6,29 @@ import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { readText, readUnit } from '../deploy/deploy-files.js';
 
-it('docs/configuration.md has every flag of `sexton serve`, as its help describes it', () => {
+it('docs/reference/configuration.md has every flag of `sexton serve`, as its help describes it', () => {
   const rows = SERVE_FLAGS.map(
     ({ flags, env, description, defaultText = 'required' }) =>
       `| \`${flags}\` | \`${env}\` | ${defaultText} | ${description} |`,
   );
-  expect(readText('docs/configuration.md').match(/^\| `--.* \| `SEXTON_.*$/gm)).toEqual(rows);
+  expect(readText('docs/reference/configuration.md').match(/^\| `--.* \| `SEXTON_.*$/gm)).toEqual(rows);
 });
 
 it('docs/internals/catalog.md has a row for the newest feature level', () => {
   expect(readText('docs/internals/catalog.md')).toMatch(new RegExp(`^\\| ${NEWEST_LEVEL} +\\|`, 'm'));
 });
 
-it('docs/troubleshooting.md has every exit status, and says whether systemd restarts after it', () => {
+it('docs/operating/troubleshooting.md has every exit status, and says whether systemd restarts after it', () => {
   const [final = ''] =
     readUnit('deploy/systemd/sexton.service').get('Service.RestartPreventExitStatus') ?? [];
   const isFinal = (status: number) => status === 0 || final.split(' ').includes(String(status));
-  const rows = [...readText('docs/troubleshooting.md').matchAll(/^\| (\d+) \|.*\| (yes|no) \|$/gm)];
+  const rows = [...readText('docs/operating/troubleshooting.md').matchAll(/^\| (\d+) \|.*\| (yes|no) \|$/gm)];
   expect(rows.map(([, status, restarts]) => [Number(status), restarts])).toEqual(
     Object.values(EXIT_STATUS).map((status) => [status, isFinal(status) ? 'no' : 'yes']),
   );
 });
 
-it('docs/troubleshooting.md has every alarm', () => {
-  const [, table = ''] = /^## Alarms\n([^]*?)^## /m.exec(readText('docs/troubleshooting.md')) ?? [];
+it('docs/operating/troubleshooting.md has every alarm', () => {
+  const [, table = ''] = /^## Alarms\n([^]*?)^## /m.exec(readText('docs/operating/troubleshooting.md')) ?? [];
   expect(ALARM_KINDS.filter((kind) => !table.includes(`\`${kind}\``))).toEqual([]);
 });

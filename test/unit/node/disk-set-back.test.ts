@@ -130,7 +130,7 @@ describe('a member that holds what the others have lost', () => {
     expect(error.message).toContain('Keep this directory: it has acknowledged');
     expect(error.message).toContain(`member ${lead.memberId}, the leader of term`);
     expect(error.message).toMatch(/entry \d+ is committed here with term \d+, .* has one of term \d+/);
-    expect(error.message).toContain('docs/troubleshooting.md, "A restored disk"');
+    expect(error.message).toContain('docs/operating/troubleshooting.md, "A restored disk"');
     // No advice to replace it.
     expect(error.message).not.toContain('sexton member');
 

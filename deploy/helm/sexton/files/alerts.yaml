@@ -45,7 +45,7 @@ groups:
           summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not answer Prometheus'
           description: >-
             Start the node. If it stops again, the last line of its log says why and what to do. For many of its exit
-            statuses a restart does not help: see "Exit statuses" in docs/troubleshooting.md.
+            statuses a restart does not help: see "Exit statuses" in docs/operating/troubleshooting.md.
 
       - alert: SextonRestartLoop
         expr: >-
@@ -68,7 +68,7 @@ groups:
           summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not find the leader that other nodes know'
           description: >-
             Check the network between this node and the others. If its address has changed, its log names the members that
-            do not have the new one: see docs/operations.md. If it is a new member, add it with
+            do not have the new one: see docs/operating/members.md. If it is a new member, add it with
             `sexton member add --address HOST:PORT`.
 
       - alert: SextonNoFaultTolerance
@@ -80,7 +80,7 @@ groups:
           summary: 'If {{ $labels.job }} loses one more member, all writes stop'
           description: >-
             Run `sexton member list` to see which members are unreachable, and start them. If the disk of a member is lost,
-            replace the member: see docs/operations.md.
+            replace the member: see docs/operating/members.md.
 
       - alert: SextonMemberUnreachable
         expr: max by (job, namespace, member) (sexton_alarms{kind="member_unreachable"}) > 0
@@ -91,7 +91,7 @@ groups:
           summary: 'Member {{ $labels.member }} of {{ $labels.job }} is unreachable'
           description: >-
             It is down or disconnected. Start it, or repair its network: it then catches up without further action. If its
-            disk is lost, replace the member: see docs/operations.md.
+            disk is lost, replace the member: see docs/operating/members.md.
 
       - alert: SextonMembersDisconnected
         expr: max by (job, namespace, member) (sexton_alarms{kind="members_disconnected"}) > 0
@@ -144,7 +144,7 @@ groups:
           summary: '{{ $labels.job }} has lost acknowledged writes that member {{ $labels.member }} still holds'
           description: >-
             Keep the data directory of this member: it may be the only copy. Do not replace the member and do not resume
-            purges before you have followed "A restored disk" in docs/troubleshooting.md.
+            purges before you have followed "A restored disk" in docs/operating/troubleshooting.md.
 
       - alert: SextonInsecure
         expr: max by (job, namespace, member) (sexton_alarms{kind="insecure"}) > 0
@@ -155,7 +155,7 @@ groups:
           summary: 'Member {{ $labels.member }} of {{ $labels.job }} runs without TLS or access control'
           description: >-
             Whoever reaches its port can do what the message in `sexton status` says. Set the TLS flags and an access file:
-            see docs/security.md.
+            see docs/operating/security.md.
 
   - name: sexton-access
     rules:
@@ -259,7 +259,7 @@ groups:
           summary: '{{ $labels.job }} has recorded times in the future: purges and deadlines come later'
           description: >-
             Most clocks of the members were wrong together. Check time synchronisation on every member. `sexton status` shows
-            until when the effect lasts: see "Wrong clocks" in docs/troubleshooting.md.
+            until when the effect lasts: see "Wrong clocks" in docs/operating/troubleshooting.md.
 
   - name: sexton-resources
     rules:
@@ -457,7 +457,7 @@ groups:
           summary: 'The purges of {{ $labels.job }} are paused since a restore'
           description: >-
             Ingest nodes wait too, and keep their data. Streams that were created or undeleted after the backup are missing or
-            deleted. Check `sexton stream list --all`, follow docs/backup.md, then run `sexton purge resume --all`.
+            deleted. Check `sexton stream list --all`, follow docs/operating/backup.md, then run `sexton purge resume --all`.
 
       - alert: SextonPurgesStopped
         expr: >-

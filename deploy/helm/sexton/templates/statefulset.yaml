@@ -1,5 +1,5 @@
 # Three members. Volumes are never deleted automatically, because a member that has lost its disk must return as a
-# new member and not under its old id: see "Replace a member in Kubernetes" in docs/operations.md.
+# new member and not under its old id: see "Replace a member in Kubernetes" in docs/operating/members.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
