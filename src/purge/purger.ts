@@ -200,8 +200,14 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
     return { kind: 'stateInDoubt', because: 'members differ, and no majority shows whose state is right' };
   }
   const { purgesPaused, pausedByRestore, outdatedBecause } = env.cluster.summary();
+  const storeStop = storeStopOf(readiness);
+  // A new catalog is outdated because of the foreign marker, so the operator must look at the marker first.
+  if (outdatedBecause !== undefined && storeStop?.kind === 'foreignMarker') return storeStop;
   if (pausedByRestore) return { kind: 'restored', because: outdatedBecause ?? RESTORED };
-  if (purgesPaused) return { kind: 'paused', because: 'paused' };
+  return purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
+}
+
+function storeStopOf(readiness: StoreReadiness): Stop | undefined {
   if (readiness.notReadyReason === undefined) return undefined;
   if (readiness.isStarting) return { kind: 'starting', because: 'the object store has not been probed yet' };
   const kind = readiness.isUsable ? 'foreignMarker' : 'storage';

@@ -148,7 +148,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...(troubles ? sessionAlarms(troubles, purge.stalled) : []).filter(
         ({ kind }) =>
           (kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined) &&
-          (kind !== 'GATEWAY_GONE' || purge.stopKind !== 'restored'),
+          (kind !== 'GATEWAY_GONE' || !summary.pausedByRestore),
       ),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),

@@ -25,8 +25,8 @@
  * The marker is read once a minute. A local directory can change at any moment, so that store compares the marker itself before
  * each request (`ObjectStore.expectMarker`).
  *
- * A catalog that has no bucket yet, and finds its name with another uid, has replaced a lost one. It is marked as outdated before it
- * binds the marker (P10). Later the uid is not compared, so the ids of two clusters must differ.
+ * A catalog that has no bucket yet, and finds the marker of another catalog, has probably replaced a lost one. It is marked as outdated
+ * before it binds or replaces the marker (P10). Later the uid is not compared, so the ids of two clusters must differ.
  */
 import { bucketIdViolations } from '../../catalog/names.js';
 import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
@@ -43,7 +43,8 @@ const SETTLE_MS = 5_000;
 export interface CatalogIdentity {
   /** May wait a moment in a new cluster. Undefined: none is assigned yet. */
   readonly uid: () => Promise<string | undefined>;
-  readonly hasStreams: () => boolean;
+  /** Whether the catalog had streams when this leadership began. */
+  readonly hadStreams: boolean;
   /** Commits that the catalog is outdated. */
   readonly foundEarlierCatalog: () => Promise<unknown>;
 }
@@ -82,6 +83,7 @@ type Marker =
 export class BucketOwnership {
   readonly #deps: OwnershipDeps;
   #obstacle: string | undefined = 'the ownership marker of the bucket has not been read yet';
+  #hasReportedEarlierCatalog = false;
 
   constructor(deps: OwnershipDeps) {
     this.#deps = deps;
@@ -99,14 +101,13 @@ export class BucketOwnership {
    */
   async verify(capabilities: Capabilities, signal: AbortSignal): Promise<void> {
     let marker = await this.#read(signal);
+    await this.#reportEarlierCatalog(marker);
     if (marker.kind === 'absent' && this.#mayBindAnew()) {
       await this.#create(capabilities, signal);
       marker = await this.#read(signal);
     } else if (this.#mayTakeOver(marker)) {
       await this.#takeOver(marker, signal);
       marker = await this.#read(signal);
-    } else {
-      await this.#reportEarlierCatalog(marker);
     }
     await this.#bindTo(marker);
     this.#obstacle = this.#obstacleOf(marker);
@@ -116,11 +117,15 @@ export class BucketOwnership {
 
   async #reportEarlierCatalog(marker: Marker): Promise<void> {
     const { identity, clusterId, boundId } = this.#deps;
-    if (identity === undefined || boundId() !== undefined) return;
-    if (marker.kind !== 'owned' || marker.clusterId !== clusterId || marker.bucketId === undefined) return;
-    // The first release wrote no uid, and did not bind its catalog to its own marker.
-    if (marker.clusterUid === undefined && identity.hasStreams()) return;
-    if (marker.clusterUid !== (await identity.uid())) await identity.foundEarlierCatalog();
+    if (identity === undefined || boundId() !== undefined || this.#hasReportedEarlierCatalog) return;
+    if (marker.kind !== 'owned') return;
+    const hasOurName = marker.clusterId === clusterId;
+    if (hasOurName && marker.bucketId === undefined) return;
+    // Earlier releases let a catalog serve without a bucket: beside another cluster's marker, or beside its own without a uid.
+    if (identity.hadStreams && (!hasOurName || marker.clusterUid === undefined)) return;
+    if (hasOurName && marker.clusterUid === (await identity.uid())) return;
+    await identity.foundEarlierCatalog();
+    this.#hasReportedEarlierCatalog = true;
   }
 
   #mayBindAnew(): boolean {
@@ -206,17 +211,14 @@ export class BucketOwnership {
 
   #obstacleOf(marker: Marker): string | undefined {
     const { clusterId } = this.#deps;
-    const remedy =
-      `If that cluster no longer exists, restore its backup, or stop the writers until you have created its streams here, because they discard the data of all others. ` +
-      `Then start every node of this one with --take-over-bucket-from NAME (for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=NAME); ` +
-      `otherwise give this cluster its own bucket`;
     switch (marker.kind) {
       case 'owned':
         if (marker.clusterId === clusterId) return this.#obstacleOfOurs(marker.bucketId);
         return (
           `the bucket belongs to the Sexton cluster ${JSON.stringify(marker.clusterId)}${marker.sinceText}, ` +
-          `and this is ${JSON.stringify(clusterId)}: nothing is purged here. ` +
-          remedy.replace('NAME', marker.clusterId)
+          `and this is ${JSON.stringify(clusterId)}. Give this cluster its own bucket. If the other one no longer exists, ` +
+          `restore its backup if you have one, and start every node with --take-over-bucket-from ${marker.clusterId} ` +
+          `(for 'parseable run': SEXTON_TAKE_OVER_BUCKET_FROM=${marker.clusterId})`
         );
       case 'unreadable':
         return (

@@ -12,8 +12,8 @@ const IDENTITY_MS_MAX = 10_000;
 const POLL_MS = 10;
 
 const EARLIER_CATALOG =
-  'this catalog is new, but an earlier cluster with the same name has marked the bucket. Its data directories were probably lost. ' +
-  'Restore a backup (docs/operating/backup.md). To start afresh instead, create or adopt your streams, and then run `sexton purge resume --all`';
+  'this catalog is new, and has found the marker of an earlier cluster on a bucket. If the data directories of that cluster were lost, ' +
+  'restore a backup (docs/operating/backup.md). To start afresh instead, create or adopt your streams, and then run `sexton purge resume --all`';
 
 export interface CatalogCheckDeps {
   readonly clock: Clock;
@@ -63,7 +63,7 @@ export function catalogIdentity(
   };
   return {
     uid: () => waitFor(() => clusterUid() !== undefined).then(clusterUid),
-    hasStreams: () => hasAny(cluster.summary().streams),
+    hadStreams: hasAny(cluster.summary().streams),
     async foundEarlierCatalog() {
       await waitFor(() => cluster.hasFeature('outdatedCatalog'));
       await cluster.propose(markOutdated(EARLIER_CATALOG));

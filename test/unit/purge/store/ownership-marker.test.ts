@@ -308,7 +308,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
     ['a new catalog', ['a', 'b'], true, 1],
     ['a new catalog, after one without a uid', [undefined, 'b'], false, 1],
     ['the upgraded catalog of the first release', [undefined, 'b'], true, 0],
-  ])('is found again by %s', async (_who, uids, hasStreams, reports) => {
+  ])('is found again by %s', async (_who, uids, hadStreams, reports) => {
     const world = new PurgeWorld();
     const store = world.store.as('one');
     const capabilities = await world.clock.run(store.probe(call));
@@ -316,7 +316,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
     for (const own of uids) {
       const identity = {
         uid: () => Promise.resolve(own),
-        hasStreams: () => hasStreams,
+        hadStreams,
         foundEarlierCatalog: () => Promise.resolve(found++),
       };
       const ownership = new BucketOwnership({
@@ -330,6 +330,33 @@ describe('the bucket that a cluster has marked (P9)', () => {
       for (let look = 0; look < 2; look++) await world.clock.run(ownership.verify(capabilities, call.signal));
     }
     expect(found).toBe(reports);
+  });
+
+  it.each([
+    ['a new catalog', undefined, false, ['other']],
+    ['a new catalog that takes the bucket over', 'other', false, ['other']],
+    ['a catalog that is already in use', undefined, true, []],
+  ])('of another cluster is found by %s', async (_who, takeOverFrom, hadStreams, ownersAtReport) => {
+    const world = new PurgeWorld();
+    mark(world, '{"format":1,"cluster_id":"other","bucket_id":"b"}');
+    const store = world.store.as('one');
+    const capabilities = await world.clock.run(store.probe(call));
+    const owners: unknown[] = [];
+    const ownership = new BucketOwnership({
+      store,
+      clock: world.clock,
+      logger: silentLogger,
+      clusterId: 'ours',
+      identity: {
+        uid: () => Promise.resolve('a'),
+        hadStreams,
+        foundEarlierCatalog: () => Promise.resolve(owners.push(markerOf(world))),
+      },
+      ...unbound(),
+      takeOverFrom,
+    });
+    for (let look = 0; look < 2; look++) await world.clock.run(ownership.verify(capabilities, call.signal));
+    expect(owners).toMatchObject(ownersAtReport.map((id) => ({ cluster_id: id })));
   });
 
   it('keeps its id when it is taken over', async () => {
