@@ -50,7 +50,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
     'sexton purge list --phase BLOCKED',
   ],
   PURGES_STOPPED: () => [
-    `read the reason in the line 'purges' of 'sexton status'; only if purges may continue, run 'sexton purge resume --all'`,
+    `read the reason in the alarm, or in the line 'purges' of 'sexton status'; only if purges may continue, run 'sexton purge resume --all'`,
     PURGES,
   ],
   STREAMS_DAMAGED: () => [`repair the streams, then run 'sexton usage --scan'`, 'sexton check'],

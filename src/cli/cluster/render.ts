@@ -44,19 +44,22 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     status.leaderSinceMs === undefined
       ? ''
       : `, for ${formatDuration(Math.max(0, nowMs - status.leaderSinceMs))}`;
+  // A cause can be long, so it is printed only once.
+  const once = (cause: string): string =>
+    status.alarms.some(({ message }) => message.endsWith(cause)) ? 'see the alarm below' : cause;
   const fields: [string, string][] = [
     ['cluster', status.clusterId],
     ['leader', `member ${status.leader.memberId} at ${status.leader.address}, term ${status.term}${lead}`],
     ['log', `commit ${status.commitIndex}, applied ${status.appliedIndex}, revision ${status.revision}`],
     ['streams', states],
-    ['purges', purgeSummaryText(purges)],
+    ['purges', purgeSummaryText({ ...purges, stopMessage: once(purges.stopMessage) })],
     ['next purge', nextPurgeText(status, nowMs)],
     // A leader that is killed has not committed its last count.
     [
       'deleted',
       `${purges.objectsDeletedTotal > 0 ? 'at least ' : ''}${counted(purges.objectsDeletedTotal, 'object')}, ${bytes(purges.bytesDeletedTotal)}`,
     ],
-    ['object store', storeText(objectStore)],
+    ['object store', storeText({ ...objectStore, problem: once(objectStore.problem) })],
   ];
   for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);
@@ -85,7 +88,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
       return `${paint('ALARM')}  ${named}${printable(message)}\n`;
     })
     .join('');
-  return `${verdictLine(status.alarms, paint, purges)}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
+  return `${verdictLine(status.alarms, paint, purges, { alarmsFollow: true })}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
 }
 
 /** What is destroyed next, when, and on whose order. */

@@ -17,7 +17,12 @@ export function retryingText({ retrying, sweepsRetrying }: Failing): string | un
     : undefined;
 }
 
-export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain, purges?: Failing): string {
+export function verdictLine(
+  alarms: readonly Alarm[],
+  paint: Paint = plain,
+  purges?: Failing,
+  { alarmsFollow = false } = {},
+): string {
   const [worst] = worstFirst(alarms);
   const retrying = purges && retryingText(purges);
   if (worst === undefined && retrying !== undefined)
@@ -26,7 +31,8 @@ export function verdictLine(alarms: readonly Alarm[], paint: Paint = plain, purg
   const more = alarms.length === 1 ? '' : ` (${alarms.length - 1} more below)`;
   const name = worst.kind === 'UNKNOWN' ? '' : `${worst.kind}${more}: `;
   const [whatToDo, next] = adviceFor(worst);
-  return `${paint('ALARM')}  ${printable(`${name}${whatToDo}; see '${next}'`)}\n`;
+  const details = alarmsFollow && next === 'sexton status' ? 'the alarm below' : `'${next}'`;
+  return `${paint('ALARM')}  ${printable(`${name}${whatToDo}; see ${details}`)}\n`;
 }
 
 /** `error`: why the leader's status could not be read. */

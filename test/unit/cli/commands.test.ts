@@ -73,6 +73,20 @@ describe('status', () => {
     `);
   });
 
+  it('prints the cause of an alarm once, and does not advise itself', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const problem = 'the bucket belongs to another cluster';
+    node.on('GetLeaderStatus', () => ({
+      ...LEADER_STATUS,
+      purges: { stopReason: 'STOP_REASON_FOREIGN_MARKER', stopMessage: problem },
+      objectStore: { description: 's3://logs', problem },
+      alarms: [{ kind: 'ALARM_KIND_FOREIGN_MARKER', message: `nothing is purged: ${problem}` }],
+    }));
+    const { stdout } = await ask([node], ['status']);
+    expect(stdout.split(problem)).toHaveLength(2);
+    expect(stdout).toMatch(/^ALARM {2}FOREIGN_MARKER: .*; see the alarm below\n/);
+  });
+
   it('shows why purges are stopped, the store and its load, the links between members, and clock offsets', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     const clock = { clockOffset: { seconds: -1, nanos: -250_000_000 }, clockOffsetError: { nanos: 400_000 } };
