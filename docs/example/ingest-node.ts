@@ -5,7 +5,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { S3, S3ServiceException, type CompletedPart } from '@aws-sdk/client-s3';
 import { SextonClient, UploadNotApplied, type IngestSession } from 'sexton';
@@ -32,8 +32,9 @@ const Bucket = /^s3:\/\/([^/?]+)\/?$/.exec(INGEST_BUCKET)?.[1];
 if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
   throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
 // One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
-const s3 = new S3({ region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 });
-const upload = Bucket === undefined ? copyToDirectory : uploadToS3;
+const s3 =
+  Bucket === undefined ? undefined : new S3({ region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 });
+const upload = s3 === undefined ? copyToDirectory : uploadToS3.bind(undefined, s3);
 
 const stopping = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
@@ -98,22 +99,28 @@ async function ingest(session: IngestSession, name: string, file: string): Promi
   const stream = await session.lookUp({ name });
   if (stream === undefined) return discard(name, file); // The cluster has confirmed that no such stream is ACTIVE.
   const path = join(INGEST_SPOOL, name, file);
-  const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
+  const key = `${stream.prefix}${INGEST_NODE_ID}.${await uniqueName(path)}`;
   await upload(path, key, (request) => session.guard(stream, request));
   await rm(path);
   console.log(`stored ${key}`);
+}
+
+/** The same name in each try, but another name for a later file that is called the same. */
+async function uniqueName(path: string): Promise<string> {
+  return `${(await stat(path, { bigint: true })).mtimeNs}.${basename(path)}`;
 }
 
 /** Moves the file aside, because a person may still create or undelete its stream. */
 async function discard(name: string, file: string): Promise<void> {
   const folder = join(INGEST_SPOOL, '.discarded', name);
   await mkdir(folder, { recursive: true });
-  await rename(join(INGEST_SPOOL, name, file), join(folder, file));
+  const path = join(INGEST_SPOOL, name, file);
+  await rename(path, join(folder, await uniqueName(path)));
   console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}`);
 }
 
 /** Each request has its own guard. The upload deadline therefore limits the time for a part, not for the file. */
-async function uploadToS3(path: string, Key: string, guard: Guard): Promise<void> {
+async function uploadToS3(s3: S3, path: string, Key: string, guard: Guard): Promise<void> {
   const send: Guard = (request) => guard((abortSignal) => request(abortSignal).catch(markRefusal));
   if ((await stat(path)).size <= PART_BYTES) {
     const Body = await readFile(path);

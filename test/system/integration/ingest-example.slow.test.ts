@@ -1,6 +1,6 @@
 /** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
 import { randomBytes } from 'node:crypto';
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -39,9 +39,10 @@ function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEn
   return {
     stop,
     waiting: (folder: string) => readdir(join(spool, folder)),
-    async add(stream: string, file: string, body: string | Buffer) {
+    async add(stream: string, file: string, body: string | Buffer, writtenS = 0) {
       await mkdir(join(spool, stream), { recursive: true });
       await writeFile(join(spool, stream, '.new'), body);
+      await utimes(join(spool, stream, '.new'), writtenS, writtenS);
       await rename(join(spool, stream, '.new'), join(spool, stream, file));
     },
   };
@@ -76,10 +77,14 @@ it('stores small and large files although each kind of request fails', async () 
 
   await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
   for (const [file, body] of files)
-    expect(body.equals(bucket.current(`${prefix}n1.${file}`)!.body)).toBe(true);
+    expect(body.equals(bucket.current(`${prefix}n1.0.${file}`)!.body)).toBe(true);
   expect(Object.values(faults).flat()).toEqual([]);
   expect(bucket.uploads.size).toBe(0);
-  expect(await example.waiting('.discarded/unknown')).toEqual(['stray']);
+  expect(await example.waiting('.discarded/unknown')).toEqual(['0.stray']);
+
+  await example.add('web', 'small', 'another file with that name', 1);
+  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  expect(bucket.current(`${prefix}n1.0.small`)?.body).toHaveLength(10);
 });
 
 it('keeps the files of a stream that the backup lacks, and stores them after the restore', async () => {
@@ -119,12 +124,12 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
   expect(await example.waiting('orders')).toEqual(['2']);
   await next.client.resumePurges('cluster');
   await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
-  expect(await readFile(join(bucket, prefix, 'n1.2'), 'utf8')).toBe('during');
+  expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
   expect(await example.stop('SIGTERM')).toBe(0);
 });
 
 it.each([
-  ['lost', /earlier cluster with the same name/],
+  ['lost', /marker of an earlier cluster/],
   ['rolled back', /the backup .* has revision/],
 ])('keeps its files when the disk of the only member is %s', async (fate, evidence) => {
   const backups = await mkdtemp(join(tmpdir(), 'sexton-backups-'));
@@ -162,6 +167,6 @@ it.each([
   expect(await example.waiting('orders')).toEqual(['2']);
   await sexton('purge', 'resume', '--all');
   await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
-  expect(await readFile(join(bucket, prefix, 'n1.2'), 'utf8')).toBe('during');
+  expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
   expect(await example.waiting('lost+found')).toEqual(['1']);
 });
