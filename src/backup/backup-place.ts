@@ -11,7 +11,7 @@ import { openLargeObjects } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
-import { makeDirectories } from '../shared/volume.js';
+import { makeOwnDirectory } from '../shared/own-directory.js';
 import { syncDirectory } from '../storage/files/local-durable-files.js';
 
 const READ_BYTES = 256 * 1024;
@@ -92,7 +92,7 @@ class BackupDirectory implements BackupPlace {
   }
 
   async save(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-    await makeDirectories(this.description);
+    await makeOwnDirectory(this.description);
     await saveFile(join(this.description, name), content);
   }
 

@@ -42,13 +42,19 @@ export async function makeDirectories(path: string, mode?: number): Promise<stri
     return await mkdir(path, { recursive: true, mode });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    let highest = resolve(path);
-    while (!existsSync(dirname(highest))) highest = dirname(highest);
+    const highest = highestMissing(path);
     await mkdir(highest, { mode });
     // The cause has passed in the meantime.
     await mkdir(path, { recursive: true, mode });
     return highest;
   }
+}
+
+/** The first folder that must be created for `path`, which does not exist. */
+export function highestMissing(path: string): string {
+  let highest = resolve(path);
+  while (!existsSync(dirname(highest))) highest = dirname(highest);
+  return highest;
 }
 
 /** A first start that was interrupted can leave this folder in a member's directory. It contains no data. */

@@ -6,7 +6,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
-import { CREATION_LOCK, makeDirectories, volumeAdvice } from '../../shared/volume.js';
+import { makeOwnDirectory } from '../../shared/own-directory.js';
+import { CREATION_LOCK, volumeAdvice } from '../../shared/volume.js';
 
 /** Where the README's command and the systemd unit keep the catalog. */
 const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
@@ -40,7 +41,7 @@ export function markSetUp(directory: string): Promise<void> {
 
 /** Throws INVALID_ARGUMENT. */
 export async function createDataDirectory(directory: string): Promise<void> {
-  await using(() => makeDirectories(directory, 0o700));
+  await using(() => makeOwnDirectory(directory, 0o700));
 }
 
 /** A directory that cannot be read is left to the member, which names the cause. */

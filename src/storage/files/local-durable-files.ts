@@ -4,7 +4,7 @@ import { open, readFile, rename, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { DurableFiles, SlotFile } from './durable-file.js';
-import { makeDirectories } from '../../shared/volume.js';
+import { makeOwnDirectory } from '../../shared/own-directory.js';
 
 export class LocalDurableFiles implements DurableFiles {
   readonly #directory: string;
@@ -96,7 +96,7 @@ export async function syncDirectory(path: string): Promise<void> {
  */
 export async function makeDirectory(path: string, sync = syncDirectory): Promise<void> {
   const directory = resolve(path);
-  const highest = await makeDirectories(directory, 0o700);
+  const highest = await makeOwnDirectory(directory, 0o700);
   if (highest === undefined) return;
   for (let made = directory; made.length >= highest.length; made = dirname(made)) await sync(dirname(made));
 }
