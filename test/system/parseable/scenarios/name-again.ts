@@ -1,4 +1,4 @@
-/** Runs the commands of "Use a name again" in docs/operating/deletes.md, as they are written there. */
+/** Runs the commands of "Use a name again" in docs/parseable/setup.md, as they are written there. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,7 +13,7 @@ const EVALUATED_WITHIN_MS = 70_000;
 const COMMANDS_WITHIN_MS = 1_800_000;
 
 async function readRecipe() {
-  const manual = await readFile(join(ROOT, 'docs/operating/deletes.md'), 'utf8');
+  const manual = await readFile(join(ROOT, 'docs/parseable/setup.md'), 'utf8');
   const section = manual.split('\n## ').find((each) => each.startsWith('Use a name again')) ?? '';
   const [purge, create, restartAlerts] = [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block]) => block);
   if (!purge || !create || !restartAlerts) throw new Error('the recipe must have three blocks of commands');
