@@ -1,4 +1,6 @@
-parseable_files checkout 12 128
-mkdir bucket/.parseable
-echo '{"deployment_id":"01KJM3V0000000000000000000","server_mode":"All"}' >bucket/.parseable/.parseable.json
+wait_for_store
+sexton stream create checkout
+prefix=$(sexton stream get checkout | awk '$1 == "prefix" { print $2 }')
+sexton stream delete checkout --grace-period 0s --yes --wait
+objects "${prefix%/}" 12 128
 age_bucket
