@@ -1,3 +1,4 @@
-sexton stream create web
-sexton stream delete web --yes
-sexton stream create web
+objects "$(sexton stream create web | awk '$1 == "prefix" { print $2 }')" 40 512
+sexton policy set --default-grace-period 7d --min-grace-period 1d
+sexton usage --scan
+export SEXTON_TOKEN_FILE=bob.token
