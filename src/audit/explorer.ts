@@ -37,6 +37,7 @@ import {
 import { ListingFailed, type Child, type Lister } from './lister.js';
 import { ownedFindings, type OwnedPrefixDeps } from './owned-prefix.js';
 import { isRecreated } from './recreated.js';
+import { successorNote } from './successor.js';
 import { Tally } from './tally.js';
 
 const LOOKS_MAX = 3;
@@ -272,7 +273,11 @@ export class PrefixExplorer {
     if (nature === 'POSSIBLE_STREAM') {
       const hindrance = joinNotes([
         deletion,
-        obstacle ?? foreignNote(contents) ?? others ?? unprovenNote(contents, view, facts.isParseable),
+        (await successorNote(lister, prefix, view)) ??
+          obstacle ??
+          foreignNote(contents) ??
+          others ??
+          unprovenNote(contents, view, facts.isParseable),
       ]);
       const doubt = { stream, obstacle: hindrance, note: aliveNote(contents, view, facts) };
       return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), doubt)];

@@ -166,9 +166,11 @@ export function ownershipObstacle(
   if (view.ownedBelow > 0) return 'live streams own prefixes below it';
   if (view.fencedUntilMs !== undefined && view.fencedUntilMs > nowMs)
     return `after a purge, this prefix cannot be used again before ${new Date(view.fencedUntilMs).toISOString()}`;
-  if (current?.state === 'ACTIVE')
-    return `the name has an ACTIVE stream, incarnation ${current.incarnation}; adopt it under another name`;
-  return undefined;
+  if (current?.state !== 'ACTIVE') return undefined;
+  const taken = `the name has an ACTIVE stream, incarnation ${current.incarnation}`;
+  return isLostPrefix(prefix, view) && defaultIncarnationOf(prefix) > current.incarnation
+    ? `${taken}. If that stream was deleted after the backup, delete it again and repeat this command; otherwise adopt this folder under another name`
+    : `${taken}; adopt it under another name`;
 }
 
 /** Names an object that is not log data and that a purge of the prefix would delete; undefined: there is none. */

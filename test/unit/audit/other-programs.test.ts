@@ -79,3 +79,23 @@ it("Parseable's files in a numbered folder prove nothing about the other objects
     'invoice.pdf',
   );
 });
+
+it('offers only the newest of the folders that a name got after the backup', async () => {
+  const world = new World();
+  world.create('known', undefined);
+  for (const folder of ['fresh/9', 'fresh/10', 'known/12']) world.data(folder);
+  const real = world.deps.catalog;
+  const catalog: AuditCatalog = {
+    ...real,
+    lookUp: async (prefix, signal) => ({
+      ...(await real.lookUp(prefix, signal)),
+      ...CATALOGS['a restored catalog'],
+    }),
+  };
+  const { findings } = await world.audit({}, {}, { catalog });
+  expect(Object.fromEntries(findings.map((each) => [each.prefix, each]))).toMatchObject({
+    'fresh/9/': { adoptable: false, note: expect.stringContaining('fresh/10/ has a higher number') },
+    'fresh/10/': { adoptable: true },
+    'known/12/': { adoptable: false, note: expect.stringContaining('delete it again') },
+  });
+});
