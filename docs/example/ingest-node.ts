@@ -8,7 +8,8 @@ import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { S3, S3ServiceException, type CompletedPart } from '@aws-sdk/client-s3';
-import { SextonClient, UploadNotApplied, type IngestSession } from 'sexton';
+import type { RequestPresigner, RequestSigner } from '@smithy/types';
+import { SextonClient, UploadNotApplied, type IngestSession, type UploadContext } from 'sexton';
 
 const {
   INGEST_NODE_ID = hostname(),
@@ -20,21 +21,23 @@ const {
   AWS_REGION = 'us-east-1',
 } = process.env;
 
-const FILES_AT_ONCE = 8;
+const FILES_AT_ONCE_MAX = 8;
+/** A third of the time that the guard allows for a request. */
+const SLOW_ROUND_MS = 15_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const PAUSE_MS = 1_000;
 const ABORT_TIMEOUT_MS = 10_000;
 
 /** Runs one request to the store inside `session.guard`. */
-type Guard = <T>(request: (abortSignal: AbortSignal) => Promise<T>) => Promise<T>;
+type Guard = <T>(request: (abortSignal: AbortSignal, context: UploadContext) => Promise<T>) => Promise<T>;
 
 const Bucket = /^s3:\/\/([^/?]+)\/?$/.exec(INGEST_BUCKET)?.[1];
 if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
   throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
 // One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
-const s3 =
-  Bucket === undefined ? undefined : new S3({ region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 });
-const upload = s3 === undefined ? copyToDirectory : uploadToS3.bind(undefined, s3);
+const S3_OPTIONS = { region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 };
+const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, new S3(S3_OPTIONS));
+const filesAtOnce = new Map<string, number>();
 
 const stopping = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
@@ -81,7 +84,9 @@ async function ingestSome(session: IngestSession): Promise<boolean> {
       console.error(`skipped the folder ${name}: ${String(error)}`);
       return [];
     });
-    const tries = files.slice(0, FILES_AT_ONCE).map(async (file) => {
+    if (files.length === 0) continue;
+    const startMs = performance.now();
+    const tries = files.slice(0, filesAtOnce.get(name) ?? FILES_AT_ONCE_MAX).map(async (file) => {
       try {
         await ingest(session, name, file);
         hasProgressed = true;
@@ -90,6 +95,9 @@ async function ingestSome(session: IngestSession): Promise<boolean> {
       }
     });
     await Promise.all(tries);
+    // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
+    const next = performance.now() - startMs > SLOW_ROUND_MS ? Math.ceil(tries.length / 2) : tries.length + 1;
+    filesAtOnce.set(name, Math.min(next, FILES_AT_ONCE_MAX));
   }
   return hasProgressed;
 }
@@ -120,32 +128,46 @@ async function discard(name: string, file: string): Promise<void> {
 }
 
 /** Each request has its own guard. The upload deadline therefore limits the time for a part, not for the file. */
-async function uploadToS3(s3: S3, path: string, Key: string, guard: Guard): Promise<void> {
-  const send: Guard = (request) => guard((abortSignal) => request(abortSignal).catch(markRefusal));
+async function uploadToS3(client: S3, path: string, Key: string, guard: Guard): Promise<void> {
+  const send = <T>(request: (s3: S3, abortSignal: AbortSignal) => Promise<T>): Promise<T> =>
+    guard((abortSignal, context) => request(expiring(client, context), abortSignal).catch(markRefusal));
   if ((await stat(path)).size <= PART_BYTES) {
     const Body = await readFile(path);
-    await send((abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }));
+    await send((s3, abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }));
     return;
   }
   // The SDK sends this checksum with each part, so the upload must announce it.
   const create = { Bucket, Key, ChecksumAlgorithm: 'CRC32' } as const;
-  const { UploadId } = await send((abortSignal) => s3.createMultipartUpload(create, { abortSignal }));
+  const { UploadId } = await send((s3, abortSignal) => s3.createMultipartUpload(create, { abortSignal }));
   try {
     const Parts: CompletedPart[] = [];
     for await (const Body of createReadStream(path, { highWaterMark: PART_BYTES }) as AsyncIterable<Buffer>) {
       const part = { ...create, UploadId, PartNumber: Parts.length + 1, Body };
-      const { ETag, ChecksumCRC32 } = await send((abortSignal) => s3.uploadPart(part, { abortSignal }));
+      const { ETag, ChecksumCRC32 } = await send((s3, abortSignal) => s3.uploadPart(part, { abortSignal }));
       Parts.push({ PartNumber: part.PartNumber, ETag, ChecksumCRC32 });
     }
     const complete = { Bucket, Key, UploadId, MultipartUpload: { Parts } };
-    await send((abortSignal) => s3.completeMultipartUpload(complete, { abortSignal }));
+    await send((s3, abortSignal) => s3.completeMultipartUpload(complete, { abortSignal }));
   } catch (error) {
     // An abort writes nothing, and needs no guard. If it fails, the parts stay until a purge or a lifecycle rule removes them.
-    await s3
+    await client
       .abortMultipartUpload({ Bucket, Key, UploadId }, { abortSignal: AbortSignal.timeout(ABORT_TIMEOUT_MS) })
       .catch((cause: unknown) => console.error(`left an unfinished upload of ${Key}: ${String(cause)}`));
     throw error;
   }
+}
+
+/** An abort cannot recall a request that waits in a proxy. The store itself refuses this client's requests after the deadline. */
+function expiring({ config }: S3, context: UploadContext): S3 {
+  const sign: RequestSigner['sign'] = async (request, options) => {
+    const signer = (await config.signer()) as RequestSigner & RequestPresigner;
+    const headers = { ...request.headers, 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' };
+    const unhoistableHeaders = new Set(Object.keys(request.headers));
+    const expiresIn = Math.floor(context.expiresInMs() / 1_000);
+    return signer.presign({ ...request, headers }, { ...options, unhoistableHeaders, expiresIn });
+  };
+  const { credentials, requestHandler } = config;
+  return new S3({ ...S3_OPTIONS, credentials, requestHandler, signer: { sign } });
 }
 
 /** No purge has to wait for a request that the store has certainly refused. After any other error, it may still be applied. */

@@ -63,7 +63,13 @@ it('stores small and large files although each kind of request fails', async () 
     UploadPart: [{ kind: 'cut', when: 'after' }],
     CompleteMultipartUpload: [{ kind: 'error-in-200', code: 'InternalError' }],
   };
-  const s3 = await S3Endpoint.start({ onRequest: ({ operation }) => faults[operation]?.shift() });
+  const withoutExpiry = new Set<string>();
+  const s3 = await S3Endpoint.start({
+    onRequest: ({ operation, query }) => {
+      if (!query.has('X-Amz-Expires')) withoutExpiry.add(operation);
+      return faults[operation]?.shift();
+    },
+  });
   onTestFinished(() => s3.stop());
   const bucket = s3.createBucket('logs');
   const example = startExample(running, {
@@ -80,6 +86,7 @@ it('stores small and large files although each kind of request fails', async () 
     expect(body.equals(bucket.current(`${prefix}n1.0.${file}`)!.body)).toBe(true);
   expect(Object.values(faults).flat()).toEqual([]);
   expect(bucket.uploads.size).toBe(0);
+  expect([...withoutExpiry]).toEqual(['AbortMultipartUpload']);
   expect(await example.waiting('.discarded/unknown')).toEqual(['0.stray']);
 
   await example.add('web', 'small', 'another file with that name', 1);
