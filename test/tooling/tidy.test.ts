@@ -171,10 +171,10 @@ describe('comments', () => {
     expect(broken).toEqual([]);
   });
 
-  it('the README links every page of docs/', () => {
-    const { text } = readFile('README.md');
-    const pages = documents.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
-    expect(pages.filter((name) => !text.includes(`](${name})`))).toEqual([]);
+  it('the index of the manual links every other page', () => {
+    const { text } = readFile('docs/README.md');
+    const pages = documents.flatMap(({ name }) => /(?<=^docs\/).*/.exec(name) ?? []);
+    expect(pages.filter((name) => !text.includes(`](${name})`))).toEqual(['README.md']);
   });
 });
 

@@ -39,7 +39,7 @@ and reports larger amounts. If a new stream has the same prefix by then, such ob
 `;
 
 const REUSE = `To use a name again in Parseable, stop its shippers until you have created the stream, and then restart its alerts.
-The steps are in docs/operating/deletes.md, "Use a name again".
+The steps are in docs/parseable/setup.md, "Use a name again".
 `;
 
 const HELP = `

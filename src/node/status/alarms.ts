@@ -107,7 +107,7 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
   const end = endMs < CALENDAR_END_MS ? new Date(endMs).toISOString() : 'the end of the calendar';
   const message =
     `committed time is ${seconds(committedAheadMs)} ahead of the members' clocks: most of them, or the only one, were wrong ` +
-    `when entries were stamped. Nothing is purged too early. Until ${end} committed time runs at half speed. Expired sessions, ` +
+    `when entries were stamped. Once the clocks are right, no grace period ends early. Until ${end} committed time runs at half speed. Expired sessions, ` +
     'sweeps and the reuse of prefixes therefore take up to twice as long. A stream that is deleted now waits longer too, ' +
     'until the time that its delete shows. Check time synchronisation';
   return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];

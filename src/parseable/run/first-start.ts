@@ -152,7 +152,7 @@ export async function adoptStreams(client: SextonClient, voice: Voice, signal: A
         throw new FatalError(
           'OBJECT_STORE_UNUSABLE',
           `${error.rawMessage}. ${CONTINUE_ADVICE} ` +
-            'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
+            'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster, and run `sexton purge resume --all` after the start',
         );
     }
     await delay(systemClock, SECOND_MS, signal);

@@ -28,7 +28,9 @@ it('docs/operating/troubleshooting.md has every exit status, and says whether sy
   );
 });
 
-it('docs/operating/troubleshooting.md has every alarm', () => {
-  const [, table = ''] = /^## Alarms\n([^]*?)^## /m.exec(readText('docs/operating/troubleshooting.md')) ?? [];
-  expect(ALARM_KINDS.filter((kind) => !table.includes(`\`${kind}\``))).toEqual([]);
+it('the manual has one entry for each alarm', () => {
+  const entries = ['docs/operating/troubleshooting.md', 'docs/parseable/alarms.md']
+    .flatMap((page) => /^## Alarms\n([^]*?)^## /m.exec(readText(page))?.[1]?.match(/^\|[^|]+/gm) ?? [])
+    .flatMap((cell) => cell.match(/[A-Z_]{4,}/g) ?? []);
+  expect(entries.toSorted()).toEqual(ALARM_KINDS.toSorted());
 });
