@@ -5,7 +5,7 @@ import type { SextonClientOptions } from '../../client/index.js';
 import type { Store } from '../../parseable/run/first-start.js';
 import type { FoundStore } from '../../parseable/run/settings.js';
 import { systemClock } from '../../shared/clock.js';
-import { invalidArgument } from '../../shared/errors.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -136,9 +136,9 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
   };
   const deployment = deploymentOf(flags, env);
   const store = await storeAt(
-    flags.objectStore === undefined ? findObjectStore(env) : { location: flags.objectStore },
+    () => (flags.objectStore === undefined ? findObjectStore(env) : { location: flags.objectStore }),
     env,
-  );
+  ).catch(unknownStore);
   const gateway = `http://${onThisMachine(flags.gatewayListen)}`;
   const scheme = io.env['SEXTON_TLS_CERT_FILE'] ? 'https' : 'http';
   const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
@@ -206,7 +206,8 @@ function configuredGraceMs({ SEXTON_DEFAULT_GRACE_PERIOD: text }: NodeJS.Process
 }
 
 /** Validates the settings of the store, without a request. */
-async function storeAt({ location, doubt }: FoundStore, env: NodeJS.ProcessEnv): Promise<Store> {
+async function storeAt(find: () => FoundStore, env: NodeJS.ProcessEnv): Promise<Store> {
+  const { location, doubt } = find();
   const [
     { parseObjectStoreUrl, resolveObjectStoreConfig },
     { openReadOnlyStore },
@@ -244,6 +245,13 @@ async function storeAt({ location, doubt }: FoundStore, env: NodeJS.ProcessEnv):
       return marker === undefined ? undefined : parseOwnerMarker(marker)?.clusterId;
     },
   };
+}
+
+/** The gateway needs no store, so wrong settings for it do not always end the command. */
+function unknownStore(problem: unknown): Store {
+  if (!(problem instanceof SextonError)) throw problem;
+  const read = (): Promise<never> => Promise.reject(problem);
+  return { problem, location: '', description: 'unknown', directory: undefined, read, readOwner: read };
 }
 
 /** This command reaches the cluster as the helper and the gateway do. */

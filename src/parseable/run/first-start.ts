@@ -20,6 +20,8 @@ const BUCKET_TRIES_MAX = 5;
 const CALL_TIMEOUT_MS = 10 * SECOND_MS;
 
 export interface Store {
+  /** Why the settings describe no usable store. */
+  readonly problem?: SextonError;
   /** The location of the store, in the syntax of `--object-store`. */
   readonly location: string;
   /** A description of the store that contains no credentials. */
@@ -152,7 +154,7 @@ export async function adoptStreams(client: SextonClient, voice: Voice, signal: A
         throw new FatalError(
           'OBJECT_STORE_UNUSABLE',
           `${error.rawMessage}. ${CONTINUE_ADVICE} ` +
-            'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster, and run `sexton purge resume --all` after the start',
+            'To replace it and lose its holds and deletes, set SEXTON_TAKE_OVER_BUCKET_FROM to the name of its cluster',
         );
     }
     await delay(systemClock, SECOND_MS, signal);
@@ -190,6 +192,12 @@ async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal:
     say(
       `Found residue in ${residue === 1 ? '1 folder' : `${residue} folders`}, and left it there: 'sexton audit' shows it.`,
     );
+}
+
+/** A new catalog that has taken a bucket over counts as outdated. The adoption of all streams has done what an operator would do. */
+export async function finishTakeOver(client: SextonClient, signal: AbortSignal): Promise<void> {
+  const { purges } = await client.leaderStatus({ signal });
+  if (purges.pauseReason === 'RESTORED') await client.resumePurges('cluster', { signal });
 }
 
 /** `configuredMs`: the member's default grace period, if the operator has set one. The policy must not override it. */

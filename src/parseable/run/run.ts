@@ -27,6 +27,7 @@ import {
 import {
   adoptStreams,
   awaitParseable,
+  finishTakeOver,
   ownerToContinue,
   setPolicyIfNone,
   warnOfOverriddenDefault,
@@ -99,7 +100,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   const misplaced = folderInStore(settings);
   if (misplaced !== undefined && isFirstStart) throw misplaced;
   if (misplaced !== undefined) warn(misplaced.message);
-  const client = clientOrProblem(hooks, isFirstStart);
+  const client = clientOrProblem(store, hooks, isFirstStart);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
@@ -124,7 +125,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   }
 
   /** The first start. The gateway opens before the adoption, which can take long. */
-  async function setUp(client: SextonClient, clusterId: string): Promise<void> {
+  async function setUp(client: SextonClient, clusterId: string, isCatalogNew: boolean): Promise<void> {
     begin(keepMember(clusterId));
     const leader = await client.leaderStatus({ signal });
     if (leader.clusterId !== clusterId)
@@ -136,6 +137,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     await setPolicyIfNone(client, settings.defaultGracePeriodMs, hooks, signal);
     say(`Looking for streams in ${store.description} ...`);
     await adoptStreams(client, hooks, signal);
+    if (isCatalogNew) await finishTakeOver(client, signal);
     await markSetUp(directory);
     begin(keep('helper', clusterId));
   }
@@ -205,7 +207,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
         `${client.message}\nThe member stays down until you correct that and start this command again. The gateway forwards all events, also those for deleted streams.`,
       );
       begin(keep('gateway', clusterId, WITHOUT_CATALOG));
-    } else await (setsUp ? setUp(client, clusterId) : resume(client, clusterId, !beginsEmpty));
+    } else await (setsUp ? setUp(client, clusterId, beginsEmpty) : resume(client, clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined)
       warn(
@@ -237,9 +239,14 @@ function folderInStore({ store, directory, backupDirectory }: RunSettings): Sext
   return undefined;
 }
 
-/** After the first start, credentials that cannot be used must not stop ingestion: a renewal may have been interrupted. */
-function clientOrProblem({ openClient }: RunHooks, isFirstStart: boolean): SextonClient | SextonError {
+/** After the first start, unusable credentials or settings of the store must not stop ingestion. */
+function clientOrProblem(
+  store: Store,
+  { openClient }: RunHooks,
+  isFirstStart: boolean,
+): SextonClient | SextonError {
   try {
+    if (store.problem !== undefined) throw store.problem;
     return openClient();
   } catch (error) {
     if (isFirstStart || !(error instanceof SextonError)) throw error;

@@ -120,6 +120,12 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect(await once(third, 'close')).toEqual([EXIT_STATUS.OK, null]);
   expect(output).not.toContain('the gateway ended');
 
+  const withTwoStores = await start('The member stays down', { P_S3_BUCKET: 'unused' });
+  await gatewayAnswers();
+  expect(output).toContain('both P_S3_BUCKET and P_FS_DIR are set');
+  withTwoStores.kill('SIGTERM');
+  await once(withTwoStores, 'close');
+
   const member = join(directory, 'sexton/member');
   await rm(member, { recursive: true });
   const clusterId = (await readFile(join(directory, 'sexton/parseable-cluster-id'), 'utf8')).trim();

@@ -52,6 +52,11 @@ async function run(stage: Stage): Promise<void> {
   await first.cluster.stop();
   env['SEXTON_TAKE_OVER_BUCKET_FROM'] = FIRST;
   second.cluster.start();
+  await stage.until('the new catalog owns the bucket, and waits for an operator', async () => {
+    const { purges, objectStore } = await second.client.leaderStatus();
+    return objectStore.ready && purges.stopReason === 'RESTORED';
+  });
+  await second.client.resumePurges('cluster');
   await stage.untilPurged(second.client, 'app');
   await stage.mustBeEmpty(theirs.prefix, 'after the bucket was taken over');
   first.cluster.start();
