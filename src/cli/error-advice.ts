@@ -143,6 +143,8 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
     metadata['state'] !== 'PURGED'
   )
     return `sexton stream hold ${shellWord(stream)} --reason recovery`;
+  // A new stream may be in the bucket before it is in the catalog. This command only lists such streams.
+  if (reason === 'STREAM_NOT_FOUND' && command?.name() === 'hold') return 'sexton adopt --all';
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
   if (reason === 'STORAGE_NOT_READY' && command?.name() === 'inspect') return 'sexton inspect --help';
   // A caller with limits may audit only its own folders.

@@ -89,7 +89,9 @@ function warnOfBegunPurge(io: CliIo, stream: Stream): void {
     );
   if (stream.state === 'PURGING')
     io.stderr(
-      'the stream cannot be undeleted, and a release resumes its purge: first copy what you need to another place\n',
+      'the stream cannot be undeleted, and a release resumes its purge: first copy what you need to another place.\n' +
+        'On a versioned bucket, objects that seem to be gone may still exist as old versions. A plain copy misses them, and the release destroys them: ' +
+        'see "Recover a purged stream" in docs/operating/backup.md\n',
     );
   if (purge?.beginTimeMs === undefined) return;
   const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;

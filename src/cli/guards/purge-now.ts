@@ -187,7 +187,7 @@ async function progressOf(
       throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
     if (stream.state === 'PURGED') return { stream, waitsFor: [] };
     const guards = guardsBefore(stream, page);
-    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, 'the uploads of ');
+    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, '');
     const waitsFor = guards.length > 0 || delay === '' ? guards : [delay];
     if (waitsFor.length > 0 || stream.state !== 'DELETED' || waitedMs >= BEGIN_WAIT_MS)
       return { stream, waitsFor };

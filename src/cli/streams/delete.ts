@@ -76,6 +76,8 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
   const before = gracePeriod === undefined ? undefined : await streamIfAny(client, input);
   let deleted = await client.deleteStream(input, writeOptions(flags));
   if (deleted?.state === 'DELETED' && before?.etag === deleted.etag) io.stderr(repeatedDeleteNote(deleted));
+  else if (deleted?.purge?.gracePeriodRaised === true && wait !== undefined)
+    io.stderr(raisedGraceNote(deleted));
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
@@ -95,9 +97,17 @@ async function streamIfAny(client: SextonClient, input: DeleteStreamInput): Prom
 }
 
 function repeatedDeleteNote(stream: Stream): string {
+  return graceNote(stream, 'was deleted already, and nothing was changed');
+}
+
+function raisedGraceNote(stream: Stream): string {
+  return graceNote(stream, "must be kept for the policy's minimum");
+}
+
+function graceNote(stream: Stream, cause: string): string {
   const name = printable(qualifiedName(stream));
   return (
-    `note: ${name} was deleted already, and nothing was changed: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
+    `note: ${name} ${cause}: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
     `An admin can end it earlier with 'sexton purge now ${name} --incarnation ${stream.incarnation}'\n`
   );
 }

@@ -7,12 +7,12 @@
 import { InvalidArgumentError } from 'commander';
 import { type Clock, delay, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/text.js';
+import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { formatDuration, parseDuration } from '../duration.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { time } from '../terminal/format.js';
+import { qualifiedName, time } from '../terminal/format.js';
 
 const DEFAULT_LIMIT = '5m';
 /**
@@ -68,7 +68,7 @@ export async function whenPrefixIsFree<T>(
     if (leftMs <= 0 || (fenceMs !== undefined && fenceMs > leftMs)) throw refusal;
     const text =
       freeAtMs === undefined
-        ? `waiting for at most ${formatDuration(limitMs)}: ${refusal.rawMessage}`
+        ? `waiting for at most ${formatDuration(limitMs)}: ${refusal.rawMessage}${holdAdvice(refusal)}`
         : `waiting until the prefix is free at ${time(freeAtMs)}`;
     const cause = `${freeAtMs ?? refusal.rawMessage}`;
     if (cause !== lastCause) io.stderr(`${printable(text)}\n`);
@@ -77,6 +77,13 @@ export async function whenPrefixIsFree<T>(
     const boundMs = Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX, Math.max(leftMs, PAUSE_MS_MIN));
     await delay(clock, boundMs, io.interrupt);
   }
+}
+
+/** The caller may be trying to rescue the very objects whose purge it waits for. */
+function holdAdvice({ metadata }: SextonError): string {
+  const { owner_tenant: tenant = '', owner_name: name } = metadata;
+  if (name === undefined) return '';
+  return `. Its purge removes the objects there. To keep them, run: sexton stream hold ${quoted(qualifiedName({ tenant, name }))} --reason recovery`;
 }
 
 function freeTimeOf({ metadata }: SextonError): number | undefined {

@@ -165,6 +165,6 @@ function alarmAbout(kind: AlarmKind, counts: readonly PrincipalCount[], what: st
     );
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
-    'undelete what was deleted by mistake, and have an admin approve the rest';
+    "undelete what was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'";
   return [{ kind, memberId: undefined, message, raisedMs: undefined }];
 }
