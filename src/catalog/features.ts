@@ -63,6 +63,8 @@ const OTHER_FEATURES = {
   keptObjects: 39,
   /** The leader can mark the catalog as outdated, and the end of that state leaves a person's pause. */
   outdatedCatalog: 40,
+  /** A purge that starts over remembers that it had emptied the prefix. */
+  wasEmptied: 41,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

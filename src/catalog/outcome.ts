@@ -157,6 +157,7 @@ function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
     a.attempts === b.attempts &&
     a.lastError === b.lastError &&
     a.discardsDotFolders === b.discardsDotFolders &&
+    a.wasEmptied === b.wasEmptied &&
     a.nextAttemptTimeMs === b.nextAttemptTimeMs &&
     a.discardNewWrites === b.discardNewWrites &&
     a.emptied?.revision === b.emptied?.revision &&

@@ -57,10 +57,10 @@ import {
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
- * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`.
+ * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 11;
+const RECORD_VERSION = 12;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -89,6 +89,7 @@ const APPROVAL = optional(SIGNATURE);
 const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.purge.wasEmptied) return 12;
   const { laterHolds, realDeleteTimeMs, deleteLagMs } = stream;
   if ((laterHolds ?? realDeleteTimeMs ?? deleteLagMs ?? stream.purge.discardsDotFolders) !== undefined)
     return 11;
@@ -233,6 +234,7 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream, 'deleteLagMs', unlessZero(reader.varint()));
     setIfPresent(stream.purge, 'discardsDotFolders', trueOrNone.read(reader));
   }
+  if (version === 12) setIfPresent(stream.purge, 'wasEmptied', true);
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

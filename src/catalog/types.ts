@@ -95,6 +95,8 @@ export interface PurgeProgress extends PurgeTotals {
   readonly pause?: Pause | undefined;
   /** P15: the prefix was empty, and the purge waits for nodes to confirm. Absent in every other step. */
   readonly emptied?: Emptied | undefined;
+  /** The purge had emptied the prefix, and has had to start over. */
+  readonly wasEmptied?: true | undefined;
 }
 
 export interface Emptied {

@@ -143,6 +143,7 @@ export function recordPurgeProgress(context: ExecutionContext, command: RecordPu
   return updated(before, {
     // P15: the purge deletes again, and a node may have loaded what it finds.
     ...withoutEmptied(before.purge),
+    ...(before.purge.emptied && hasFeature(context.reader, 'wasEmptied') && { wasEmptied: true }),
     phase: command.phase,
     blockedReason: command.blockedReason,
     ...largerTotals(before.purge, command),

@@ -52,6 +52,8 @@ export interface ForgetRequest {
   readonly tombstone: Tombstone;
   /** Tries before this one. */
   readonly attempts: number;
+  /** The node has already been without the stream once. */
+  readonly wasForgotten?: boolean;
 }
 
 /** On the monotonic clock, except `wallMs`. */
@@ -184,7 +186,7 @@ export class ForgetPlan {
   due(nowMs: number): ForgetRequest | undefined {
     const task = this.#schedule.take(nowMs);
     if (task === undefined) return undefined;
-    task.request = { tombstone: task.tombstone, attempts: task.attempts };
+    task.request = { tombstone: task.tombstone, attempts: task.attempts, wasForgotten: task.hasAcknowledged };
     return task.request;
   }
 

@@ -82,7 +82,7 @@ export class NodeDuties {
     const { tombstone } = request;
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
-    const permission = await this.#deps.permission.whileDraining(tombstone, signal, () =>
+    const permission = await this.#deps.permission.whileDraining(request, signal, () =>
       drains.seenHeld(request, clock.wallMs()),
     );
     if (permission === 'again') {

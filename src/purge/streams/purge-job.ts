@@ -32,6 +32,7 @@ import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { retried } from '../pass/request-retry.js';
 import { firstSweepTimeMs } from '../sweep/schedule.js';
 import type { PurgeAttempt } from './purge-attempt.js';
+import { assertNotReturned } from './returned-stream.js';
 
 export type AttemptOutcome =
   | { readonly kind: 'purged' }
@@ -112,6 +113,7 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
  */
 async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<StreamRecreated | undefined> {
   try {
+    await assertNotReturned(deletion);
     await deleteAll(deletion);
     return undefined;
   } catch (error) {
@@ -145,7 +147,7 @@ async function listAgain(deletion: PrefixDeletion): Promise<StreamRecreated | un
     if (!(error instanceof StreamRecreated)) throw error;
     if ((await olderLeft(deletion, error.createdMs - SKEW_MS)) === undefined) return error;
   }
-  const text = `something was written below ${JSON.stringify(stream.prefix)} while the nodes forgot the stream, so it is purged again`;
+  const text = `something was written below ${JSON.stringify(stream.prefix)} while the nodes forgot the stream, so its purge starts over`;
   throw new PurgeFailure('retrying', text, { noProgress: true });
 }
 

@@ -32,10 +32,11 @@ export interface Absence {
 /**
  * - `slow delete`: a node executes one delete up to an upload deadline late, often after its caller has given up.
  * - `late write`: an object of the deleted stream reappears in the emptied folder.
+ * - `put back`: a person copies the stream into the emptied folder. It must stay until an operator discards it.
  * - `release`: a node dies and is released, and then the helper restarts. The purge must finish without the node.
  * - `newer stream`: a client bypasses the gateway, and creates the name again while the purge waits for the query node.
  */
-type Twist = 'none' | 'slow delete' | 'late write' | 'release' | 'newer stream';
+type Twist = 'none' | 'slow delete' | 'late write' | 'put back' | 'release' | 'newer stream';
 
 export interface AbsencePlan {
   /** 0: a standalone node. */
@@ -108,7 +109,7 @@ export function absencePlanOf(seed: number): AbsencePlan {
     sweepAfterMs: random.pick([10_000, 100_000, 60 * MINUTE_MS]),
     isStubborn: random.chance(0.5),
     secondHelperAt: random.chance(0.25) ? random.pick(['in use', ...steps]) : undefined,
-    twist,
+    twist: twist === 'none' && !isAlone && random.fork('put back').chance(0.3) ? 'put back' : twist,
     absences: [
       ...aimed,
       ...Array.from({ length: random.between(1, 3) - (twist === 'none' ? 0 : 1) }, absence),

@@ -231,6 +231,7 @@ export class AbsenceWorld {
     if (twist !== 'none') this.#count(twist);
     if (twist === 'slow delete') this.#slowNode = this.#random.pick(this.#site.nodes);
     if (twist === 'late write') this.#prepareLateWrite();
+    if (twist === 'put back') await this.#putBack();
     if (twist === 'release') await this.#release();
     if (twist === 'newer stream') await this.#createNewerStream();
   }
@@ -240,6 +241,25 @@ export class AbsenceWorld {
     const key = bucket.keys(prefixOf(NAME)).find(this.#random.pick([isParquet, isStreamJson]))!;
     const { body } = bucket.contents.current(key)!;
     this.#lateWrite = () => bucket.seed(key, body);
+  }
+
+  async #putBack(): Promise<void> {
+    const { bucket, client } = this.#stage;
+    const keys = [isStreamJson, isParquet].map((is) => bucket.keys(prefixOf(NAME)).find(is)!);
+    const bodies = keys.map((key) => bucket.contents.current(key)!.body);
+    this.#lateWrite = () => {
+      if (!this.#isDiscarded) keys.forEach((key, at) => bucket.seed(key, bodies[at]!));
+    };
+    await this.#untilReached('emptied');
+    if (this.#isDiscarded) return;
+    await this.#until(async () => {
+      const { purges } = await client.listPurgesPage({ phases: ['BLOCKED'] });
+      return purges.length > 0 && keys.every((key) => bucket.contents.current(key) !== undefined);
+    }, 'the purge to stop at the whole copy');
+    await this.#until(async () => {
+      if (!this.#reached.has('purged')) await client.retryPurge({ name: NAME, discardNewWrites: true });
+      return true;
+    }, 'the discard');
   }
 
   async #release(): Promise<void> {

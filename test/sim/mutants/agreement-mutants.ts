@@ -128,6 +128,15 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
       replace: 'false',
     },
   ),
+  mutant(
+    'returned-stream-purged-again',
+    'A stream that was put back into its emptied folder is deleted (P8).',
+    {
+      file: JOB,
+      find: 'await assertNotReturned(deletion);',
+      replace: '',
+    },
+  ),
   mutant('two-helpers-work-at-once', 'The session of a second helper does not replace that of the first.', {
     file: 'src/node/leader/node-roster.ts',
     find: 'record.id < held.id || ',

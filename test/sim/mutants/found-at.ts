@@ -177,4 +177,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'two-helpers-work-at-once': 4,
   'new-helper-is-sure': 92,
   'frozen-ingest-node-stays-confirmed': 42,
+  'returned-stream-purged-again': 76,
 };

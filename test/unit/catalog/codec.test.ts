@@ -149,6 +149,7 @@ const guardedStreams = fc
       {
         pause: pauses,
         discardsDotFolders: fc.constant(true as const),
+        wasEmptied: fc.constant(true as const),
         emptied: fc.record({ revision: count, countsExact: fc.boolean() }),
       },
       { requiredKeys: [] },

@@ -2,8 +2,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { NodesVerdict } from '../../../src/purge/purge-cluster.js';
+import { amend } from '../catalog/support/memory-catalog.js';
 import { MINUTE_MS, once } from './new-incarnation-scene.js';
-import { PurgeWorld, stagedKey } from './purge-world.js';
+import { PurgeWorld, stagedKey, streamJson } from './purge-world.js';
 
 let world: PurgeWorld;
 let dead: StreamRecord;
@@ -54,6 +55,19 @@ describe('an emptied stream', () => {
     expect(await purgedAfter('forgotten')).toMatchObject({ objectsDeleted: 4 });
   });
 
+  it('is kept if somebody puts it back, until an operator discards it', async () => {
+    world.store.put('app/.stream/.stream.json', streamJson(dead.createTimeMs - MINUTE_MS));
+    world.store.put(stagedKey(0));
+    answer('forgotten');
+    await world.clock.advance(5 * MINUTE_MS);
+    world.catalog.retry('app');
+    await world.clock.advance(5 * MINUTE_MS);
+    expect(world.catalog.stream(dead.incarnation)?.purge.blockedReason).toBe('STREAM_REBORN');
+    expect(world.store.keys('app/')).toHaveLength(2);
+    world.catalog.retry('app', true);
+    await expectWaitInRound(2);
+  });
+
   it('is confirmed again if a node has kept it, although the prefix is empty', async () => {
     answer('occupied');
     await expectWaitInRound(2);
@@ -92,4 +106,21 @@ it('a stream with a prefix that Parseable cannot know needs no confirmation', as
   world.catalog.markDeleted('other');
   await world.until(other, 'PURGED', MINUTE_MS);
   expect(world.catalog.count('markEmptied')).toBe(1);
+});
+
+it.each([
+  ['a complete stream', 1, 'BLOCKED'],
+  ['only metadata', 0, 'DONE'],
+])('a folder that a standalone node has emptied has %s again', async (_what, objects, phase) => {
+  const { incarnation } = world.stream('web', objects, 'web/');
+  world.catalog.nodesVerdict = () => 'forgotten';
+  world.catalog.sessionsDrained = () => false;
+  world.catalog.markDeleted('web');
+  await world.clock.advance(MINUTE_MS);
+  expect(world.catalog.apply(amend('web', incarnation, { deletedByNode: { objects: 3, bytes: 3 } })).ok).toBe(
+    true,
+  );
+  world.catalog.sessionsDrained = () => true;
+  await world.clock.advance(5 * MINUTE_MS);
+  expect(world.catalog.stream(incarnation)?.purge.phase).toBe(phase);
 });

@@ -95,7 +95,7 @@ describe('a standalone node', () => {
     expect(logs.streams.size).toBe(1);
   });
 
-  it('delays a purge that began to drain before the helper was started', async () => {
+  it('delays a purge that began before the helper, and keeps a stream that returns until it is discarded', async () => {
     const logs = await node('Standalone');
     logs.post('web');
     const revision = catalog.drain('web');
@@ -103,7 +103,11 @@ describe('a standalone node', () => {
     await clock.runUntil(() => sessions.holders.has(logs.url));
     expect(sessions.holdsUp(logs.url, revision)).toBe(true);
     await clock.runUntil(() => logs.streams.size === 0);
-    logs.post('web'); // A client is still there.
+    logs.post('web'); // It has the old time of creation, like a stream that was put back.
+    await clock.advance(3 * DEADLINE_MS);
+    expect(bucket.size).toBeGreaterThan(0);
+    const stream = catalog.streams.get('/web')!;
+    catalog.streams.set('/web', { ...stream, purge: { ...stream.purge!, discardNewWrites: true } });
     await clock.runUntil(() => statusOf(sync, logs).takenUp === 1);
     expect(bucket.size).toBe(0);
     expect(sessions.holdsUp(logs.url, revision)).toBe(true);
