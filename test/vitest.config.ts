@@ -2,8 +2,10 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { builtSources } from './support/suite/built-sources.js';
 import { FileOrder } from './support/suite/file-order.js';
 import './support/suite/late-optimizer.js';
+import { EXPECT } from './support/suite/patience.js';
 
 /**
  * Four projects by what they need. `sim` runs whole clusters in simulated worlds. `integration` runs the built program as real
@@ -30,6 +32,10 @@ const LEFT_OUT = join(SUITE, 'left-out.ts');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
+/** These scripts build first. The others run the sources, so that they never test an old build, and can measure coverage. */
+const IS_BUILT = ['test', 'test:slow'].includes(process.env['npm_lifecycle_event'] ?? '');
+const PLUGINS = IS_BUILT ? [builtSources] : [];
+
 const COMMON = {
   maxWorkers: Math.max(5, availableParallelism()),
   execArgv: [
@@ -42,7 +48,8 @@ const COMMON = {
     ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=400000'] : []),
   ],
   // The slowest tests lint forged files with types, or storm the purger: seconds, and many times that on a busy machine.
-  testTimeout: 90_000,
+  testTimeout: 120_000,
+  expect: EXPECT,
   // They start and stop nodes and servers.
   hookTimeout: 90_000,
 };
@@ -69,6 +76,7 @@ function configWithout(excluded: string): ViteUserConfig {
           },
         },
         {
+          plugins: PLUGINS,
           test: {
             ...COMMON,
             name: 'integration',
@@ -85,6 +93,7 @@ function configWithout(excluded: string): ViteUserConfig {
           },
         },
         {
+          plugins: PLUGINS,
           test: {
             ...COMMON,
             name: 'unit',
@@ -102,7 +111,6 @@ function configWithout(excluded: string): ViteUserConfig {
             include: ISOLATED,
             exclude: [excluded],
             setupFiles: [PROPERTY_SEED],
-            testTimeout: 120_000,
           },
         },
       ],

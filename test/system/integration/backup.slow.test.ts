@@ -13,7 +13,6 @@ import { collect, runProgram, testCluster, type TestCluster } from './processes.
 const WRITERS = 4;
 const BEFORE_BACKUP = 60;
 const FIRST_REVISION = 1_000_000_000_000;
-const POLL = { timeout: 60_000, interval: 100 };
 
 const running: TestCluster[] = [];
 afterEach(async () => {
@@ -45,7 +44,7 @@ it('restores every write that was acknowledged before the backup, and purges not
     return stream;
   };
   // A new cluster records who has paused only once it has agreed on its feature level.
-  await expect.poll(async () => (await old.client.leaderStatus()).featureLevel, POLL).toBe(NEWEST_LEVEL);
+  await expect.poll(async () => (await old.client.leaderStatus()).featureLevel).toBe(NEWEST_LEVEL);
   await old.client.pausePurges('cluster');
   const [alive, dead] = [await makeDue('alive'), await makeDue('dead')];
 
@@ -58,7 +57,7 @@ it('restores every write that was acknowledged before the backup, and purges not
       acknowledged.add(name);
     }
   });
-  await expect.poll(() => acknowledged.size, POLL).toBeGreaterThan(BEFORE_BACKUP);
+  await expect.poll(() => acknowledged.size).toBeGreaterThan(BEFORE_BACKUP);
   const before = [...acknowledged];
   const file = join(old.directory, 'sexton.backup');
   await run('backup', 'save', file, `--endpoints=${old.cluster.endpoints.join(',')}`, '--timeout=60s');
@@ -113,7 +112,7 @@ it('restores every write that was acknowledged before the backup, and purges not
   returning.close();
 
   await expect
-    .poll(async () => (await client.leaderStatus()).alarms.map(({ kind }) => kind), POLL)
+    .poll(async () => (await client.leaderStatus()).alarms.map(({ kind }) => kind))
     .toContain('PURGES_PAUSED_AFTER_RESTORE');
   await client.undeleteStream({ name: 'alive' });
   expect(await readdir(join(bucket, dead.prefix))).toEqual(['object']);
@@ -124,7 +123,7 @@ it('restores every write that was acknowledged before the backup, and purges not
     pauseReason: 'OPERATOR',
   });
   await run('purge', 'resume', '--all', `--endpoints=${cluster.endpoints.join(',')}`, '--timeout=60s');
-  await expect.poll(async () => (await client.getStream({ name: 'dead' })).stream.state, POLL).toBe('PURGED');
+  await expect.poll(async () => (await client.getStream({ name: 'dead' })).stream.state).toBe('PURGED');
   await expect(readdir(join(bucket, dead.prefix))).rejects.toMatchObject({ code: 'ENOENT' });
   expect(await readdir(join(bucket, alive.prefix))).toEqual(['object']);
 });

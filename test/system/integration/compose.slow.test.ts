@@ -93,7 +93,7 @@ it.runIf(hasOpenssl)(
       });
 
       await expect
-        .poll(() => backups.keys('sexton/'), { timeout: 60_000 })
+        .poll(() => backups.keys('sexton/'))
         .toContainEqual(expect.stringMatching(/\.backup$/));
 
       const [, , , ...health] = services['sexton-1']!.healthcheck.test;

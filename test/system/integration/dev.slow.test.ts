@@ -9,7 +9,6 @@ import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, scratchDirectory } from './processes.js';
 
-const START_MS = 60_000;
 
 /** With all the ports free that a cluster derives from it. */
 async function freeBasePort(directory: string): Promise<number> {
@@ -38,7 +37,7 @@ describe.runIf(existsSync('/proc/self/cmdline'))('sexton dev', () => {
 
   afterEach(async () => {
     for (const child of started.splice(0)) child.kill('SIGKILL');
-    await expect.poll(nodePids, { timeout: START_MS }).toEqual([]);
+    await expect.poll(nodePids).toEqual([]);
     await rm(directory, { recursive: true, force: true });
   });
 
@@ -66,7 +65,7 @@ describe.runIf(existsSync('/proc/self/cmdline'))('sexton dev', () => {
     let text = '';
     child.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()));
     child.stderr.on('data', (chunk: Buffer) => (text += chunk.toString()));
-    await expect.poll(() => text, { timeout: START_MS }).toContain('Press Ctrl-C to stop');
+    await expect.poll(() => text).toContain('Press Ctrl-C to stop');
     return { process: child, output: () => text };
   }
 
@@ -74,7 +73,7 @@ describe.runIf(existsSync('/proc/self/cmdline'))('sexton dev', () => {
     const dev = await startDev();
     expect(nodePids()).toHaveLength(3);
     dev.process.kill('SIGKILL');
-    await expect.poll(nodePids, { timeout: START_MS }).toEqual([]);
+    await expect.poll(nodePids).toEqual([]);
     for (const id of [1, 2, 3]) {
       const log = await readFile(join(directory, `node-${id}.log`), 'utf8');
       expect(log.trimEnd().split('\n').at(-1)).toContain('"stopped"');
@@ -101,9 +100,9 @@ describe.runIf(existsSync('/proc/self/cmdline'))('sexton dev', () => {
 
     const [first, second, third] = nodePids() as [number, number, number];
     process.kill(second, 'SIGHUP');
-    await expect.poll(dev.output, { timeout: START_MS }).toContain('node 2 ended with exit status 0');
+    await expect.poll(dev.output).toContain('node 2 ended with exit status 0');
     process.kill(third, 'SIGKILL');
-    await expect.poll(dev.output, { timeout: START_MS }).toContain('node 3 was killed by SIGKILL');
+    await expect.poll(dev.output).toContain('node 3 was killed by SIGKILL');
     expect(dev.process.exitCode).toBeNull();
     const ended = once(dev.process, 'close');
     process.kill(first, 'SIGKILL');

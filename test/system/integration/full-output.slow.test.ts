@@ -100,7 +100,6 @@ describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
           expect(await get('/readyz')).toBe('ok\n');
           return get('/metrics');
         },
-        { timeout: 90_000 },
       )
       .toMatch(/^sexton_log_lines_dropped_total [1-9]/m);
     child.kill('SIGTERM');

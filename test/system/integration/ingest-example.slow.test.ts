@@ -9,7 +9,6 @@ import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { Action } from '../../support/s3-endpoint/faults.js';
 import { runProgram, testCluster, type TestCluster } from './processes.js';
 
-const POLL = { timeout: 60_000, interval: 100 };
 
 async function oneMember(options: Parameters<typeof testCluster>[0] = {}): Promise<TestCluster> {
   const running = await testCluster({ members: 1, ...options });
@@ -81,7 +80,7 @@ it('stores small and large files although each kind of request fails', async () 
   await example.add('unknown', 'stray', 'x');
   for (const [file, body] of files) await example.add('web', file, body);
 
-  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('web')).toEqual([]);
   for (const [file, body] of files)
     expect(body.equals(bucket.current(`${prefix}n1.0.${file}`)!.body)).toBe(true);
   expect(Object.values(faults).flat()).toEqual([]);
@@ -90,7 +89,7 @@ it('stores small and large files although each kind of request fails', async () 
   expect(await example.waiting('.discarded/unknown')).toEqual(['0.stray']);
 
   await example.add('web', 'small', 'another file with that name', 1);
-  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('web')).toEqual([]);
   expect(bucket.current(`${prefix}n1.0.small`)?.body).toHaveLength(10);
 });
 
@@ -116,7 +115,7 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
     SEXTON_ENDPOINTS: `${oldEndpoint},${endpoint}`,
   });
   await example.add('orders', '1', 'before');
-  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('orders')).toEqual([]);
   await old.cluster.kill();
   await example.add('orders', '2', 'during');
 
@@ -126,11 +125,11 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
   });
   next.cluster.start();
   const metrics = async () => (await fetch(`${next.cluster.member(1).httpUrl}/metrics`)).text();
-  await expect.poll(metrics, POLL).toMatch(/OpenSession.*FAILED_PRECONDITION.* [1-9]/);
+  await expect.poll(metrics).toMatch(/OpenSession.*FAILED_PRECONDITION.* [1-9]/);
   await next.client.createStream({ name: 'orders', prefix });
   expect(await example.waiting('orders')).toEqual(['2']);
   await next.client.resumePurges('cluster');
-  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('orders')).toEqual([]);
   expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
   expect(await example.stop('SIGTERM')).toBe(0);
 });
@@ -153,7 +152,7 @@ it.each([
   const example = startExample(running, { INGEST_BUCKET: bucket });
   await example.add('lost+found', '1', 'of the file system');
   await example.add('web', '1', 'before');
-  await expect.poll(() => example.waiting('web'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('web')).toEqual([]);
   // The snapshot contains the open session.
   await cluster.kill();
   await cp(options.dataDirectory, snapshot, { recursive: true });
@@ -167,13 +166,13 @@ it.each([
   await example.add('orders', '2', 'during');
 
   cluster.start();
-  await expect.poll(() => sexton('status'), POLL).toMatch(evidence);
+  await expect.poll(() => sexton('status')).toMatch(evidence);
   const metrics = async () => (await fetch(`${cluster.member(1).httpUrl}/metrics`)).text();
-  await expect.poll(metrics, POLL).toMatch(/(OpenSession|GetStream).*FAILED_PRECONDITION.* [1-9]/);
+  await expect.poll(metrics).toMatch(/(OpenSession|GetStream).*FAILED_PRECONDITION.* [1-9]/);
   await sexton('stream', 'create', 'orders', `--prefix=${prefix}`);
   expect(await example.waiting('orders')).toEqual(['2']);
   await sexton('purge', 'resume', '--all');
-  await expect.poll(() => example.waiting('orders'), POLL).toEqual([]);
+  await expect.poll(() => example.waiting('orders')).toEqual([]);
   expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
   expect(await example.waiting('lost+found')).toEqual(['1']);
 });

@@ -15,7 +15,6 @@ import { OLD_STREAM_JSON } from '../../support/parseable/fixtures.js';
 import { USER } from '../../support/parseable/parseable-model.js';
 import { collect, PROGRAM, runProgram, scratchDirectory } from './processes.js';
 
-const PATIENCE = { timeout: 90_000 };
 
 it('answers a Node that is too old with one sentence', async () => {
   const NODE_OPTIONS = '--import=data:text/javascript,delete(process.getBuiltinModule)';
@@ -55,13 +54,13 @@ it('sets up once, only for the right login and store, and leaves no process behi
     child = started;
     for (const pipe of [started.stdout, started.stderr])
       pipe.on('data', (bytes) => (output += String(bytes)));
-    await expect.poll(() => output, PATIENCE).toContain(expected);
+    await expect.poll(() => output).toContain(expected);
     return started;
   };
   const names = async () => (await collect(client.listStreams())).map(({ name }) => name);
   const gatewayAnswers = () =>
     expect
-      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok, PATIENCE)
+      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok)
       .toBe(true);
 
   await deploy('another');
@@ -87,7 +86,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
       .replaceAll(/^\{.*\n/gm, '')
       .replace(`local:${store}`, 's3://logs')
       .replace(`:${gatewayPort}`, ':8080');
-  await expect.poll(asInGuide, PATIENCE).toContain(shown);
+  await expect.poll(asInGuide).toContain(shown);
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
   await client.guards.removePolicy();
@@ -101,9 +100,9 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const occupant = createServer((socket) => socket.destroy()).listen(grpcPort, '127.0.0.1');
   await once(occupant, 'listening');
   const second = await start('the member cannot listen');
-  await expect.poll(() => output, PATIENCE).toContain('"kind":"gateway"');
+  await expect.poll(() => output).toContain('"kind":"gateway"');
   occupant.close();
-  await expect.poll(() => output, PATIENCE).toContain('Sexton is running');
+  await expect.poll(() => output).toContain('Sexton is running');
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy).toBeUndefined();
   second.kill('SIGTERM');

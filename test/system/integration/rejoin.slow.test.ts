@@ -11,7 +11,6 @@ import { assertDefined } from '../../../src/shared/assert.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 
-const POLL = { timeout: 60_000, interval: 100 };
 
 let running: TestCluster | undefined;
 let replacement: MemberProcess | undefined;
@@ -134,7 +133,7 @@ describe('a removed member', () => {
     const removed = await runProgram(['member', 'remove', String(member.id), '--endpoints', endpoints]);
     expect(removed).toMatchObject({ code: EXIT_STATUS.OK, stderr: '' });
     await expect
-      .poll(async () => (await cluster.client.nodeStatus(member.endpoint)).role, POLL)
+      .poll(async () => (await cluster.client.nodeStatus(member.endpoint)).role)
       .toBe('REMOVED');
     const ready = await fetch(`${member.httpUrl}/readyz`);
     expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('was removed')]);

@@ -85,7 +85,7 @@ describe.each(RELEASES)('release $name', (release) => {
     if (shown !== undefined) {
       const started = member;
       // The leader reads the scan from the bucket after it is ready.
-      await expect.poll(() => show(REPOSITORY, started), { timeout: 60_000 }).toMatchObject(shown);
+      await expect.poll(() => show(REPOSITORY, started)).toMatchObject(shown);
     }
     // Some fields appear only for a session that has reported to this leader.
     const client = new SextonClient({ endpoints: [member.endpoint] });
@@ -113,7 +113,7 @@ describe.each(RELEASES)('release $name', (release) => {
       const { revision } = await client.createStream({ name: 'zebra' });
       const isEqual = async () =>
         (await client.leaderStatus()).members.every(({ digestEqualIndex }) => digestEqualIndex >= revision);
-      await expect.poll(isEqual, { timeout: 60_000, interval: 100 }).toBe(true);
+      await expect.poll(isEqual).toBe(true);
       const addresses = cluster.members.map(({ endpoint, httpUrl }) => ({
         address: endpoint,
         httpAddress: new URL(httpUrl).host,
@@ -122,7 +122,7 @@ describe.each(RELEASES)('release $name', (release) => {
         const listed = await listStreams(REPOSITORY, each);
         expect(listed.filter(({ name }) => name !== 'zebra')).toMatchObject(streams);
         await expect
-          .poll(async () => (await client.nodeStatus(each.endpoint)).members, { timeout: 60_000 })
+          .poll(async () => (await client.nodeStatus(each.endpoint)).members)
           .toMatchObject(addresses);
       }
     } finally {

@@ -71,7 +71,7 @@ describe('a purge on S3', () => {
       // This cluster has seen a failover and a purge. With an audit it has what alerts and dashboard ask for.
       await collect(client.auditStorage());
       const urls = cluster.members.filter(({ isRunning }) => isRunning).map(({ httpUrl }) => httpUrl);
-      await expect.poll(() => namesMissingAt(urls), { timeout: 60_000, interval: 500 }).toEqual([]);
+      await expect.poll(() => namesMissingAt(urls), { interval: 500 }).toEqual([]);
     },
   );
 
@@ -102,7 +102,7 @@ describe('a purge on S3', () => {
     await client.createStream({ name: 'web' });
     const { objectStore } = await client.leaderStatus();
     expect(objectStore.ready).toBe(false);
-    await expect.poll(() => running?.log(1), { timeout: 60_000 }).toMatch(/failed its probe/);
+    await expect.poll(() => running?.log(1)).toMatch(/failed its probe/);
     endpoint = await S3Endpoint.start({ port });
     endpoint.createBucket('logs');
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });

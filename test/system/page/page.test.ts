@@ -346,7 +346,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await shows('#streams tbody', 'service-00099');
     await page.keyboard.press('/');
     await page.keyboard.type('9999');
-    await expect.poll(() => page.locator('#streams tbody tr').count(), { timeout: WAIT_MS }).toBe(1);
+    await expect.poll(() => page.locator('#streams tbody tr').count()).toBe(1);
     expect(await text('#streams tbody tr')).toContain('service-09999');
     // A new status every second must leave the search as it is.
     expect(await page.evaluate('document.activeElement.value')).toBe('9999');

@@ -22,7 +22,6 @@ import {
 import { Load } from './load.js';
 
 const IDS = [1, 2, 3];
-const POLL = { timeout: 60_000, interval: 200 };
 const NO_WINDOW = '--rollback-window=0s';
 
 let running: TestCluster;
@@ -49,12 +48,12 @@ async function stop(id: number): Promise<void> {
 async function replace(id: number, program: string, ...flags: string[]): Promise<void> {
   await stop(id);
   const member = start(id, program, ...flags);
-  await expect.poll(() => isReady(member), POLL).toBe(true);
+  await expect.poll(() => isReady(member)).toBe(true);
 }
 
 async function moreWrites(): Promise<void> {
   const count = load.acknowledged.length;
-  await expect.poll(() => load.acknowledged.length, POLL).toBeGreaterThan(count + 20);
+  await expect.poll(() => load.acknowledged.length).toBeGreaterThan(count + 20);
 }
 
 /** All members have applied the entries up to now to the same state (S7). */
@@ -64,13 +63,13 @@ async function digestsAgree(): Promise<void> {
     Math.min(
       ...(await running.client.leaderStatus()).members.map(({ digestEqualIndex }) => digestEqualIndex),
     );
-  await expect.poll(lowest, POLL).toBeGreaterThanOrEqual(commitIndex);
+  await expect.poll(lowest).toBeGreaterThanOrEqual(commitIndex);
 }
 
 const level = async () => (await running.client.leaderStatus()).featureLevel;
 
 async function expectUpgraded(): Promise<void> {
-  await expect.poll(level, POLL).toBe(NEWEST_LEVEL);
+  await expect.poll(level).toBe(NEWEST_LEVEL);
   await moreWrites();
   await digestsAgree();
   await load.stop();
@@ -101,7 +100,7 @@ for (const release of RELEASES) {
     beforeEach(async () => {
       running = await testCluster();
       for (const id of IDS) start(id, old);
-      await expect.poll(level, POLL).toBe(featureLevel ?? 0);
+      await expect.poll(level).toBe(featureLevel ?? 0);
       const library = await loadModule<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
       load = new Load(
         new library.SextonClient({ endpoints: running.cluster.endpoints, requestTimeoutMs: 120_000 }),
@@ -126,7 +125,7 @@ for (const release of RELEASES) {
       it('a new member waits beside old ones and can go back; an old one beside new ones is not harmed', async () => {
         await stop(3);
         start(3, PROGRAM);
-        await expect.poll(() => running.log(3), POLL).toMatch(/upgrade\.waiting.*stop the other members/);
+        await expect.poll(() => running.log(3)).toMatch(/upgrade\.waiting.*stop the other members/);
         await moreWrites();
         await replace(3, old);
         await digestsAgree();
@@ -135,7 +134,7 @@ for (const release of RELEASES) {
         for (const id of [1, 2]) start(id, PROGRAM);
         await moreWrites();
         const forgotten = start(3, old);
-        await expect.poll(() => running.log(3), POLL).toMatch(/member 3 is the first release/);
+        await expect.poll(() => running.log(3)).toMatch(/member 3 is the first release/);
         await moreWrites();
         expect(forgotten.isRunning).toBe(true);
         await replace(3, PROGRAM);
@@ -190,7 +189,7 @@ for (const release of RELEASES) {
       // Its log is checked and not its exit, for which it may wait forever (see `stop`).
       start(3, old, ...joining);
       const refusal = /"event":"node.failed","kind":"PROGRAM_TOO_OLD".*member 4 knows only levels up to/;
-      await expect.poll(() => running.log(3), POLL).toMatch(refusal);
+      await expect.poll(() => running.log(3)).toMatch(refusal);
     });
   });
 }

@@ -82,7 +82,7 @@ it('a long queue is read whole, in the background', async () => {
   await propose(setPolicy({ defaultGracePeriodMs: 7 * DAY_MS }));
   await Promise.all(Array.from({ length: 1_001 }, (_, at) => remove(`s${at}`, 1 + (at % 2))));
   expect(await next()).toEqual([undefined, undefined]);
-  await expect.poll(alarm, { timeout: 30_000 }).toMatch(/^1001 streams/);
+  await expect.poll(alarm).toMatch(/^1001 streams/);
   await remove('sooner', 0.5);
-  await expect.poll(next, { timeout: 30_000 }).toEqual(['sooner', 1_002]);
+  await expect.poll(next).toEqual(['sooner', 1_002]);
 });

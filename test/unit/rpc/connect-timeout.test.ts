@@ -58,7 +58,7 @@ it('the name is resolved again after the timeout', async () => {
   const { port } = await silentServer();
   const lookup = vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never);
   await call(connect(`moved.invalid:${port}`, 100));
-  await expect.poll(() => lookup.mock.calls.length, { timeout: 10_000 }).toBeGreaterThan(1);
+  await expect.poll(() => lookup.mock.calls.length).toBeGreaterThan(1);
 });
 
 it('closing the channel closes a socket that is still connecting', async () => {

@@ -26,7 +26,7 @@ async function expectEnd(stopping: Promise<void>, clock: VirtualClock) {
     clock.advanceSync(1_000);
     return isStopped;
   };
-  await expect.poll(afterASecond, { interval: 10, timeout: 10_000 }).toBe(true);
+  await expect.poll(afterASecond, { interval: 10 }).toBe(true);
   await stopped;
 }
 

@@ -190,7 +190,7 @@ describe('with idle connections of unknown clients', () => {
       const sockets: Socket[] = [];
       for (let count = 0; count < 10; count++) sockets.push(await idle(port));
       await expect
-        .poll(() => sockets.filter((socket) => !socket.destroyed).length, { timeout: 10_000 })
+        .poll(() => sockets.filter((socket) => !socket.destroyed).length)
         .toBe(3);
       await stop();
     },
@@ -221,7 +221,7 @@ describe('with idle connections of unknown clients', () => {
         call('/sexton.v1.StreamService/GetStream');
         await once(call('/unknown').end(), 'response');
       }
-      await expect.poll(() => open, { timeout: 10_000 }).toBe(places);
+      await expect.poll(() => open).toBe(places);
     },
   );
 

@@ -124,7 +124,7 @@ it('ends both spans of a watch without an error when the caller stops reading', 
   await watch.next();
   await watch.return?.();
   const watches = () => spans.ended.filter(({ name }) => name.endsWith('/WatchStreams'));
-  await expect.poll(watches, { timeout: 60_000 }).toHaveLength(2);
+  await expect.poll(watches).toHaveLength(2);
   expect(watches().map(({ attributes }) => attributes['error.type'])).toEqual([undefined, undefined]);
 });
 
