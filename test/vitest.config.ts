@@ -26,7 +26,7 @@ const WORLDS = [
 ];
 const SLOW = 'test/**/*.slow.test.ts';
 const QUICK = 'test/**/!(*.slow).test.ts';
-const ISOLATED = ['test/unit/**/*.isolated.test.ts'];
+const ISOLATED = ['test/unit/**/*.isolated?(.slow).test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const LEFT_OUT = join(SUITE, 'left-out.ts');
 const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
@@ -37,7 +37,6 @@ const IS_BUILT = ['test', 'test:slow'].includes(process.env['npm_lifecycle_event
 const PLUGINS = IS_BUILT ? [builtSources] : [];
 
 const COMMON = {
-  maxWorkers: Math.max(5, availableParallelism()),
   execArgv: [
     // Memory for processor time: fewer collections of garbage, and no function is compiled twice.
     '--max-semi-space-size=64',
@@ -54,11 +53,15 @@ const COMMON = {
   hookTimeout: 90_000,
 };
 
-export default defineConfig(({ mode }) => configWithout(mode === 'slow' ? QUICK : SLOW));
+// Most slow files start several processes, so fewer of them run at once.
+export default defineConfig(({ mode }) =>
+  mode === 'slow' ? configWithout(QUICK, 5) : configWithout(SLOW, 7),
+);
 
-function configWithout(excluded: string): ViteUserConfig {
+function configWithout(excluded: string, workersMin: number): ViteUserConfig {
   return {
     test: {
+      maxWorkers: Math.max(workersMin, availableParallelism()),
       globalSetup: [LEFT_OUT],
       sequence: { sequencer: FileOrder },
       projects: [

@@ -92,9 +92,7 @@ it.runIf(hasOpenssl)(
         policy: { defaultGracePeriodMs: 60_000, purgesPerHourMax: 20 },
       });
 
-      await expect
-        .poll(() => backups.keys('sexton/'))
-        .toContainEqual(expect.stringMatching(/\.backup$/));
+      await expect.poll(() => backups.keys('sexton/')).toContainEqual(expect.stringMatching(/\.backup$/));
 
       const [, , , ...health] = services['sexton-1']!.healthcheck.test;
       const check = health.map((argument) => argument.replace('127.0.0.1:7401', cluster.endpoints[0]!));

@@ -9,7 +9,6 @@ import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, scratchDirectory } from './processes.js';
 
-
 /** With all the ports free that a cluster derives from it. */
 async function freeBasePort(directory: string): Promise<number> {
   const options = { clusterId: 'x', directory, members: 3, objectStore: '', serveArguments: [] };

@@ -91,16 +91,14 @@ describe.runIf(existsSync(FULL))('with a full disk behind stdout', () => {
       await ended;
     });
     await expect
-      .poll(
-        async () => {
-          // This node has no log, so a failure must show everything else that is known.
-          expect([child.exitCode, child.signalCode]).toEqual([null, null]);
-          const get = async (path: string) =>
-            (await fetch(`http://127.0.0.1:${http}${path}`, { signal: AbortSignal.timeout(5_000) })).text();
-          expect(await get('/readyz')).toBe('ok\n');
-          return get('/metrics');
-        },
-      )
+      .poll(async () => {
+        // This node has no log, so a failure must show everything else that is known.
+        expect([child.exitCode, child.signalCode]).toEqual([null, null]);
+        const get = async (path: string) =>
+          (await fetch(`http://127.0.0.1:${http}${path}`, { signal: AbortSignal.timeout(5_000) })).text();
+        expect(await get('/readyz')).toBe('ok\n');
+        return get('/metrics');
+      })
       .toMatch(/^sexton_log_lines_dropped_total [1-9]/m);
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);

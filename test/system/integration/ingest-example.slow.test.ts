@@ -9,7 +9,6 @@ import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { Action } from '../../support/s3-endpoint/faults.js';
 import { runProgram, testCluster, type TestCluster } from './processes.js';
 
-
 async function oneMember(options: Parameters<typeof testCluster>[0] = {}): Promise<TestCluster> {
   const running = await testCluster({ members: 1, ...options });
   onTestFinished(() => running.close());

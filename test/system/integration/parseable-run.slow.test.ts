@@ -15,7 +15,6 @@ import { OLD_STREAM_JSON } from '../../support/parseable/fixtures.js';
 import { USER } from '../../support/parseable/parseable-model.js';
 import { collect, PROGRAM, runProgram, scratchDirectory } from './processes.js';
 
-
 it('answers a Node that is too old with one sentence', async () => {
   const NODE_OPTIONS = '--import=data:text/javascript,delete(process.getBuiltinModule)';
   const { code, stderr } = await runProgram(['parseable', 'run'], { NODE_OPTIONS });
@@ -59,9 +58,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   };
   const names = async () => (await collect(client.listStreams())).map(({ name }) => name);
   const gatewayAnswers = () =>
-    expect
-      .poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok)
-      .toBe(true);
+    expect.poll(async () => (await fetch(`http://127.0.0.1:${gatewayPort}/sexton/readyz`)).ok).toBe(true);
 
   await deploy('another');
   await put('web/.stream/.stream.json', OLD_STREAM_JSON);

@@ -11,7 +11,6 @@ import { assertDefined } from '../../../src/shared/assert.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 
-
 let running: TestCluster | undefined;
 let replacement: MemberProcess | undefined;
 afterEach(async () => {
@@ -132,9 +131,7 @@ describe('a removed member', () => {
     const endpoints = others.map(({ endpoint }) => endpoint).join(',');
     const removed = await runProgram(['member', 'remove', String(member.id), '--endpoints', endpoints]);
     expect(removed).toMatchObject({ code: EXIT_STATUS.OK, stderr: '' });
-    await expect
-      .poll(async () => (await cluster.client.nodeStatus(member.endpoint)).role)
-      .toBe('REMOVED');
+    await expect.poll(async () => (await cluster.client.nodeStatus(member.endpoint)).role).toBe('REMOVED');
     const ready = await fetch(`${member.httpUrl}/readyz`);
     expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('was removed')]);
     expect(await cluster.log(member.id)).toMatch(/is no longer a member/);

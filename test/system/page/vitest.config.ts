@@ -4,7 +4,8 @@ import { EXPECT } from '../../support/suite/patience.js';
 
 export default defineConfig({
   test: {
-    include: ['test/system/page/*.test.ts'], expect: EXPECT,
+    include: ['test/system/page/*.test.ts'],
+    expect: EXPECT,
     testTimeout: 240_000,
     hookTimeout: 90_000,
   },

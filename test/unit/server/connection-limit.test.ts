@@ -189,9 +189,7 @@ describe('with idle connections of unknown clients', () => {
       const { port, stop } = await listenWithTls(kind);
       const sockets: Socket[] = [];
       for (let count = 0; count < 10; count++) sockets.push(await idle(port));
-      await expect
-        .poll(() => sockets.filter((socket) => !socket.destroyed).length)
-        .toBe(3);
+      await expect.poll(() => sockets.filter((socket) => !socket.destroyed).length).toBe(3);
       await stop();
     },
   );

@@ -1,4 +1,4 @@
-/** The command: flags and output. end-to-end.test.ts tests its effects. */
+/** The command: flags and output. end-to-end.slow.test.ts tests its effects. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { gatewayTable } from '../../../../src/cli/parseable/gateway-status.js';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';

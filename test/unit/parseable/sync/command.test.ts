@@ -1,4 +1,4 @@
-/** The command: flags, credentials and output. end-to-end.test.ts tests its effects. */
+/** The command: flags, credentials and output. end-to-end.slow.test.ts tests its effects. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
