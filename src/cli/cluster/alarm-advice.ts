@@ -30,7 +30,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   FILE_REFUSED: (member) => [`correct the file that ${member} has refused`, 'sexton doctor'],
   ACCESS_LOG_FAILED: (member) => [`let ${member} write the file in its --access-log`, 'sexton doctor'],
   STORAGE_NOT_READY: () => [
-    "check the object store and the leader's credentials for it; 'sexton doctor' tests a store if you give it the members' --object-store",
+    "check the object store and the leader's credentials for it; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
     'sexton status',
   ],
   FOREIGN_MARKER: () => ['check that --object-store names the right bucket', 'sexton status'],

@@ -213,5 +213,6 @@ function reportNoResults(io: CliIo, flags: UsageFlags, text: string): number {
 function noResultsText(scans: ScanState, nowMs: number): string {
   const failure = scans.failureCount === 0 ? '' : `; the last attempt failed: ${scans.lastFailure}`;
   if (scans.loading) return `the leader has not read the results of earlier scans yet${failure}`;
+  if (scans.storeProblem) return `the leader has no results of a scan: ${scans.storeProblem}${failure}`;
   return `no scan of the bucket has ended yet; ${nextScanText(scans, nowMs)}${failure}`;
 }
