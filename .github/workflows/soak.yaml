@@ -31,7 +31,7 @@ jobs:
           cache: npm
       - run: npm ci --no-audit --no-fund
       # A failure prints the seed. The same variable repeats it.
-      - run: npm run test:unit
+      - run: npm run test:unit && npm run test:slow -- test/unit
         env:
           SEXTON_TEST_SEED: ${{ github.run_number }}
   page:

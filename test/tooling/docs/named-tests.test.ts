@@ -10,7 +10,7 @@ const TEST_FILES = readdirSync(`${ROOT}test`, { recursive: true, encoding: 'utf8
 
 /** `file.test.ts` and the titles in quotes that follow it, of one line of a table. */
 function claims(line: string): { readonly file: string; readonly titles: readonly string[] }[] {
-  const [, ...parts] = line.split(/`(?=[\w/-]+\.test\.ts`)/);
+  const [, ...parts] = line.split(/`(?=[\w/.-]+\.test\.ts`)/);
   return parts.map((part) => {
     const at = part.indexOf('`');
     const titles = [...part.slice(at).matchAll(/"([^"]+)"/g)].map(([, title]) => title ?? '');
