@@ -190,10 +190,10 @@ describe('alarms', () => {
     expect(overdue()).toEqual([]);
     await world.clock.advance(1_000);
     expect(overdue()).toEqual([
-      expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min$/),
+      expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min, but/),
     ]);
     await world.clock.advance(120_000);
-    expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min$/)]);
+    expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min, but/)]);
   });
 
   it('are silent about the upload deadline after a release', async () => {
