@@ -78,7 +78,7 @@ export function aliveNote(
 ): string | undefined {
   const { prefix, hasCertainData } = contents;
   const { owner, lostRevisions } = view;
-  const question = 'this cluster was restored from an older backup: is the stream alive?';
+  const question = 'this catalog is new, or was restored from an older backup: is the stream alive?';
   if (owner === undefined && isLostPrefix(prefix, view))
     return `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`;
   if (owner !== undefined && mayHaveLostSuccessor(owner, lostRevisions))

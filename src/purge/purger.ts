@@ -202,7 +202,8 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   const { purgesPaused, pausedByRestore, outdatedBecause } = env.cluster.summary();
   const storeStop = storeStopOf(readiness);
   // A new catalog is outdated because of the foreign marker, so the operator must look at the marker first.
-  if (outdatedBecause !== undefined && storeStop?.kind === 'foreignMarker') return storeStop;
+  if (outdatedBecause !== undefined && storeStop?.kind === 'foreignMarker')
+    return { ...storeStop, because: `${storeStop.because}. Writers wait too` };
   if (pausedByRestore) return { kind: 'restored', because: outdatedBecause ?? RESTORED };
   return purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }

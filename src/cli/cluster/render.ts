@@ -46,7 +46,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
       : `, for ${formatDuration(Math.max(0, nowMs - status.leaderSinceMs))}`;
   // A cause can be long, so it is printed only once.
   const once = (cause: string): string =>
-    status.alarms.some(({ message }) => message.endsWith(cause)) ? 'see the alarm below' : cause;
+    status.alarms.some(({ message }) => message.includes(cause)) ? 'see the alarm below' : cause;
   const fields: [string, string][] = [
     ['cluster', status.clusterId],
     ['leader', `member ${status.leader.memberId} at ${status.leader.address}, term ${status.term}${lead}`],

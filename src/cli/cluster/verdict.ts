@@ -26,7 +26,7 @@ export function verdictLine(
   const [worst] = worstFirst(alarms);
   const retrying = purges && retryingText(purges);
   if (worst === undefined && retrying !== undefined)
-    return `${paint('WARNING')}  ${retrying}; see 'sexton purge list'\n`;
+    return `${paint('WARNING')}  ${retrying}${purges?.retrying === 0 ? '' : "; see 'sexton purge list'"}\n`;
   if (worst === undefined) return `${paint('OK')}  all is well\n`;
   const more = alarms.length === 1 ? '' : ` (${alarms.length - 1} more below)`;
   const name = worst.kind === 'UNKNOWN' ? '' : `${worst.kind}${more}: `;

@@ -13,7 +13,8 @@ const POLL_MS = 10;
 
 const EARLIER_CATALOG =
   'this catalog is new, and has found the marker of an earlier cluster on a bucket. If the data directories of that cluster were lost, ' +
-  'restore a backup (docs/operating/backup.md). To start afresh instead, create or adopt your streams, and then run `sexton purge resume --all`';
+  'restore a backup (docs/operating/backup.md). To start afresh instead, adopt the folders that `sexton adopt --all` shows, ' +
+  'because a new stream would not own their objects. Then create the other streams, and run `sexton purge resume --all`';
 
 export interface CatalogCheckDeps {
   readonly clock: Clock;
