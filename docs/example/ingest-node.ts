@@ -2,10 +2,11 @@
  * An ingest node. It uploads each file SPOOL/STREAM/FILE to its stream, and removes the file once the store has confirmed it. After
  * any error the file stays and is tried again, so the program may be killed at any time. docs/client.md explains the settings.
  */
+import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { S3, S3ServiceException, type CompletedPart } from '@aws-sdk/client-s3';
 import type { RequestPresigner, RequestSigner } from '@smithy/types';
@@ -27,6 +28,7 @@ const SLOW_ROUND_MS = 15_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const PAUSE_MS = 1_000;
 const ABORT_TIMEOUT_MS = 10_000;
+const CLAIMED = /^[\da-f]{16}_/;
 
 /** Runs one request to the store inside `session.guard`. */
 type Guard = <T>(request: (abortSignal: AbortSignal, context: UploadContext) => Promise<T>) => Promise<T>;
@@ -88,7 +90,7 @@ async function ingestSome(session: IngestSession): Promise<boolean> {
     const startMs = performance.now();
     const tries = files.slice(0, filesAtOnce.get(name) ?? FILES_AT_ONCE_MAX).map(async (file) => {
       try {
-        await ingest(session, name, file);
+        await ingest(session, name, await claim(name, file));
         hasProgressed = true;
       } catch (error) {
         console.error(`kept ${name}/${file} for another try: ${String(error)}`);
@@ -107,23 +109,25 @@ async function ingest(session: IngestSession, name: string, file: string): Promi
   const stream = await session.lookUp({ name });
   if (stream === undefined) return discard(name, file); // The cluster has confirmed that no such stream is ACTIVE.
   const path = join(INGEST_SPOOL, name, file);
-  const key = `${stream.prefix}${INGEST_NODE_ID}.${await uniqueName(path)}`;
+  const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
   await upload(path, key, (request) => session.guard(stream, request));
   await rm(path);
   console.log(`stored ${key}`);
 }
 
-/** The same name in each try, but another name for a later file that is called the same. */
-async function uniqueName(path: string): Promise<string> {
-  return `${(await stat(path, { bigint: true })).mtimeNs}.${basename(path)}`;
+/** Gives the file a unique name, so that a later file with its old name is neither removed with it nor stored over it. */
+async function claim(name: string, file: string): Promise<string> {
+  if (CLAIMED.test(file)) return file;
+  const claimed = `${randomBytes(8).toString('hex')}_${file}`;
+  await rename(join(INGEST_SPOOL, name, file), join(INGEST_SPOOL, name, claimed));
+  return claimed;
 }
 
 /** Moves the file aside, because a person may still create or undelete its stream. */
 async function discard(name: string, file: string): Promise<void> {
   const folder = join(INGEST_SPOOL, '.discarded', name);
   await mkdir(folder, { recursive: true });
-  const path = join(INGEST_SPOOL, name, file);
-  await rename(path, join(folder, await uniqueName(path)));
+  await rename(join(INGEST_SPOOL, name, file), join(folder, file));
   console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}`);
 }
 

@@ -1,6 +1,6 @@
 /** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
 import { randomBytes } from 'node:crypto';
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -13,6 +13,10 @@ async function oneMember(options: Parameters<typeof testCluster>[0] = {}): Promi
   const running = await testCluster({ members: 1, ...options });
   onTestFinished(() => running.close());
   return running;
+}
+
+async function textsIn(folder: string) {
+  return Promise.all((await readdir(folder)).map((file) => readFile(join(folder, file), 'utf8')));
 }
 
 function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEnv) {
@@ -36,11 +40,11 @@ function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEn
   onTestFinished(() => stop('SIGKILL').then(() => undefined));
   return {
     stop,
-    waiting: (folder: string) => readdir(join(spool, folder)),
-    async add(stream: string, file: string, body: string | Buffer, writtenS = 0) {
+    waiting: async (folder: string) =>
+      (await readdir(join(spool, folder))).map((file) => file.split('_').at(-1)),
+    async add(stream: string, file: string, body: string | Buffer) {
       await mkdir(join(spool, stream), { recursive: true });
       await writeFile(join(spool, stream, '.new'), body);
-      await utimes(join(spool, stream, '.new'), writtenS, writtenS);
       await rename(join(spool, stream, '.new'), join(spool, stream, file));
     },
   };
@@ -61,9 +65,11 @@ it('stores small and large files although each kind of request fails', async () 
     UploadPart: [{ kind: 'cut', when: 'after' }],
     CompleteMultipartUpload: [{ kind: 'error-in-200', code: 'InternalError' }],
   };
+  const keys = new Set<string>();
   const withoutExpiry = new Set<string>();
   const s3 = await S3Endpoint.start({
-    onRequest: ({ operation, query }) => {
+    onRequest: ({ operation, query, key }) => {
+      keys.add(key);
       if (!query.has('X-Amz-Expires')) withoutExpiry.add(operation);
       return faults[operation]?.shift();
     },
@@ -80,16 +86,25 @@ it('stores small and large files although each kind of request fails', async () 
   for (const [file, body] of files) await example.add('web', file, body);
 
   await expect.poll(() => example.waiting('web')).toEqual([]);
-  for (const [file, body] of files)
-    expect(body.equals(bucket.current(`${prefix}n1.0.${file}`)!.body)).toBe(true);
+  const bodiesOf = (file: string) =>
+    [...keys]
+      .filter((key) => key.startsWith(prefix) && key.endsWith(file))
+      .map((key) => bucket.current(key)!.body);
+  for (const [file, body] of files) expect(bodiesOf(file).map((each) => body.equals(each))).toEqual([true]);
   expect(Object.values(faults).flat()).toEqual([]);
   expect(bucket.uploads.size).toBe(0);
   expect([...withoutExpiry]).toEqual(['AbortMultipartUpload']);
-  expect(await example.waiting('.discarded/unknown')).toEqual(['0.stray']);
+  expect(await example.waiting('.discarded/unknown')).toEqual(['stray']);
 
-  await example.add('web', 'small', 'another file with that name', 1);
-  await expect.poll(() => example.waiting('web')).toEqual([]);
-  expect(bucket.current(`${prefix}n1.0.small`)?.body).toHaveLength(10);
+  // A name is used again while its first file is being uploaded.
+  const next = ['second'];
+  s3.onRequest = async ({ key }) => {
+    keys.add(key);
+    for (const text of next.splice(0)) await example.add('web', 'twice', text);
+    return undefined;
+  };
+  await example.add('web', 'twice', 'first');
+  await expect.poll(() => bodiesOf('twice').map(String)).toEqual(['first', 'second']);
 });
 
 it('keeps the files of a stream that the backup lacks, and stores them after the restore', async () => {
@@ -129,7 +144,7 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
   expect(await example.waiting('orders')).toEqual(['2']);
   await next.client.resumePurges('cluster');
   await expect.poll(() => example.waiting('orders')).toEqual([]);
-  expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
+  expect(await textsIn(join(bucket, prefix))).toContain('during');
   expect(await example.stop('SIGTERM')).toBe(0);
 });
 
@@ -172,6 +187,6 @@ it.each([
   expect(await example.waiting('orders')).toEqual(['2']);
   await sexton('purge', 'resume', '--all');
   await expect.poll(() => example.waiting('orders')).toEqual([]);
-  expect(await readFile(join(bucket, prefix, 'n1.0.2'), 'utf8')).toBe('during');
+  expect(await textsIn(join(bucket, prefix))).toContain('during');
   expect(await example.waiting('lost+found')).toEqual(['1']);
 });
