@@ -1,7 +1,9 @@
 /** `sexton parseable gateway`: a reverse proxy for a Parseable deployment that sends deletes through the catalog. */
 import { unlessEmpty } from '../../shared/absent.js';
+import { systemClock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { gracePeriodFlag } from '../flags/common.js';
@@ -94,14 +96,39 @@ export const gatewayCommand = localCommand({
   help: clientHelp(HELP),
   run: (io, flags, _argument, command) => {
     const isChosen = (name: keyof GatewayFlags): boolean => command.getOptionValueSource(name) !== 'default';
-    return gateway(io, flags, isChosen).catch((error: unknown) => reportError(io, error, flags.output));
+    return acrossRestores(io, flags, isChosen).catch((error: unknown) =>
+      reportError(io, error, flags.output),
+    );
   },
 });
+
+type IsChosen = (name: keyof GatewayFlags) => boolean;
+
+/**
+ * All that a gateway knows belongs to one cluster, so it begins anew after a restore. Changes in quick succession mean that
+ * the endpoints lead to two clusters, and end the command.
+ */
+async function acrossRestores(io: CliIo, flags: GatewayFlags, isChosen: IsChosen): Promise<number> {
+  for (let replacedMs = -Infinity; ; replacedMs = systemClock.monotonicMs()) {
+    try {
+      return await gateway(io, flags, isChosen, { opensAtOnce: replacedMs > -Infinity });
+    } catch (error) {
+      const isReplaced = error instanceof SextonError && error.reason === 'CLUSTER_REPLACED';
+      if (!isReplaced || systemClock.monotonicMs() - replacedMs < 5 * SECOND_MS) throw error;
+      logger(io, flags)(
+        'warn',
+        { err: error.message },
+        'the cluster was replaced; the gateway follows the new one',
+      );
+    }
+  }
+}
 
 async function gateway(
   io: CliIo,
   flags: GatewayFlags,
-  isChosen: (name: keyof GatewayFlags) => boolean,
+  isChosen: IsChosen,
+  { opensAtOnce }: { readonly opensAtOnce: boolean },
 ): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the proxy.
   const [{ SextonClient }, { createParseableGateway }] = await Promise.all([
@@ -115,6 +142,7 @@ async function gateway(
       client,
       {
         listen: flags.listen,
+        opensAtOnce,
         ingest: flags.ingest,
         query: unlessEmpty(flags.query),
         node: unlessEmpty(flags.node),

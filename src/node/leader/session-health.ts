@@ -75,6 +75,11 @@ export class SessionHealth {
     if (holder === 'gateway') this.#gatewayHeardMs = nowMs;
   }
 
+  /** A gateway gets no session during a restore, so its silence counts only afterwards. */
+  excuseGateways(nowMs: number): void {
+    if (this.#gatewayHeardMs !== undefined) this.#gatewayHeardMs = nowMs;
+  }
+
   releaseGateways(): void {
     this.#gatewayHeardMs = undefined;
   }

@@ -295,6 +295,7 @@ export class SessionService implements LeaderSessions {
 
   troubles(): SessionTroubles {
     const nowMs = this.#nowMs();
+    if (readSummary(this.#deps.storage.catalog).pausedByRestore) this.#health.excuseGateways(nowMs);
     const troubles = this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0);
     const overdue = overduePurges({
       barrier: this.#barrier,

@@ -144,11 +144,9 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
         ? []
         : followerStoreAlarms(engine.reports.storeProblems())),
-      // While all purges are stopped, the alarm about that has the cause. A gateway gets no session during a restore.
+      // While all purges are stopped, the alarm about that has the cause.
       ...(troubles ? sessionAlarms(troubles, purge.stalled) : []).filter(
-        ({ kind }) =>
-          (kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined) &&
-          (kind !== 'GATEWAY_GONE' || !summary.pausedByRestore),
+        ({ kind }) => kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined,
       ),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),

@@ -133,7 +133,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       following.catch(() => ending.abort());
       try {
         const stopped = aborted(signal, ending.signal);
-        if (!settings.refusesWhenStale)
+        if (!settings.refusesWhenStale && settings.opensAtOnce !== true)
           await Promise.race([link.listed(FIRST_CONTACT_MS, ending.signal), stopped]);
         if (signal.aborted || ending.signal.aborted) return;
         onListening(await server.listen());

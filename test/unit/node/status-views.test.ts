@@ -1,7 +1,6 @@
 /** What nodes say of themselves and of each other: a whole cluster in one process, and a node that is not in it yet. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
-import { markOutdated } from '../../../src/catalog/purges/commands.js';
 import type { Command } from '../../../src/catalog/types.js';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
@@ -60,19 +59,6 @@ describe('the leader', () => {
     await cluster.until(() => leader.gauges().purge);
     const scraped = await leader.alarms({ freeBytes: 1_000, totalBytes: 1e12 });
     expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER', 'DISK_NEARLY_FULL']);
-  });
-
-  it('does not blame a gateway that can get no session, because the catalog is outdated', async () => {
-    cluster = await NodeCluster.start(1);
-    const leader = await cluster.leader();
-    await cluster.until(() => leader.gauges().featureLevel === NEWEST_LEVEL || undefined);
-    const options = { ...call(), requestId: undefined };
-    const kinds = async () => (await leader.cluster.leaderView())?.alarms.map(({ kind }) => kind);
-    const sessions = leader.sessions.asLeader()!;
-    vi.spyOn(sessions, 'troubles').mockReturnValue({ ...sessions.troubles(), gatewaySilentMs: 120_000 });
-    expect(await kinds()).toContain('GATEWAY_GONE');
-    await leader.streams.propose(markOutdated('a backup is newer'), options);
-    expect(await kinds()).not.toContain('GATEWAY_GONE');
   });
 });
 

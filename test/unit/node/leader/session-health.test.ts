@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { markOutdated } from '../../../../src/catalog/purges/commands.js';
 import { sessionAlarms } from '../../../../src/node/status/session-alarms.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
@@ -128,6 +129,20 @@ describe('alarms', () => {
     expect(alarms()).toEqual([expect.stringContaining(`INGEST_NODE_DOWN: ${NODE}`)]);
     await world.keepAlive(id, 0);
     expect(alarms()).toEqual([]);
+  });
+
+  it('blame a gateway only for its silence after a restore', async () => {
+    world.apply(RAISE_LEVEL);
+    const id = world.open({ nodeKind: 'GATEWAY' });
+    await world.keepAlive(id, id);
+    const outdated = markOutdated('a backup is newer');
+    world.apply(outdated);
+    await world.clock.advance(120_000);
+    expect(alarms()).toEqual([]);
+    world.apply({ ...outdated, paused: false, isOutdated: undefined, reason: undefined });
+    expect(alarms()).toEqual([]);
+    await world.clock.advance(31_000);
+    expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
   });
 
   it('show a missing gateway under every leader, until it is released', async () => {
