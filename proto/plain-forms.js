@@ -34,7 +34,12 @@ export const PLAIN_FORMS = {
   // Purges
   PurgeStatus: {
     requiredUpTo: 16,
-    fields: { blockedReason: UNLESS_ZERO, drainWait: UNLESS_ZERO, emptiedRevision: UNLESS_ZERO },
+    fields: {
+      blockedReason: UNLESS_ZERO,
+      drainWait: UNLESS_ZERO,
+      emptiedRevision: UNLESS_ZERO,
+      wasEmptied: UNLESS_ZERO,
+    },
   },
   Pause: { requiredUpTo: 3 },
   Purge: { requiredUpTo: 7, fields: { stream: STREAM } },

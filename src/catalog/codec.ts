@@ -158,7 +158,14 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
   },
   amendReceipt: {
     version: 1,
-    fields: { tenant: text, name: text, incarnation: varint, ...AMENDMENT_FIELDS, by: principal(2) },
+    fields: {
+      tenant: text,
+      name: text,
+      incarnation: varint,
+      ...AMENDMENT_FIELDS,
+      by: principal(2),
+      nodeFinished: added(3, trueOrNone),
+    },
   },
   retryPurge: {
     version: 2,

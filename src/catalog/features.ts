@@ -63,7 +63,7 @@ const OTHER_FEATURES = {
   keptObjects: 39,
   /** The leader can mark the catalog as outdated, and the end of that state leaves a person's pause. */
   outdatedCatalog: 40,
-  /** A purge that starts over remembers that it had emptied the prefix. */
+  /** A purge remembers that the prefix was emptied. */
   wasEmptied: 41,
 } as const;
 

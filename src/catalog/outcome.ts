@@ -135,6 +135,7 @@ export function annotated(
       | 'graceEnd'
       | 'realDeleteTimeMs'
       | 'deleteLagMs'
+      | 'purge'
       | 'amendment'
     >
   >,

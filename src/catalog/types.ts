@@ -95,7 +95,7 @@ export interface PurgeProgress extends PurgeTotals {
   readonly pause?: Pause | undefined;
   /** P15: the prefix was empty, and the purge waits for nodes to confirm. Absent in every other step. */
   readonly emptied?: Emptied | undefined;
-  /** The purge had emptied the prefix, and has had to start over. */
+  /** P8: a node, or an earlier round of this purge, has emptied the prefix. */
   readonly wasEmptied?: true | undefined;
 }
 
@@ -370,6 +370,8 @@ export interface MarkPurged extends PurgeTotals, PurgeFindings {
 export interface AmendReceipt extends StreamTarget, Amendment {
   readonly kind: 'amendReceipt';
   readonly incarnation: Incarnation;
+  /** The node has finished the delete that an earlier `deletedByNode` has announced, if there was one. */
+  readonly nodeFinished?: true | undefined;
 }
 /**
  * P11: a sweep has found objects below the prefix of a PURGED stream and is about to delete them. No stream may own the prefix until

@@ -114,6 +114,10 @@ export function forLevelAboveGuards(command: Command, catalog: CatalogReader): C
     const { nodeKind: _nodeKind, ...older } = command;
     return older;
   }
+  if (command.kind === 'amendReceipt' && !hasFeature(catalog, 'wasEmptied')) {
+    const { nodeFinished: _nodeFinished, ...older } = command;
+    return older;
+  }
   if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'outdatedCatalog')) return command;
   const { isOutdated: _isOutdated, ...ordinary } = command;
   if (hasFeature(catalog, 'pauseReason')) return ordinary;

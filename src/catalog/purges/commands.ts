@@ -230,8 +230,11 @@ export function amendReceipt({ reader }: ExecutionContext, command: AmendReceipt
   const before = found.stream;
   const transition = transitionOf(before, 'amendReceipt');
   if (transition.kind !== 'update') return settled(transition, before);
-  if (before.state !== 'PURGED')
-    return annotated(before, { amendment: mergeAmendments(before.amendment, command) });
+  if (before.state !== 'PURGED') {
+    const amendment = mergeAmendments(before.amendment, command);
+    const wasEmptied = command.nodeFinished && amendment.deletedByNode !== undefined;
+    return annotated(before, { amendment, ...(wasEmptied && { purge: { ...before.purge, wasEmptied } }) });
+  }
   if (command.deletedByNode !== undefined)
     return refused(refuseStream('PURGE_STARTED', before, 'is PURGED; its counts are final'));
   const writes = amendStoredReceipt(reader, before, command);

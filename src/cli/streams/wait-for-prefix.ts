@@ -83,7 +83,7 @@ export async function whenPrefixIsFree<T>(
 function holdAdvice({ metadata }: SextonError): string {
   const { owner_tenant: tenant = '', owner_name: name } = metadata;
   if (name === undefined) return '';
-  return `. Its purge removes the objects there. To keep them, run: sexton stream hold ${quoted(qualifiedName({ tenant, name }))} --reason recovery`;
+  return `. Its purge removes the objects there. If you need them and have no copy, run: sexton stream hold ${quoted(qualifiedName({ tenant, name }))} --reason recovery`;
 }
 
 function freeTimeOf({ metadata }: SextonError): number | undefined {

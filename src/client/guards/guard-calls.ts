@@ -43,6 +43,8 @@ export interface AmendReceiptInput extends StreamSelector {
   readonly incarnation: number;
   /** A node is asked to empty the prefix, which contains at least this. The counts of the receipt become a lower bound. */
   readonly deletedByNode?: { readonly objects: number; readonly bytes: number };
+  /** The node has finished the delete that `deletedByNode` has announced, if there was one. */
+  readonly nodeFinished?: boolean;
   readonly mayRemain?: readonly Exclude<Remainder, 'UNKNOWN'>[];
 }
 
@@ -204,6 +206,7 @@ export class GuardCalls {
     const request = {
       ...selector(input),
       deletedByNode: deletedByNode && { objectCount: deletedByNode.objects, byteCount: deletedByNode.bytes },
+      nodeFinished: input.nodeFinished ?? false,
       mayRemain: (input.mayRemain ?? []).map((each) => `REMAINDER_${each}` as const),
       requestId: this.#requestId(options),
     };

@@ -313,7 +313,10 @@ async function missingCatalog({ directory, member }: RunSettings, clusterId: str
 /** Parseable refuses to start in a new directory that already has Sexton's folders. */
 async function awaitDirectory({ directory }: Store, say: Voice['say'], signal: AbortSignal): Promise<void> {
   const isReady = () => directory === undefined || existsSync(join(directory, WRITER_LAYOUT.deployment.key));
-  if (!isReady()) say(`Waiting until Parseable has initialised ${directory}`);
+  if (!isReady())
+    say(
+      `Waiting until Parseable has initialised ${directory}. The member starts then. If Parseable uses a bucket, its name is missing from the settings`,
+    );
   while (!isReady()) await delay(systemClock, POLL_MS, signal);
 }
 

@@ -19,7 +19,6 @@ import { readName } from '../catalog-access.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
-import type { ForgetRequest } from './forget-plan.js';
 import type { ReceiptAmender } from './receipt-amender.js';
 
 /**
@@ -70,11 +69,7 @@ export class ForgetPermission {
    * Rejects with {@link StreamProblem} when the request must wait or the facts are unknown, with {@link NodeProblem}
    * when the node fails, and with SextonError when the cluster does. `onHeld` is called if the node holds the stream.
    */
-  async whileDraining(
-    { tombstone, wasForgotten }: ForgetRequest,
-    signal: AbortSignal,
-    onHeld: () => void,
-  ): Promise<Permission> {
+  async whileDraining(tombstone: Tombstone, signal: AbortSignal, onHeld: () => void): Promise<Permission> {
     const { node } = this.#deps;
     const entry = await node.entryOf(tombstone, signal);
     if (entry !== undefined) onHeld();
@@ -85,10 +80,11 @@ export class ForgetPermission {
     const occupant = isDiscarded || entry === undefined ? 'none' : occupantOf(entry, facts);
     // The purge spares a later incarnation too, and adopts it.
     if (occupant === 'other') return 'absent';
+    // Somebody may have put the stream back, and a second delete could destroy its last copy. The purge asks an operator.
+    if (facts.stream.purge?.wasEmptied === true && entry?.hasMetadata === true && !isDiscarded)
+      return 'absent';
     const permission = this.#passGate(tombstone, facts, occupant);
     const empties = permission !== 'over' && this.#deps.node.kind === 'standalone' && entry !== undefined;
-    if (empties && wasForgotten === true && entry.hasMetadata && !isDiscarded)
-      throw new StreamProblem(RETURNED);
     if (!empties || this.#counted.has(tombstone)) return permission;
     await this.#deps.amender.recordContents(tombstone, signal);
     this.#counted.add(tombstone);
@@ -176,11 +172,6 @@ const WAITS = {
     'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
     "'sexton purge retry NAME --discard-new-writes' discards whatever the node holds",
 } as const;
-
-/** A second delete could destroy the last copy. The leader's purge follows the same rule (`purge/streams/returned-stream.ts`). */
-const RETURNED =
-  'the deleted stream is back in its folder, and cannot be undeleted: copy what you need to another place, ' +
-  "and then run 'sexton purge retry NAME --discard-new-writes'";
 
 /** The request would be the first step that removes anything. The purge therefore counts as beginning now. */
 function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts): Occupant {

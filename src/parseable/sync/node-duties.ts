@@ -16,7 +16,7 @@ import type { ReceiptAmender } from './receipt-amender.js';
 export interface NodeDutiesDeps {
   readonly node: ParseableNode;
   readonly permission: Pick<ForgetPermission, 'whileDraining' | 'afterEmptying'>;
-  readonly amender: Pick<ReceiptAmender, 'recordHotTier'>;
+  readonly amender: Pick<ReceiptAmender, 'recordHotTier' | 'recordFinished'>;
   readonly hasHotTier: () => boolean;
   readonly onAcknowledged: () => void;
   readonly clock: Clock;
@@ -82,7 +82,7 @@ export class NodeDuties {
     const { tombstone } = request;
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
-    const permission = await this.#deps.permission.whileDraining(request, signal, () =>
+    const permission = await this.#deps.permission.whileDraining(tombstone, signal, () =>
       drains.seenHeld(request, clock.wallMs()),
     );
     if (permission === 'again') {
@@ -100,6 +100,8 @@ export class NodeDuties {
       drains.sent(request);
       held = await node.forget(permission, tombstone, signal);
     }
+    if (node.kind === 'standalone' && request.wasForgotten !== true)
+      await this.#deps.amender.recordFinished(tombstone, signal);
     drains.acknowledged(request, held, { askedMs, answeredMs: clock.monotonicMs(), wallMs: clock.wallMs() });
     this.#deps.onAcknowledged();
     logger.debug({ node: node.url, prefix, incarnation, held }, 'stream forgotten');

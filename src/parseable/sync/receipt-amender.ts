@@ -44,6 +44,11 @@ export class ReceiptAmender {
     await this.#amend(tombstone, { deletedByNode: await this.#count(tombstone, signal) }, signal);
   }
 
+  /** Lets the leader and any later helper recognise a stream that is put back. Rejects with SextonError if a later try may succeed. */
+  async recordFinished(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
+    await this.#amend(tombstone, { nodeFinished: true }, signal);
+  }
+
   /** A query node has lost the stream without a delete, which alone clears its hot tier. Rejects with SextonError if a later try may succeed. */
   recordHotTier(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
     return this.#amend(tombstone, { mayRemain: ['HOT_TIER'] }, signal);
@@ -51,7 +56,7 @@ export class ReceiptAmender {
 
   async #amend(
     { tenant, name, incarnation, prefix }: Tombstone,
-    amendment: Pick<AmendReceiptInput, 'deletedByNode' | 'mayRemain'>,
+    amendment: Pick<AmendReceiptInput, 'deletedByNode' | 'nodeFinished' | 'mayRemain'>,
     signal: AbortSignal,
   ): Promise<void> {
     const { client, logger } = this.#deps;

@@ -104,6 +104,7 @@ export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteReq
     deletedByNode: deletedByNode
       ? { objects: deletedByNode.objectCount, bytes: deletedByNode.byteCount }
       : undefined,
+    ...(request.nodeFinished && { nodeFinished: true }),
     // The validation of the command refuses unknown kinds, which arrive as numbers.
     mayRemain: request.mayRemain.map(
       (each: string | number) => String(each).replace(/^REMAINDER_/, '') as Remainder,

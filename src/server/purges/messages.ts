@@ -259,6 +259,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     drainTime: toTimestamp(purge.drainTimeMs),
     drainWait: drainWait(purge.emptied === undefined ? waiting : NOBODY),
     emptiedRevision: purge.emptied?.revision ?? 0,
+    wasEmptied: purge.wasEmptied === true,
     discardNewWrites: purge.discardNewWrites,
     awaitsApproval: record.awaitsApproval === true,
     approval: toApproval(record.approval),

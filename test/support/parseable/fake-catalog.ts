@@ -89,7 +89,14 @@ export class FakeCatalog {
     guards: {
       amendReceipt: async (input) => {
         if (this.amendProblem !== undefined) throw this.amendProblem;
-        this.amendments.push(input);
+        const key = `${input.tenant}/${input.name}`;
+        const stream = this.streams.get(key);
+        if (input.nodeFinished !== true) this.amendments.push(input);
+        else if (
+          stream?.purge &&
+          this.amendments.some(({ incarnation }) => incarnation === stream.incarnation)
+        )
+          this.streams.set(key, { ...stream, purge: { ...stream.purge, wasEmptied: true } });
       },
     },
     auditStorage: (input) => this.#audit(input ?? {}),

@@ -117,9 +117,11 @@ it.each([
   world.catalog.sessionsDrained = () => false;
   world.catalog.markDeleted('web');
   await world.clock.advance(MINUTE_MS);
-  expect(world.catalog.apply(amend('web', incarnation, { deletedByNode: { objects: 3, bytes: 3 } })).ok).toBe(
-    true,
-  );
+  expect(
+    world.catalog.apply(
+      amend('web', incarnation, { deletedByNode: { objects: 3, bytes: 3 }, nodeFinished: true }),
+    ).ok,
+  ).toBe(true);
   world.catalog.sessionsDrained = () => true;
   await world.clock.advance(5 * MINUTE_MS);
   expect(world.catalog.stream(incarnation)?.purge.phase).toBe(phase);

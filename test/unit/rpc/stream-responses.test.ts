@@ -43,6 +43,7 @@ const purge = fc.option(
     pause: fc.option(fc.record({ reason: text, pausedBy: text, pauseTime: time })),
     versionsDeleted: number,
     emptiedRevision: number,
+    wasEmptied: fc.boolean(),
   }),
 );
 

@@ -104,7 +104,7 @@ describe('a standalone node', () => {
     expect(sessions.holdsUp(logs.url, revision)).toBe(true);
     await clock.runUntil(() => logs.streams.size === 0);
     logs.post('web'); // It has the old time of creation, like a stream that was put back.
-    await clock.advance(3 * DEADLINE_MS);
+    await clock.advance(DEADLINE_MS / 2);
     expect(bucket.size).toBeGreaterThan(0);
     const stream = catalog.streams.get('/web')!;
     catalog.streams.set('/web', { ...stream, purge: { ...stream.purge!, discardNewWrites: true } });
