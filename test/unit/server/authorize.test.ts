@@ -37,7 +37,7 @@ const FILTERS = `allTenants namePrefix pageSize pageToken showDeleted states pha
 /** Fields that cannot reach another stream. The catalog accepts an incarnation only together with its own name. */
 const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife checkPrefix gracePeriod allowMissing reason
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
-  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode mayRemain days forWriter`;
+  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown countsDeletesUpTo libraryLevel objection nodeProblem
   nodeKind nodeFault forgotten occupied refusedEvents`;
