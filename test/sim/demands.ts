@@ -128,7 +128,7 @@ export class Demands {
 
   /**
    * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost or
-   * restarted early holds the feature level back. If a purge needs that level, the operator removes lost members, and waits for the others.
+   * restarted early holds the feature level back. If a purge needs that level, the operator removes members that never return, and waits for the others.
    */
   async #stayResumed(): Promise<void> {
     const { clock, committed, operator, needsHigherLevel } = this.#deps;
@@ -139,7 +139,7 @@ export class Demands {
       const isLate = clock.monotonicMs() - healedMs > PURGED_WITHIN_MS / 2;
       const waiting = isLate ? this.#streams.filter(isPending).filter(needsHigherLevel) : [];
       for (const { incarnation } of waiting) this.#awaitsLevel.add(incarnation);
-      if (waiting.length > 0) await operator.removeLost();
+      if (waiting.length > 0) await operator.removeLost(this.#deps.isLeftDown);
     }
   }
 
