@@ -47,6 +47,8 @@ export async function fillLevels30To33(client: SextonClient, run: Run): Promise<
   await run('purge retry due --discard-new-writes');
   await run('purge pause due --reason=ticket-30');
   await run('purge resume --all --yes');
+  // From level 40 on, the first resume leaves the pause that the backup contains.
+  if ((await client.leaderStatus()).purges.clusterPaused) await run('purge resume --all --yes');
 
   // One receipt gets the end of a grace period (32), an amendment (31) and a skipped sweep (30).
   const { incarnation } = await client.createStream({ name: 'reused', prefix: 'reused/' });

@@ -12,6 +12,7 @@ import {
   restoreDueStream,
   RESTORED_FLAGS,
 } from './levels-30-to-33.js';
+import { fillLevels35To41, hasLevels35To41 } from './levels-35-to-41.js';
 import { command, createCluster, load, startMember, until } from './program.js';
 import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
@@ -112,6 +113,7 @@ async function recordMember(release: Release, checkout: string, directory: strin
     await fill(client, join(directory, 'bucket'));
     // Level 34: the decision to discard new writes, for a stream that no restore has touched.
     if ((release.featureLevel ?? 0) >= 34) await run('purge retry deleted --discard-new-writes');
+    if (hasLevels35To41(release)) await fillLevels35To41(client);
     if (hasGuards) await guard(run, join(directory, 'bucket'));
     await (isRecent ? pauseWithReasons(run) : run('purge pause --all'));
     if (surface.includes('command sexton backup save')) {
