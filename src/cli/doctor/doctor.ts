@@ -122,7 +122,13 @@ async function examine(
     if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));
     const retrying = retryingText(look.leader.purges);
     if (retrying !== undefined)
-      findings.push(warning(retrying, 'if the failures continue, correct their cause', PURGES));
+      findings.push(
+        warning(
+          retrying,
+          'if the failures continue, correct their cause',
+          look.leader.purges.retrying > 0 ? PURGES : DOCTOR,
+        ),
+      );
   }
   if (objectStore !== undefined) {
     const bucket = await examineBucket(objectStore, io.env, io.interrupt, (remaining) =>

@@ -535,7 +535,7 @@ groups:
           summary: 'A writer wrote {{ $value }} objects to purged streams of {{ $labels.job }}'
           description: >-
             A sweep has removed them. The writer has keys to the bucket but no session: use the client library there, or the
-            helper for Parseable. `sexton audit` names the nodes that wrote such objects.
+            helper for Parseable. `sexton purge history` shows the streams.
 
       - alert: SextonStreamReborn
         expr: max by (job, namespace) (sexton_alarms{kind="stream_reborn"}) > 0
