@@ -24,4 +24,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 0.5.0
+    newTag: 0.6.0
