@@ -3,6 +3,7 @@
  * new events of a node that still holds the stream, are kept until an operator has adopted and deleted them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { EVENT_MARGIN_MS } from '../../../../src/bucket-layout/late-uploads.js';
 import type { Scenario, Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';
 import { untilTrue } from '../waiting.js';
@@ -85,6 +86,8 @@ async function stale(stage: Stage): Promise<void> {
   if (node === undefined) throw new Error('the deployment has no ingest node');
   const stream = await stage.filledStream(ON_EACH);
   const purged = await stage.deleteAndPurge(stream);
+  // After a quick purge, the next events could still count as late uploads. Their folder gives their time only to the minute.
+  await sleep(Math.max(0, (purged.deleteTimeMs ?? 0) + EVENT_MARGIN_MS + 60_000 - Date.now()));
   // The node makes the stream again; its metadata then go, as a delete that skips the node takes them.
   await stream.send(node, ON_EACH);
   await stage.world.bucket.empty(stream.prefix);
