@@ -5,7 +5,6 @@
  * deleted incarnations, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
  */
 import { incarnationOfMetadata, SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import { LATE_OBJECTS_MAX } from '../../../src/bucket-layout/late-uploads.js';
 import { parseStreamMetadata } from '../../../src/bucket-layout/parseable/stream-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
@@ -18,7 +17,7 @@ import type { Scheduler } from '../scheduler.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { isDraining } from './guard-faults.js';
-import { isParquet, isStreamJson, nameOf } from './layout.js';
+import { isParquet, nameOf } from './layout.js';
 import type { ParseableNode } from './node.js';
 
 export interface CaretakerDeps {
@@ -49,7 +48,6 @@ export const CARETAKER = 'caretaker';
 const FOR_OPERATORS: ReadonlySet<string> = new Set(['STREAM_REBORN', 'METADATA_UNCLEAR']);
 /** The operator asks about a stream that is still DELETED this long after its grace period. */
 const OVERDUE_MS = 3_000;
-const SWEEP_STUCK_MS = 120_000;
 
 export class Caretaker {
   readonly #deps: CaretakerDeps;
@@ -105,7 +103,6 @@ export class Caretaker {
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
     }
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
-    if (state === 'PURGED') await this.#removeStraysIfAsked(stream);
     if (state === 'PURGED') await this.#restartIfAsked(stream);
   }
 
@@ -136,23 +133,6 @@ export class Caretaker {
     );
     holder.kill();
     holder.start();
-  }
-
-  /** A sweep keeps many late uploads if a manifest or a schema lies beside them, as in a copy. It must remove the data files itself. */
-  async #removeStraysIfAsked(stream: StreamRecord): Promise<void> {
-    const { client, bucket, trace, isHealed } = this.#deps;
-    if (!isHealed() || this.#clock.wallMs() < (stream.sweep.nextTimeMs ?? Infinity) + SWEEP_STUCK_MS) return;
-    const keys = bucket.keys(stream.prefix);
-    if (keys.length <= LATE_OBJECTS_MAX || keys.some(isStreamJson)) return;
-    const { alarms } = await client.leaderStatus();
-    if (!alarms.some(({ kind, message }) => kind === 'STREAM_REBORN' && message.includes(stream.prefix)))
-      return;
-    const store = bucket.store(this.#scope, CARETAKER, this.#clock);
-    for (const key of keys.filter((each) => !isParquet(each))) {
-      trace.write(CARETAKER, () => `removes ${key}, which makes late uploads look like a copy`);
-      await store.deleteObject(key, { signal: new AbortController().signal });
-      this.#stepIn(stream, 'PURGED, removes dead metadata');
-    }
   }
 
   #stepIn(stream: StreamRecord, step: string): void {
