@@ -12,7 +12,7 @@ import { payloadSizeBytes } from './log.js';
 import { Progress } from './progress.js';
 import { quorumSize } from './quorum.js';
 import { LeaderReads } from './read-index.js';
-import { broadcastHeartbeat, peerOf, replicatedIndex } from './replication.js';
+import { broadcastHeartbeat, confirmReads, peerOf, replicatedIndex } from './replication.js';
 import type { LeaderRole, RaftState } from './state.js';
 import { sendTimeoutNow, successor } from './transfer.js';
 import type { Entry, EntryPayload, LogIndex, MemberId, StepOutcome } from './types.js';
@@ -53,6 +53,8 @@ function followConfiguration(state: RaftState, role: LeaderRole): void {
       }
       return new Progress({ id, isVoter, nextIndex: state.log.lastIndex + 1, nowTick: state.nowTick });
     });
+  // R22: the answers that have already come may be a majority of the new voters. No later answer need tell anything new.
+  confirmReads(state, role);
   role.flushDue = true;
 }
 

@@ -162,7 +162,7 @@ export function handleHeartbeatResponse(
 }
 
 /** R22: answers the reads of all rounds that a majority of the voters has confirmed. */
-function confirmReads(state: RaftState, role: LeaderRole): void {
+export function confirmReads(state: RaftState, role: LeaderRole): void {
   const { scratch } = role;
   scratch.length = 0;
   if (state.isVoter) scratch.push(role.reads.sequence);
