@@ -25,9 +25,14 @@ const BAD_KEY_SHARE = 1 / 3;
 export function deleteTargets(
   targets: readonly DeleteTarget[],
   context: DeleteContext,
-): { readonly outcomes: readonly DeleteOutcome[]; readonly removed: readonly Removed[] } {
+): {
+  readonly outcomes: readonly DeleteOutcome[];
+  readonly removed: readonly Removed[];
+  readonly silentlyKept: readonly string[];
+} {
   const { random, faults, counts } = context;
   const removed: Removed[] = [];
+  const silentlyKept: string[] = [];
   const meant = {
     throttle: random.chance(faults.keyThrottleProbability),
     fail: random.chance(faults.keyErrorProbability),
@@ -52,15 +57,17 @@ export function deleteTargets(
     if (isBad(meant.forget)) {
       counts.keysUnaccounted += 1;
       if (random.chance(0.5)) deleteOne(target, context, removed);
+      else silentlyKept.push(target.key);
       return { kind: 'unaccounted' };
     }
     if (isBad(meant.lie)) {
       counts.keysLied += 1;
+      silentlyKept.push(target.key);
       return { kind: 'deleted' };
     }
     return deleteOne(target, context, removed);
   });
-  return { outcomes, removed };
+  return { outcomes, removed, silentlyKept };
 }
 
 function deleteOne(target: DeleteTarget, context: DeleteContext, removed: Removed[]): DeleteOutcome {

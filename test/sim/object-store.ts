@@ -73,6 +73,8 @@ export class SimulatedBucket {
   readonly counts: BucketCounts = noBucketCounts();
   /** All requests that could delete something, in the order in which they were sent. */
   readonly deletes: DeleteRecord[] = [];
+  /** The keys that the bucket did not delete, although its answer had no error for them. */
+  readonly silentlyKept: { readonly key: string; readonly request: DeleteRecord }[] = [];
   /** All uploads, in the order in which they began. */
   readonly uploadLog: UploadRecord[] = [];
   /**
@@ -259,7 +261,7 @@ export class SimulatedBucket {
       record.refusedMs ??= this.nowMs;
       throw failure('EXPIRED', 'AccessDenied', 'the request has expired');
     }
-    const { outcomes, removed } = deleteTargets(record.targets, {
+    const { outcomes, removed, silentlyKept } = deleteTargets(record.targets, {
       contents: this.contents,
       random: this.#random,
       faults: this.faults,
@@ -268,6 +270,7 @@ export class SimulatedBucket {
       wallMs: this.wallMs(),
     });
     record.appliedMs ??= this.nowMs;
+    for (const key of silentlyKept) this.silentlyKept.push({ key, request: record });
     this.onDeleteApplied(record, removed);
     return outcomes;
   }

@@ -17,7 +17,8 @@ export async function assertNotReturned(deletion: PrefixDeletion): Promise<void>
   await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
   throw new PurgeFailure(
     'STREAM_REBORN',
-    `the folder should be empty by now, but ${doubt}. Somebody may have put the stream back, but it cannot be undeleted. ` +
+    `the folder should be empty by now, but ${doubt}. ` +
+      'Somebody may have put the stream back, or the store has kept objects without reporting an error. The stream cannot be undeleted. ' +
       `Copy what you need to another place, and then purge the folder with \`${discardCommand(stream)}\`. ` +
       'Copy nothing back before you have created the stream again: see "Recover a purged stream" in docs/operating/backup.md',
   );

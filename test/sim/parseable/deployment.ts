@@ -137,7 +137,11 @@ export class Deployment {
       isHealed: () => !this.#active,
       adopting: deps.adopting,
       stepsIn: (stream, step) =>
-        judgeOperatorStep({ ...deps, incarnations: this.#incarnations }, stream, step),
+        judgeOperatorStep(
+          { ...deps, incarnations: this.#incarnations, nodeHosts: this.#nodes.map(({ host }) => host) },
+          stream,
+          step,
+        ),
       bucket,
       scheduler,
       trace,

@@ -1,10 +1,14 @@
 /**
  * A late node alone never needs an operator. Whenever the simulated operator has to step in, clients must have given a reason:
  * they have created the stream around or after its delete, or have sent events long after it.
+ *
+ * The store can give a reason too, by silently keeping what a standalone node deletes. Those objects are the same as the ones of a
+ * stream that was put back with its times, which Sexton must keep.
  */
 import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { VIRTUAL_EPOCH_MS } from '../../support/clocks.js';
+import type { SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';
 import type { Incarnations } from './incarnations.js';
 
@@ -14,14 +18,16 @@ const USE_AFTER_MS = 60_000;
 
 export interface OperatorOracleDeps {
   readonly incarnations: Incarnations;
+  readonly bucket: Pick<SimulatedBucket, 'silentlyKept'>;
+  readonly nodeHosts: readonly string[];
   readonly clockErrorMs: number;
   readonly violated: (violation: Violation) => void;
 }
 
 /** `step`: what the operator has to do about the stream. */
 export function judgeOperatorStep(
-  { incarnations, clockErrorMs, violated }: OperatorOracleDeps,
-  { name, incarnation, deleteTimeMs }: StreamRecord,
+  { incarnations, bucket, nodeHosts, clockErrorMs, violated }: OperatorOracleDeps,
+  { name, prefix, incarnation, deleteTimeMs, purge }: StreamRecord,
   step: string,
 ): void {
   const earliestMs = deleteTimeMs! - VIRTUAL_EPOCH_MS - clockErrorMs;
@@ -29,7 +35,14 @@ export function judgeOperatorStep(
   const isUsed = incarnations.events.some(
     ({ stream, acknowledgedMs }) => stream === name && acknowledgedMs > earliestMs + USE_AFTER_MS,
   );
-  if (isCreated || isUsed) return;
+  const isKeptByStore =
+    purge.wasEmptied === true &&
+    purge.blockedReason === 'STREAM_REBORN' &&
+    bucket.silentlyKept.some(
+      ({ key, request }) =>
+        key.startsWith(prefix) && nodeHosts.includes(request.label) && request.sentMs >= earliestMs,
+    );
+  if (isCreated || isUsed || isKeptByStore) return;
   violated(
     new Violation(NO_OPERATOR, `nobody has used ${name}#${incarnation} since its delete, but: ${step}`),
   );
