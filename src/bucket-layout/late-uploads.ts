@@ -8,6 +8,7 @@
  */
 import { HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 import { eventTimeMs, folderOfMinute } from './parseable/keys.js';
+import { METADATA_FOLDER } from './parseable/stream-metadata.js';
 
 /** Events still arrive for a moment after a delete, and the clocks of nodes differ. */
 export const EVENT_MARGIN_MS = MINUTE_MS;
@@ -22,6 +23,14 @@ export const OR_CLOCK = "(or a node's clock was ahead)";
 /** Whether the key, `relative` to its prefix, shows the time of its events. */
 export function hasEventTime(relative: string): boolean {
   return eventTimeMs(relative) !== undefined;
+}
+
+/**
+ * Whether nodes that have missed the delete write such keys. An ingest node uploads its staged files, and a query rewrites the schema.
+ * Neither can write a manifest, which a copy of the stream would have.
+ */
+export function isFromLateNode(relative: string): boolean {
+  return hasEventTime(relative) || (relative.startsWith(METADATA_FOLDER) && relative.endsWith('.schema'));
 }
 
 /** Whether a node accepted the events of this file well after the delete. Events that are dated ahead count from their upload. */

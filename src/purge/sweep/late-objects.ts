@@ -4,8 +4,8 @@
  * or one that is in use again. The sweep keeps all of it, and an operator decides.
  */
 import {
-  hasEventTime,
   hasNewEvents,
+  isFromLateNode,
   LATE_OBJECTS_MAX,
   OR_CLOCK,
   UPLOAD_MARGIN_MS,
@@ -21,8 +21,7 @@ export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<strin
   const deleteTimeMs = realDeleteTimeMs(env, stream);
   let metadataKey: string | undefined;
   let hasData = false;
-  // A node that has missed the delete uploads its staged files, but cannot write a manifest. A copy has manifests.
-  let areStagedFiles = stream.prefixReusable;
+  let areFromLateNodes = stream.prefixReusable;
   let count = 0;
   for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs } of objects) {
@@ -32,14 +31,14 @@ export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<strin
       if (keyRules.makesStream(relative)) metadataKey ??= key;
       const isData = !keyRules.recurs(relative);
       hasData ||= isData;
-      areStagedFiles &&= hasEventTime(relative);
+      areFromLateNodes &&= isFromLateNode(relative);
       count++;
       if (isData && writtenMs < deleteTimeMs - UPLOAD_MARGIN_MS)
         return `${shownKey(key)} was written before the delete`;
       if (!stream.purge.discardNewWrites && hasNewEvents(relative, writtenMs, deleteTimeMs))
         return `${shownKey(key)} has events from after the delete ${OR_CLOCK}`;
       if (metadataKey !== undefined && hasData) return `there is data beside ${shownKey(metadataKey)}`;
-      if (!areStagedFiles && count > LATE_OBJECTS_MAX) return `there are at least ${count} objects`;
+      if (!areFromLateNodes && count > LATE_OBJECTS_MAX) return `there are at least ${count} objects`;
     }
   }
   return undefined;

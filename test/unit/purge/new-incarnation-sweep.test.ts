@@ -67,6 +67,19 @@ describe('a sweep', () => {
     await world.assertClean();
   });
 
+  it.each([
+    ['.stream/.schema', 0],
+    ['date=2026-01-01/manifest.json', 21],
+    ['notes.schema', 21],
+  ])('of twenty staged files and %s leaves %i objects', async (key, left) => {
+    const { world } = await purged();
+    for (let at = 0; at < 20; at++) world.store.put(stagedKey(at));
+    world.store.put(`app/${key}`);
+    await world.clock.advance(HOUR_MS);
+    expect(world.store.keys('app/')).toHaveLength(left);
+    await world.assertClean();
+  });
+
   it('leaves it to an operator if the policy is `alarm`, and forgets it when it is gone', async () => {
     const ended: string[] = [];
     const metrics = { ...noPurgeMetrics, sweepFinished: (outcome: string) => void ended.push(outcome) };
