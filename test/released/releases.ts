@@ -16,5 +16,4 @@ export const RELEASES: readonly Release[] = [
   { name: '934fac54', commit: '934fac5468489c9a9e0456b8e76e25c316f9e6ae', featureLevel: 29 },
   { name: 'a4132352', commit: 'a41323526ee8160abd791c2935e0dcf8932fc6a9', featureLevel: 33 },
   { name: 'cd77a62f', commit: 'cd77a62fd591cfa763b41bd7dd5e29eef3c016e5', featureLevel: 34 },
-  { name: 'be787c3d', commit: 'be787c3de9709d68ccb55d0e9f36d0c9c0a40052', featureLevel: 41 },
 ];
