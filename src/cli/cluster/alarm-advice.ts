@@ -87,7 +87,7 @@ const ALARM_ADVICE: Readonly<Record<AlarmKind, (member: string) => Advice>> = {
   ],
   CLIENTS_STILL_SENDING: () => ['stop the clients of deleted streams', 'sexton purge list --phase DRAINING'],
   STREAM_REBORN: () => [
-    'unless the stream is adopted already, do what the alarm says; then keep it, or stop its clients and delete it. The alarm ends an hour after the adoption',
+    'unless the stream is adopted already, do what the alarm says; then keep it, or stop its clients and delete it. The alarm ends within an hour of the adoption',
     'sexton purge list --phase DONE',
   ],
   SCAN_FAILING: () => ['remove the cause, and scan again', 'sexton usage --scan'],

@@ -173,6 +173,8 @@ function addedText({ member, members, clusterId }: AddMemberAnswer): string {
     `--cluster-id ${clusterId}`,
     `--member-id ${member.memberId}`,
     `--advertise ${member.address}`,
+    // A node listens on the default port, whatever it advertises.
+    ...(member.address.endsWith(':7401') ? [] : [`--listen ${member.address}`]),
     `--members ${list}`,
     '--data-dir DIRECTORY',
     '--object-store URL',

@@ -82,6 +82,14 @@ describe('member list', () => {
 });
 
 describe('member add', () => {
+  it('lets the new node listen on the port of its address', async () => {
+    const node = await oneNode();
+    const member = { ...learner(4), address: 'host-4:7404' };
+    node.on('AddMember', () => ({ member, members: [voter(1), member], clusterId: 'logs' }));
+    const { stdout } = await ask(node, 'add', '--address', member.address);
+    expect(stdout).toContain('--advertise host-4:7404 --listen host-4:7404 --members');
+  });
+
   it('prints the command that starts the new node', async () => {
     const node = await oneNode();
     const members = [voter(1), voter(2), learner(4)];
