@@ -25,12 +25,14 @@ export function hasEventTime(relative: string): boolean {
   return eventTimeMs(relative) !== undefined;
 }
 
-/**
- * Whether nodes that have missed the delete write such keys. An ingest node uploads its staged files, and a query rewrites the schema.
- * Neither can write a manifest, which a copy of the stream would have.
- */
+/** Whether nodes that have missed the delete write such keys: an ingest node uploads its staged files, and a query rewrites the schema. */
 export function isFromLateNode(relative: string): boolean {
   return hasEventTime(relative) || (relative.startsWith(METADATA_FOLDER) && relative.endsWith('.schema'));
+}
+
+/** A node cannot write a manifest once the stream's metadata is gone. A copy has manifests, even if `cp web/*` has left out `.stream/`. */
+export function isManifest(relative: string): boolean {
+  return relative.endsWith('manifest.json');
 }
 
 /** Whether a node accepted the events of this file well after the delete. Events that are dated ahead count from their upload. */

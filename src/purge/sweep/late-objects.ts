@@ -6,6 +6,7 @@
 import {
   hasNewEvents,
   isFromLateNode,
+  isManifest,
   LATE_OBJECTS_MAX,
   OR_CLOCK,
   UPLOAD_MARGIN_MS,
@@ -21,24 +22,26 @@ export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<strin
   const deleteTimeMs = realDeleteTimeMs(env, stream);
   let metadataKey: string | undefined;
   let hasData = false;
-  let areFromLateNodes = stream.prefixReusable;
+  let unexplainedKey: string | undefined;
   let count = 0;
   for await (const objects of listObjects(deletion, stream.prefix)) {
     for (const { key, lastModifiedMs } of objects) {
       if (key.endsWith('/')) continue;
       const relative = key.slice(stream.prefix.length);
       const writtenMs = lastModifiedMs - storeOffsetMs(env);
-      if (keyRules.makesStream(relative)) metadataKey ??= key;
+      if (keyRules.makesStream(relative) || (stream.prefixReusable && isManifest(relative)))
+        metadataKey ??= key;
       const isData = !keyRules.recurs(relative);
       hasData ||= isData;
-      areFromLateNodes &&= isFromLateNode(relative);
+      if (!stream.prefixReusable || !isFromLateNode(relative)) unexplainedKey ??= key;
       count++;
       if (isData && writtenMs < deleteTimeMs - UPLOAD_MARGIN_MS)
         return `${shownKey(key)} was written before the delete`;
       if (!stream.purge.discardNewWrites && hasNewEvents(relative, writtenMs, deleteTimeMs))
         return `${shownKey(key)} has events from after the delete ${OR_CLOCK}`;
       if (metadataKey !== undefined && hasData) return `there is data beside ${shownKey(metadataKey)}`;
-      if (!areFromLateNodes && count > LATE_OBJECTS_MAX) return `there are at least ${count} objects`;
+      if (unexplainedKey !== undefined && count > LATE_OBJECTS_MAX)
+        return `there are at least ${count} objects, including ${shownKey(unexplainedKey)}`;
     }
   }
   return undefined;

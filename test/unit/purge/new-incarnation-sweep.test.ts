@@ -68,15 +68,18 @@ describe('a sweep', () => {
   });
 
   it.each([
-    ['.stream/.schema', 0],
-    ['date=2026-01-01/manifest.json', 21],
-    ['notes.schema', 21],
-  ])('of twenty staged files and %s leaves %i objects', async (key, left) => {
-    const { world } = await purged();
-    for (let at = 0; at < 20; at++) world.store.put(stagedKey(at));
+    [20, '.stream/.schema', 0],
+    [20, 'notes.schema', 21],
+    [1, 'date=2026-01-01/manifest.json', 2],
+    [0, 'date=2026-01-01/manifest.json', 0],
+  ])('of %i staged files and %s leaves %i objects', async (staged, key, left) => {
+    const scene = await purged();
+    const { world } = scene;
+    for (let at = 0; at < staged; at++) world.store.put(stagedKey(at));
     world.store.put(`app/${key}`);
     await world.clock.advance(HOUR_MS);
     expect(world.store.keys('app/')).toHaveLength(left);
+    expect(recreatedOf(scene)).toMatchObject(left === 0 ? [] : [{ obstacle: expect.stringContaining(key) }]);
     await world.assertClean();
   });
 
