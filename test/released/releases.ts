@@ -16,4 +16,5 @@ export const RELEASES: readonly Release[] = [
   { name: '934fac54', commit: '934fac5468489c9a9e0456b8e76e25c316f9e6ae', featureLevel: 29 },
   { name: 'a4132352', commit: 'a41323526ee8160abd791c2935e0dcf8932fc6a9', featureLevel: 33 },
   { name: 'cd77a62f', commit: 'cd77a62fd591cfa763b41bd7dd5e29eef3c016e5', featureLevel: 34 },
+  { name: '1d09b28f', commit: '1d09b28fe7883e89164fda9c2afdd0fa5ece5943', featureLevel: 41 },
 ];
