@@ -1,6 +1,6 @@
 /**
- * Makes a release store something of the feature levels from 35 to 41. Two are left out: level 38 needs a store with another clock,
- * and level 40 would keep the tests from opening a session. Level 39 is part of every decision to discard new writes.
+ * Makes a release store something of the feature levels from 35 to 41. Levels 38 and 40 have their own recording (`incidents.ts`).
+ * Level 39 is part of every decision to discard new writes.
  */
 import type { SextonClient } from '../../src/client/index.js';
 import { until } from './program.js';

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
+import { hasIncidents, recordIncidents } from './incidents.js';
 import {
   fillLevels30To33,
   hasLevels30To33,
@@ -134,12 +135,16 @@ async function recordMember(release: Release, checkout: string, directory: strin
 for (const release of RELEASES) {
   const hasMember = existsSync(recordingOf(release, 'surface.txt'));
   const hasCluster = existsSync(recordingOf(release, 'cluster.json'));
-  if (hasMember && hasCluster) continue;
+  const incidents = recordingOf(release, 'incidents.json');
+  const lacksIncidents = hasIncidents(release) && !existsSync(incidents);
+  if (hasMember && hasCluster && !lacksIncidents) continue;
   const scratch = await mkdtemp(join(tmpdir(), 'sexton-release-'));
   try {
     const checkout = await buildRelease(release, scratch);
     if (!hasMember) await recordMember(release, checkout, join(scratch, 'member'));
     if (!hasCluster) await recordCluster(release, checkout, join(scratch, 'cluster'));
+    if (lacksIncidents)
+      await writeStored(incidents, await recordIncidents(release, checkout, join(scratch, 'incidents')));
     process.stdout.write(`recorded ${release.name}\n`);
   } finally {
     await rm(scratch, { recursive: true, force: true });

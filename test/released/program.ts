@@ -49,6 +49,7 @@ export async function startMember(
   directory: string,
   clusterId = 'released',
   moreFlags: readonly string[] = [],
+  moreEnv: NodeJS.ProcessEnv = {},
 ): Promise<MemberProcess> {
   const host = '127.0.0.1';
   const [grpcPort = 0, httpPort = 0] = await freePorts(host, 2);
@@ -64,7 +65,7 @@ export async function startMember(
   const member = new MemberProcess(
     { id: 1, host, grpcPort, httpPort, dataDirectory, logFile },
     [programOf(checkout), 'serve', ...MEMBER_FLAGS, ...flags, ...moreFlags],
-    process.env,
+    { ...process.env, ...moreEnv },
   );
   member.start();
   await until('the member is ready', async () => {

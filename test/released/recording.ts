@@ -12,7 +12,7 @@ import { documentsIn } from './surface.js';
 export interface Stored {
   /**
    * Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one.
-   * The recording of a cluster has `node-1/` to `node-3/` instead of `data/`, and no backup.
+   * The recording of a cluster has `node-1/` to `node-3/` instead of `data/`, and no backup. That of incidents has only `data/`.
    */
   readonly files: Readonly<Record<string, string>>;
   /** What the release listed of it. */
@@ -27,7 +27,9 @@ export interface Shown {
   readonly scan: unknown;
 }
 
-export function recordingOf({ name }: Release, kind: 'stored.json' | 'cluster.json' | 'surface.txt'): string {
+type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json';
+
+export function recordingOf({ name }: Release, kind: StoredKind | 'surface.txt'): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
 }
 
@@ -82,7 +84,7 @@ export async function pack(directory: string): Promise<Stored['files']> {
 export async function unpack(
   release: Release,
   directory: string,
-  kind: 'stored.json' | 'cluster.json' = 'stored.json',
+  kind: StoredKind = 'stored.json',
 ): Promise<Stored> {
   const stored = JSON.parse(await readFile(recordingOf(release, kind), 'utf8')) as Stored;
   for (const [name, packed] of Object.entries(stored.files)) {

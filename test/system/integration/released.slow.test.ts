@@ -1,17 +1,18 @@
 /** The two promises to users, against the recordings of each release: what it stored opens whole, and its surface has only grown. */
 import { readFileSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
 import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
-import { SextonClient } from '../../../src/client/index.js';
+import { SextonClient, type Stream } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { asIncarnation } from '../../../src/shared/ids.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { REPOSITORY } from '../../released/build.js';
+import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
@@ -34,14 +35,33 @@ const isType = (line: string) => line.startsWith('type ');
 const surfaceOf = (release: (typeof RELEASES)[number]) =>
   readFileSync(recordingOf(release, 'surface.txt'), 'utf8').trimEnd().split('\n');
 
+function findStream(streams: readonly Stream[], name: string): Stream {
+  return assertDefined(
+    streams.find((each) => each.name === name),
+    name,
+  );
+}
+
+/** For what no command shows. This ends the member. */
+async function catalogOf(running: MemberProcess, clusterId: string) {
+  await running.kill();
+  const storage = await openNodeStorage({
+    directory: join(directory, 'data'),
+    clusterId,
+    memberId: 1,
+    logger: silentLogger,
+  });
+  onTestFinished(() => storage.close());
+  const { catalog } = storage;
+  const recordOf = ({ name, incarnation }: Stream) =>
+    assertDefined(readStreamByIncarnation(catalog, asIncarnation(incarnation)), name);
+  return { catalog, recordOf };
+}
+
 /** The comparison with the recording proves nothing about a level that the recording lacks. This ends the member. */
 async function expectLevels30To33(running: MemberProcess, clusterId: string): Promise<void> {
   const streams = await listStreams(REPOSITORY, running);
-  const named = (name: string) =>
-    assertDefined(
-      streams.find((each) => each.name === name),
-      name,
-    );
+  const named = (name: string) => findStream(streams, name);
   expect(named('due')).toMatchObject({
     state: 'DELETED',
     // A restore takes this decision back.
@@ -62,17 +82,8 @@ async function expectLevels30To33(running: MemberProcess, clusterId: string): Pr
   const purges = await command(REPOSITORY, ['status', '--output=json', `--endpoints=${running.endpoint}`]);
   expect(purges).toContain('ticket-33');
 
-  // No command shows the nodes that are given up.
-  await running.kill();
-  const storage = await openNodeStorage({
-    directory: join(directory, 'data'),
-    clusterId,
-    memberId: 1,
-    logger: silentLogger,
-  });
-  onTestFinished(() => storage.close());
-  const stream = readStreamByIncarnation(storage.catalog, asIncarnation(named('staged').incarnation));
-  expect(mayBeStaged(storage.catalog, assertDefined(stream, 'staged'))).toBe(true);
+  const { catalog, recordOf } = await catalogOf(running, clusterId);
+  expect(mayBeStaged(catalog, recordOf(named('staged')))).toBe(true);
 }
 
 describe.each(RELEASES)('release $name', (release) => {
@@ -157,6 +168,24 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
     const { policy, receipts } = shown;
     expect(await showGuards(REPOSITORY, member)).toMatchObject({ policy, receipts });
     if (hasLevels30To33(release)) await expectLevels30To33(member, 'restored');
+  },
+);
+
+it.each(RELEASES.filter(hasIncidents))(
+  'release $name stored corrected delete times and an outdated catalog, which both stay in force',
+  async (release) => {
+    const { streams } = await unpack(release, directory, 'incidents.json');
+    await mkdir(join(directory, 'bucket'));
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    const status = await command(REPOSITORY, ['status', `--endpoints=${member.endpoint}`]);
+    expect(status).toMatch(/PURGES_PAUSED_AFTER_RESTORE.*released-\w+\.backup/);
+    expect(status).toContain('ticket-40');
+
+    const { recordOf } = await catalogOf(member, 'released');
+    expect(recordOf(findStream(streams, 'behind')).deleteLagMs).toBeGreaterThan(CLOCK_ERROR_MS / 2);
+    const { deleteTimeMs = 0, realDeleteTimeMs = Infinity } = recordOf(findStream(streams, 'ahead'));
+    expect(deleteTimeMs - realDeleteTimeMs).toBeGreaterThan(CLOCK_ERROR_MS / 2);
   },
 );
 
