@@ -58,10 +58,13 @@ export class TestStream {
     );
   }
 
-  /** Until that wall time SQL never sees fewer, and more only briefly. */
+  /** Until that wall time SQL never sees fewer twice in a row, and more only briefly. */
   async mustCountUntil(untilMs: number, expected: number, when: string): Promise<void> {
     await throughout(untilMs, LOOK_EVERY_MS, async () => {
-      const { events, text } = await this.#world.query.count(this.name);
+      const count = () => this.#world.query.count(this.name);
+      const first = await count();
+      // If Parseable uploads a staged file during a query, that query can miss the file, or fail to open it. A loss would stay.
+      const { events, text } = first.events === expected ? first : await count();
       // Parseable lists an uploaded file in its manifest before it removes the staged copy, and counts both in between.
       if (events !== undefined && events > expected) await this.untilCount(expected, when);
       else if (events !== expected)
