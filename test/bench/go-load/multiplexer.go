@@ -1,5 +1,5 @@
 // A client of MultiplexCalls: many calls share one gRPC stream, and calls that wait together share one message.
-// docs/client.md describes the protocol, and what a client must add to survive the loss of a node.
+// proto/INGEST_CLIENT.md describes the protocol, and what a client must add to survive the loss of a node.
 
 package main
 

@@ -1,4 +1,4 @@
-/** The same generated requests, directly and through the gateway. Only the differences in docs/parseable/gateway.md are allowed. */
+/** The same generated requests, directly and through the gateway. Only the differences in docs/internals/parseable.md are allowed. */
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
