@@ -4,7 +4,7 @@
 # `namespace`. Every node must be scraped: only the leader knows the alarms of the whole cluster, and each member knows
 # its own disk.
 #
-# severity: critical = act now: writes are stopped, or data is at risk;
+# severity: critical = act now: ingestion, writes or the bucket have failed or are about to, or data is at risk;
 #           warning  = act today: something does not recover without help;
 #           info     = look at it when you have time.
 #
@@ -144,7 +144,7 @@ groups:
           summary: '{{ $labels.job }} has lost acknowledged writes that member {{ $labels.member }} still holds'
           description: >-
             Keep the data directory of this member: it may be the only copy. Do not replace the member and do not resume
-            purges before you have followed "A restored disk" in docs/operating/troubleshooting.md.
+            purges before you have followed docs/operating/backup.md#an-outdated-catalog.
 
       - alert: SextonInsecure
         expr: max by (job, namespace, member) (sexton_alarms{kind="insecure"}) > 0
@@ -396,16 +396,28 @@ groups:
             `sexton status` names the node and the cause: it is down, refuses the login, or uses another store. Give up a
             node that will not return with `sexton parseable release URL`.
 
+      # Two rules share this name, because only a missing gateway stops ingestion.
       - alert: SextonHelperOrGatewayGone
-        expr: max by (job, namespace, kind) (sexton_alarms{kind=~"helper_gone|gateway_gone"}) > 0
+        expr: max by (job, namespace, kind) (sexton_alarms{kind="gateway_gone"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No gateway reports to {{ $labels.job }}: clients may be unable to reach Parseable'
+          description: >-
+            Start a gateway, or see its log. If you have removed the last one on purpose, run
+            `sexton parseable release gateway`.
+
+      - alert: SextonHelperOrGatewayGone
+        expr: max by (job, namespace, kind) (sexton_alarms{kind="helper_gone"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: 'A program beside Parseable does not report to {{ $labels.job }}: {{ $labels.kind }}'
+          summary: 'The helper does not report to {{ $labels.job }}, and purges wait'
           description: >-
-            `sexton status` says which one. Start it, or see its log. If the helper runs without a node that was removed
-            for good, run `sexton parseable release URL`.
+            Start the helper, or see its log. If it runs without a node that was removed for good, run
+            `sexton parseable release URL`.
 
       - alert: SextonPurgeOverdue
         expr: max by (job, namespace) (sexton_alarms{kind="purge_overdue"}) > 0
@@ -432,7 +444,7 @@ groups:
         expr: max by (job, namespace) (sexton_alarms{kind="storage_not_ready"}) > 0
         for: 10m
         labels:
-          severity: warning
+          severity: critical
         annotations:
           summary: '{{ $labels.job }} purges nothing, because the object store does not answer as it should'
           description: >-
@@ -452,12 +464,22 @@ groups:
       - alert: SextonPurgesPausedAfterRestore
         expr: max by (job, namespace) (sexton_alarms{kind="purges_paused_after_restore"}) > 0
         labels:
+          severity: critical
+        annotations:
+          summary: 'Writers and purges of {{ $labels.job }} wait, because its catalog may be outdated'
+          description: >-
+            If `sexton status` names a newer backup, restore it. Otherwise adopt the lost streams with `sexton adopt --all`.
+            Then `sexton purge resume --all` admits the writers. Follow docs/operating/backup.md#an-outdated-catalog.
+
+      - alert: SextonRecoveryUnfinished
+        expr: max by (job, namespace) (sexton_alarms{kind="recovery_unfinished"}) > 0
+        labels:
           severity: warning
         annotations:
-          summary: 'The purges of {{ $labels.job }} are paused since a restore'
+          summary: 'The catalog of {{ $labels.job }} has gone back in time, and earlier deletes are paused'
           description: >-
-            Ingest nodes wait too, and keep their data. Streams that were created or undeleted after the backup are missing or
-            deleted. Check `sexton stream list --all`, follow docs/operating/backup.md, then run `sexton purge resume --all`.
+            Repeat the lost undeletes, holds, pauses and policy changes. Then run `sexton purge finish-recovery`, which
+            without `--yes` only shows what is left. Follow docs/operating/backup.md#an-outdated-catalog.
 
       - alert: SextonPurgesStopped
         expr: >-

@@ -9,6 +9,7 @@ import type {
   NodeStatus,
   ObjectStoreStatus,
 } from '../../client/index.js';
+import { worstFirst } from '../../shared/alarm-table.js';
 import { STREAM_STATES } from '../../shared/enum-names.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -17,7 +18,6 @@ import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
-import { worstFirst } from './alarm-advice.js';
 import { verdictLine } from './verdict.js';
 
 /** `1, 2, and 3` */

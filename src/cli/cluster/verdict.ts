@@ -1,9 +1,10 @@
 /** The first line of `sexton status`: whether all is well, and if not, what to do first. */
 import type { Alarm, PurgeSummary } from '../../client/index.js';
+import { worstFirst } from '../../shared/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { type Paint, plain } from '../terminal/style.js';
-import { adviceFor, worstFirst } from './alarm-advice.js';
+import { adviceFor } from './alarm-advice.js';
 
 type Failing = Pick<PurgeSummary, 'retrying' | 'sweepsRetrying'>;
 

@@ -1,8 +1,8 @@
 /** Compares what the nodes of a deployment say about themselves and each other. Pure: `examine.ts` asks the nodes. */
 import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../client/index.js';
-import type { AlarmKind } from '../../node/api/alarm.js';
+import { describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
-import { adviceFor, withNodeAlarms, worstFirst } from '../cluster/alarm-advice.js';
+import { adviceFor, withNodeAlarms } from '../cluster/alarm-advice.js';
 import { clockText } from '../cluster/render.js';
 import { quoted } from '../completion/command-tree.js';
 import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, VERSION } from '../error-advice.js';
@@ -35,31 +35,6 @@ const REFUSALS: ReadonlySet<Reason> = new Set([
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',
   'CREDENTIALS_EXPIRED',
-]);
-
-/** These alarms need attention, but writes and purges continue. */
-const WARNINGS: ReadonlySet<string> = new Set<AlarmKind>([
-  'MEMBERS_DISCONNECTED',
-  'PURGES_STOPPED',
-  'GRACE_PERIOD_RAISED',
-  'GRACE_PERIOD_SHORT',
-  'COMMITTED_TIME_AHEAD',
-  'CLOCK_OFFSET',
-  'INGEST_NODE_DOWN',
-  'HELPER_GONE',
-  'GATEWAY_GONE',
-  'PURGE_OVERDUE',
-  'BACKUP_OVERDUE',
-  'MEMBER_WITHOUT_STORE',
-  'EVENTS_REFUSED',
-  'CLIENTS_STILL_SENDING',
-  'STREAM_REBORN',
-  'STREAMS_DAMAGED',
-  'RESIDUE_FOUND',
-  'SCAN_FAILING',
-  'INSECURE',
-  'CERTIFICATE_EXPIRING',
-  'ISSUER_UNREACHABLE',
 ]);
 
 const STATUS = 'sexton status';
@@ -225,9 +200,11 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
     nodes.map(({ status }) => status),
   );
   if (alarms.length === 0) return leader instanceof Error ? [] : [ok('no alarms')];
-  return worstFirst(alarms).map((alarm) =>
-    (WARNINGS.has(alarm.kind) ? warning : error)(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm)),
-  );
+  return worstFirst(alarms).map((alarm) => {
+    // No alarm is a mere notice: scripts rely on an exit status other than 0.
+    const finding = describeAlarm(alarm.kind).severity === 'critical' ? error : warning;
+    return finding(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm));
+  });
 }
 
 function judgeVersions(own: string, answered: readonly Answered[]): Finding[] {

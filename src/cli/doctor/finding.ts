@@ -3,8 +3,8 @@ import type { NextCommand } from '../error-advice.js';
 import type { SextonError } from '../../shared/errors.js';
 
 /**
- * An error stops writes, reads or purges now. A warning will, or hides one. A notice is a risk that may be a choice, or a check that
- * is not open to this caller. It does not change the exit status.
+ * An error stops writes, reads or all purges now, or is a critical alarm. A warning can lead to an error, or hides one. A notice is a
+ * risk that may be a choice, or a check that is not open to this caller. It does not change the exit status.
  */
 export type Severity = 'error' | 'warning' | 'notice' | 'ok';
 

@@ -7,6 +7,7 @@
  *
  * The scripts in `browser/` are checked against these types. This file therefore imports only names.
  */
+import type { AlarmSeverity } from '../../shared/alarm-table.js';
 import type { PURGE_PHASES, STREAM_STATES } from '../../shared/enum-names.js';
 
 export interface StatusDocument {
@@ -220,6 +221,9 @@ export interface StorePart {
 
 export interface AlarmRow {
   readonly kind: string;
+  readonly severity: AlarmSeverity;
+  readonly title: string;
+  readonly advice: string;
   /** 0 = the whole cluster. */
   readonly memberId: number;
   readonly message: string;

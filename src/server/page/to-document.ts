@@ -9,6 +9,7 @@ import type { Pause__Output } from '../../generated/sexton/v1/Pause.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
+import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import { fromTimestamp } from '../convert/time.js';
 import type {
   AlarmRow,
@@ -165,7 +166,7 @@ function toStorePart(store: ObjectStoreStatus__Output | null): StorePart {
   };
 }
 
-/** Those of the leader first, in its order, then those that only a member itself knows. Each once. */
+/** The alarms of the leader and of each member, once each. The worst come first, so that the limit omits only the mildest. */
 export function toAlarms(
   leader: LeaderAnswer | undefined,
   members: readonly (NodeStatus | undefined)[],
@@ -179,13 +180,18 @@ export function toAlarms(
     const key = JSON.stringify([row.kind, row.memberId, row.message]);
     if (!found.has(key)) found.set(key, row);
   }
-  const alarms = [...found.values()];
+  const alarms = worstFirst([...found.values()]);
   return { alarms: alarms.slice(0, ALARMS_MAX), alarmsOmitted: Math.max(0, alarms.length - ALARMS_MAX) };
 }
 
-function toAlarm({ kind, memberId, message, raiseTime }: Alarm__Output): AlarmRow {
+function toAlarm({ kind: wireKind, memberId, message, raiseTime }: Alarm__Output): AlarmRow {
+  const kind = withoutPrefix(wireKind, 'ALARM_KIND_');
+  const { severity, title } = describeAlarm(kind);
   return {
-    kind: withoutPrefix(kind, 'ALARM_KIND_'),
+    kind,
+    severity,
+    title,
+    advice: alarmAdvice(kind, memberId),
     memberId,
     message,
     raiseTimeMs: fromTimestamp(raiseTime) ?? 0,

@@ -269,6 +269,25 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await isReadable();
   });
 
+  it('names a draining stream before one that is due in a week', async () => {
+    await open((started) => {
+      started.apply({
+        kind: 'openSession',
+        nodeId: 'ingest-1',
+        ttlMs: 30_000,
+        uploadDeadlineMs: 60_000,
+        coversEarlier: false,
+      });
+      const incarnation = started.create('sessions', 2);
+      started.delete('sessions');
+      started.leader.sessions.askBarrier(started.apply({ kind: 'beginDrain', incarnation }).stream!);
+      started.apply(create('shop'));
+      const { stream } = started.apply(markDeleted('shop', { gracePeriodMs: 7 * 86_400_000 }));
+      started.leader.cluster.nextPurge = { stream, streamCount: 2 };
+    });
+    await shows('.figures', /Destroyed nextsessions .*Then comes shop, which can be undeleted/);
+  });
+
   it('shows holds, purges that wait for approval, and receipts', async () => {
     await open(guarded);
     await shows('#holds tr', /audit.*<b>Case 17<\/b>.*alice/s);

@@ -575,7 +575,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 12m
         exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonStoreNotReady", severity="warning", job="logs"}
+          - labels: ALERTS{alertstate="firing", alertname="SextonStoreNotReady", severity="critical", job="logs"}
             value: 1
       - expr: ALERTS{alertstate="firing"}
         eval_time: 11m
@@ -610,7 +610,35 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 2m
         exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonPurgesPausedAfterRestore", severity="warning", job="logs"}
+          - labels: ALERTS{alertstate="firing", alertname="SextonPurgesPausedAfterRestore", severity="critical", job="logs"}
+            value: 1
+  - name: a recovery is not finished
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="recovery_unfinished", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonRecoveryUnfinished", severity="warning", job="logs"}
+            value: 1
+  - name: no gateway reports
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="gateway_gone", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonHelperOrGatewayGone", severity="critical", kind="gateway_gone", job="logs"}
             value: 1
   - name: purges are stopped because members differ
     interval: 1m

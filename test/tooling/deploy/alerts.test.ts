@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
+import { alarmAdvice, ALARMS } from '../../../src/shared/alarm-table.js';
 import { readYaml, root } from './deploy-files.js';
 import { refusedCommands } from './documented-commands.js';
 import { exportedSeries, type Series } from './exported-metrics.js';
@@ -51,12 +51,15 @@ describe(file, () => {
     ).toEqual([]);
   });
 
-  it('has an alert for every alarm of `sexton status`', () => {
-    const covered = alerts
-      .flatMap(({ expr }) => namesIn(expr).selectors)
-      .filter(({ metric }) => metric === 'sexton_alarms')
-      .flatMap(({ matchers }) => matchers.flatMap(({ label, values }) => (label === 'kind' ? values : [])));
-    expect(ALARM_KINDS.filter((kind) => !covered.includes(kind.toLowerCase()))).toEqual([]);
+  it('has one alert for every alarm, with the severity of the table', () => {
+    const covered = alerts.flatMap(({ expr, labels }) =>
+      namesIn(expr)
+        .selectors.filter(({ metric }) => metric === 'sexton_alarms')
+        .flatMap(({ matchers }) => matchers.flatMap(({ label, values }) => (label === 'kind' ? values : [])))
+        .map((kind) => `${kind} ${labels.severity}`),
+    );
+    const table = Object.entries(ALARMS).map(([kind, { severity }]) => `${kind.toLowerCase()} ${severity}`);
+    expect(covered.toSorted()).toEqual(table.toSorted());
   });
 
   it('has a severity, a summary on one line and a description for each alert', () => {
@@ -66,7 +69,9 @@ describe(file, () => {
       expect(annotations.summary, alert).toMatch(/^\S.{20,140}$/);
       expect(annotations.description, alert).toMatch(/^\S.+\.$/);
     }
-    expect(new Set(alerts.map(({ alert }) => alert)).size).toBe(alerts.length);
+    expect(new Set(alerts.map(({ alert, labels }) => `${alert} ${labels.severity}`)).size).toBe(
+      alerts.length,
+    );
   });
 
   it('recommends only commands that the program accepts', async () => {
@@ -74,6 +79,15 @@ describe(file, () => {
       await refusedCommands(alerts.map(({ annotations }) => annotations.description).join('\n')),
     ).toEqual([]);
   });
+});
+
+it('the table of alarms recommends only commands that the program accepts', async () => {
+  const commands = Object.entries(ALARMS).flatMap(([kind, { next }]) => [
+    next,
+    ...(alarmAdvice(kind, 1).match(/(?<=')sexton [^']+/g) ?? []),
+  ]);
+  const runnable = [...new Set(commands)].filter((command) => !command.endsWith('--help'));
+  expect(await refusedCommands(runnable.map((command) => `\`${command}\``).join('\n'))).toEqual([]);
 });
 
 describe(scenarioFile, () => {

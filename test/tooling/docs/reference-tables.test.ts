@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
-import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
+import { ALARMS } from '../../../src/shared/alarm-table.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { readText, readUnit } from '../deploy/deploy-files.js';
 
@@ -28,9 +28,13 @@ it('docs/operating/troubleshooting.md has every exit status, and says whether sy
   );
 });
 
-it('the manual has one entry for each alarm', () => {
+it('the manual has one entry for each alarm, with the severity of the table', () => {
   const entries = ['docs/operating/troubleshooting.md', 'docs/parseable/alarms.md']
-    .flatMap((page) => /^## Alarms\n([^]*?)^## /m.exec(readText(page))?.[1]?.match(/^\|[^|]+/gm) ?? [])
-    .flatMap((cell) => cell.match(/[A-Z_]{4,}/g) ?? []);
-  expect(entries.toSorted()).toEqual(ALARM_KINDS.toSorted());
+    .flatMap((page) => /^## Alarms\n([^]*?)^## /m.exec(readText(page))?.[1]?.match(/^\|.*/gm) ?? [])
+    .map((row) => row.split(' | '))
+    .flatMap(([kinds = '', severity]) =>
+      (kinds.match(/[A-Z_]{4,}/g) ?? []).map((kind) => `${kind} ${severity}`),
+    );
+  const table = Object.entries(ALARMS).map(([kind, { severity }]) => `${kind} ${severity}`);
+  expect(entries.toSorted()).toEqual(table.toSorted());
 });

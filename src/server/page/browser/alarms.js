@@ -4,76 +4,30 @@ import { h, prose } from './elements.js';
 
 /** @import { AlarmRow, StatusDocument } from '../status-document.js' */
 
-/** @type {Readonly<Record<import('../../../node/api/alarm.js').AlarmKind | 'NO_LEADER', string>>} */
-const ALARM_TITLES = {
-  NO_LEADER: 'This node gets no answer from a leader.',
-  COMMITTED_ENTRIES_LOST: 'Committed changes may be lost.',
-  DIGEST_MISMATCH: 'The members disagree about the catalog.',
-  TIME_UNKNOWN: 'The cluster has no reliable time.',
-  NO_FAULT_TOLERANCE: 'The cluster cannot lose another member.',
-  MEMBER_UNREACHABLE: 'A member does not answer the leader.',
-  MEMBERS_DISCONNECTED: 'Two members have lost their connection.',
-  DISK_NEARLY_FULL: "A member's disk is nearly full.",
-  STORAGE_NOT_READY: 'Nothing is purged, because the object store is not ready.',
-  FOREIGN_MARKER: "Nothing is purged, because the bucket's marker is not this cluster's.",
-  PURGES_PAUSED_AFTER_RESTORE: 'Purges and writers wait, because the catalog may be outdated.',
-  PURGES_AWAIT_APPROVAL: 'Deletes wait for approval.',
-  GRACE_PERIOD_RAISED: 'Somebody asked for less than the minimum grace period.',
-  GRACE_PERIOD_SHORT: 'Data will be destroyed sooner than usual.',
-  PURGE_BLOCKED: 'Deleted data cannot be purged.',
-  PURGES_STOPPED: 'Nothing is purged.',
-  COMMITTED_TIME_AHEAD: "The cluster's time is ahead of its clocks.",
-  CLOCK_OFFSET: 'A clock is wrong.',
-  INGEST_NODE_DOWN: 'An ingest node or a query node cannot be used.',
-  HELPER_GONE: 'The helper does not report.',
-  GATEWAY_GONE: 'No gateway reports.',
-  PURGE_OVERDUE: 'A purge takes longer than it should.',
-  BACKUP_OVERDUE: 'Scheduled backups do not complete.',
-  MEMBER_WITHOUT_STORE: 'A member cannot use the object store.',
-  EVENTS_REFUSED: 'A stream may have been deleted by mistake.',
-  CLIENTS_STILL_SENDING: 'Deleted streams still receive events.',
-  STREAM_REBORN: 'A purged stream has data again.',
-  STREAMS_DAMAGED: 'Streams are damaged.',
-  RESIDUE_FOUND: 'The bucket has residue.',
-  SCAN_FAILING: 'Scans of the bucket do not complete.',
-  INSECURE: 'A member is not protected.',
-  CERTIFICATE_INVALID: 'A certificate is not valid.',
-  CERTIFICATE_EXPIRING: 'A certificate expires soon.',
-  FILE_REFUSED: 'A member has refused a changed file.',
-  ISSUER_UNREACHABLE: 'The keys of a token issuer cannot be fetched.',
-  ACCESS_LOG_FAILED: 'The access log cannot be written.',
-};
-
-/** Somebody should look now: data or the service are at risk. */
-const SERIOUS = new Set([
-  'NO_LEADER',
-  'COMMITTED_ENTRIES_LOST',
-  'DIGEST_MISMATCH',
-  'TIME_UNKNOWN',
-  'NO_FAULT_TOLERANCE',
-  'DISK_NEARLY_FULL',
-  'STORAGE_NOT_READY',
-  'FOREIGN_MARKER',
-  'EVENTS_REFUSED',
-]);
-
 /** The table of members has more about these. */
 const ABOUT_MEMBERS = new Set(['NO_LEADER', 'MEMBER_UNREACHABLE', 'DISK_NEARLY_FULL']);
 
-/** The serious ones come first. @param {StatusDocument} status @returns {readonly AlarmRow[]} */
+/** The worst ones come first. @param {StatusDocument} status @returns {readonly AlarmRow[]} */
 export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
-  const sorted = alarms.toSorted((a, b) => Number(SERIOUS.has(b.kind)) - Number(SERIOUS.has(a.kind)));
-  if (leaderProblem === '') return sorted;
+  if (leaderProblem === '') return alarms;
   return [
-    { kind: 'NO_LEADER', memberId: 0, message: leaderProblem, raiseTimeMs: leaderProblemTimeMs },
+    {
+      kind: 'NO_LEADER',
+      severity: 'critical',
+      title: 'This node gets no answer from a leader.',
+      advice: 'start the nodes that do not answer, and check the network between them',
+      memberId: 0,
+      message: leaderProblem,
+      raiseTimeMs: leaderProblemTimeMs,
+    },
     // The last leader's warning of one more failure may have come true.
-    ...sorted.filter(({ kind }) => kind !== 'NO_FAULT_TOLERANCE'),
+    ...alarms.filter(({ kind }) => kind !== 'NO_FAULT_TOLERANCE'),
   ];
 }
 
 /** The colour of the worst alarm. @param {readonly AlarmRow[]} alarms */
 export function severityOf(alarms) {
-  if (alarms.some(({ kind }) => SERIOUS.has(kind))) return 'serious';
+  if (alarms.some(({ severity }) => severity === 'critical')) return 'serious';
   return alarms.length > 0 ? 'warning' : 'well';
 }
 
@@ -102,15 +56,14 @@ export function stopText(stopMessage) {
 
 /** @param {AlarmRow} alarm @param {number} nowMs */
 function banner(alarm, nowMs) {
-  const { kind, memberId, message, raiseTimeMs } = alarm;
-  /** A newer leader may know more kinds. @type {Partial<Record<string, string>>} */
-  const titles = ALARM_TITLES;
+  const { kind, severity, title, advice, memberId, message, raiseTimeMs } = alarm;
   return h(
     'li',
     { key: `${kind} ${memberId} ${message}`, class: severityOf([alarm]) },
-    h('strong', {}, titles[kind] ?? 'The cluster reports a problem.'),
+    h('strong', {}, title),
     ' ',
     prose(detailsOf(alarm)),
+    severity === 'critical' && [' ', prose(advice)],
     raiseTimeMs > 0 &&
       h('time', { title: exactTime(raiseTimeMs) }, ` Noticed ${duration(nowMs - raiseTimeMs)} ago.`),
     ABOUT_MEMBERS.has(kind) && [' ', h('a', { href: '#members' }, 'See the members.')],
@@ -124,7 +77,7 @@ function detailsOf({ kind, memberId, message }) {
       // The leader may be at work on the other side of a broken link.
       return `${message.replace(/^no leader is known: /, '')}. While the cluster has no leader, no stream is created, deleted or purged`;
     case 'NO_FAULT_TOLERANCE':
-      return 'One more failure stops all creates, deletes and purges. Start the members that are down';
+      return 'One more failure stops all creates, deletes and purges';
     case 'DISK_NEARLY_FULL':
       return `On member ${memberId}, ${message}`;
     case 'STREAMS_DAMAGED':

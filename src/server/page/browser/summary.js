@@ -9,6 +9,9 @@ import { isOld } from './storage.js';
 
 /** @typedef {{ value: Child, look?: string, sentences: Child[] }} Figure */
 
+/** The phases of a purge whose grace period is over, and that nothing has stopped. */
+const UNDER_WAY = new Set(['DRAINING', 'QUEUED', 'RUNNING', 'VERIFYING', 'RETRYING']);
+
 /** The head above the sign-in form. It reports nothing: a missing token is not a fault. */
 export function plainHeader() {
   return h('header', { key: 'header', class: 'top' }, h('h1', {}, 'Sexton'));
@@ -113,6 +116,8 @@ function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
   }
   if (leader.streams.DELETED + leader.streams.PURGING === 0)
     return { value: 'Nothing', sentences: ['No stream waits for a purge.'] };
+  const underWay = underWayFigure(leader, timeMs);
+  if (underWay !== undefined) return underWay;
   if (next?.stream === null)
     return { value: 'Nothing', sentences: ['Every deleted stream is held, paused or waits for approval.'] };
   if (next !== null) {
@@ -140,6 +145,29 @@ function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
       };
 }
 
+/** A purge that is under way comes first, but must not hide the stream that can still be saved. @param {LeaderPart} leader @param {number} nowMs @returns {Figure | undefined} */
+function underWayFigure(leader, nowMs) {
+  const { rows, hasMore, next } = leader.purges;
+  const [first, ...others] = rows.filter(({ phase }) => UNDER_WAY.has(phase));
+  if (first === undefined) return undefined;
+  const { value, sentences } = purgeFigure({ ...first, purgeAfterMs: null }, leader, nowMs);
+  const leftMs = (next?.stream?.purgeAfterMs ?? 0) - nowMs;
+  return {
+    value,
+    sentences: [
+      ...sentences,
+      others.length > 0 &&
+        `${hasMore ? 'At least ' : ''}${counted(others.length, 'other purge is', 'other purges are')} under way.`,
+      leftMs > 0 &&
+        next?.stream && [
+          'Then comes ',
+          streamLink(next.stream),
+          `, which can be undeleted for another ${duration(leftMs)}.`,
+        ],
+    ],
+  };
+}
+
 /** When, how much, and on whose order. @param {NextPurgeRow} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
 function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
   const { purgeAfterMs, deletedBy, incarnation } = stream;
@@ -154,8 +182,6 @@ function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
     : row?.phase === 'BLOCKED'
       ? 'Its purge is blocked.'
       : 'Its grace period is over.';
-  // The leader names the stream that can still be saved, also while others are being destroyed.
-  const running = rows.filter((each) => each.phase === 'RUNNING' && each !== row).length;
   return {
     value: streamLink(stream),
     sentences: [
@@ -163,7 +189,6 @@ function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
       row?.willFree && `Its purge frees about ${bytes(row.willFree.bytes)}.`,
       deletedBy !== '' && `It was deleted by ${deletedBy}.`,
       stopMessage !== '' && 'At present no purge runs.',
-      running > 0 && `${counted(running, 'other stream is', 'other streams are')} being purged now.`,
     ],
   };
 }

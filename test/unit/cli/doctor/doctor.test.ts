@@ -204,10 +204,17 @@ describe('a deployment', () => {
           alarms: [
             { kind: 'INSECURE', memberId: 1, message: 'open', raiseTimeMs: 1 },
             { kind: 'PURGE_BLOCKED', memberId: 0, message: 'stuck', raiseTimeMs: 1 },
+            { kind: 'UNKNOWN', memberId: 0, message: 'new', raiseTimeMs: 1 },
+            { kind: 'GATEWAY_GONE', memberId: 0, message: 'silent', raiseTimeMs: 1 },
           ],
         },
       },
-      ['error: PURGE_BLOCKED: stuck', 'warning: INSECURE: open'],
+      [
+        'error: GATEWAY_GONE: silent',
+        'error: UNKNOWN: new',
+        'warning: PURGE_BLOCKED: stuck',
+        'warning: INSECURE: open',
+      ],
     ],
   ])('%s', (_name, look, expected) => {
     expect(judge(look)).toEqual(expected.map((text): unknown => expect.stringContaining(text)));

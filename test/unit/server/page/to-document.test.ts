@@ -13,21 +13,31 @@ const alarm = (kind: 'DISK_NEARLY_FULL' | 'INSECURE' | 'PURGE_BLOCKED', memberId
 const withAlarms = (...alarms: Alarm__Output[]): GetNodeStatusResponse__Output =>
   ({ alarms }) as Partial<GetNodeStatusResponse__Output> as GetNodeStatusResponse__Output;
 
-it('shows the alarms of the leader first, then those that only a member knows, each once', () => {
+it('shows the alarms of the leader and of the members once each, the worst first', () => {
   const status = { alarms: [alarm('PURGE_BLOCKED'), alarm('INSECURE', 1)] };
   const leader = { status } as Partial<LeaderAnswer> as LeaderAnswer;
   const members = [withAlarms(alarm('INSECURE', 1)), undefined, withAlarms(alarm('DISK_NEARLY_FULL', 3))];
   const { alarms, alarmsOmitted } = toAlarms(leader, members);
-  expect(alarms.map(({ kind, memberId }) => [kind, memberId])).toEqual([
-    ['PURGE_BLOCKED', 0],
-    ['INSECURE', 1],
-    ['DISK_NEARLY_FULL', 3],
+  expect(alarms).toMatchObject([
+    {
+      kind: 'DISK_NEARLY_FULL',
+      memberId: 3,
+      severity: 'critical',
+      title: "A member's disk is nearly full.",
+      advice: 'free space on the disk of member 3, or it will stop',
+    },
+    { kind: 'PURGE_BLOCKED', memberId: 0, severity: 'warning' },
+    { kind: 'INSECURE', memberId: 1, severity: 'info' },
   ]);
   expect(alarmsOmitted).toBe(0);
 });
 
 it('has a limit, and counts what it omits', () => {
   const members = Array.from({ length: 130 }, (_, at) => withAlarms(alarm('INSECURE', at + 1)));
-  const { alarms, alarmsOmitted } = toAlarms(undefined, members);
-  expect([alarms.length, alarmsOmitted]).toEqual([100, 30]);
+  const { alarms, alarmsOmitted } = toAlarms(undefined, [
+    ...members,
+    withAlarms(alarm('DISK_NEARLY_FULL', 3)),
+  ]);
+  expect([alarms.length, alarmsOmitted]).toEqual([100, 31]);
+  expect(alarms[0]?.kind).toBe('DISK_NEARLY_FULL');
 });

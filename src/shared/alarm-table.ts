@@ -1,0 +1,329 @@
+/**
+ * How serious each alarm is, and what helps. `status`, `doctor` and the status page read this table, and tests hold the Prometheus
+ * alerts and the manual against it. The alarm's own message has the details.
+ */
+
+/**
+ * critical: ingestion, writes or the bucket have failed or are about to, or data is at risk.
+ * warning: something does not recover without help.
+ * info: it can wait, or may be a choice.
+ */
+const SEVERITIES = ['critical', 'warning', 'info'] as const;
+export type AlarmSeverity = (typeof SEVERITIES)[number];
+
+interface AlarmDescription {
+  readonly severity: AlarmSeverity;
+  /** What is wrong, as one sentence that is true for every cause. */
+  readonly title: string;
+  /** What to do. `member` is the subject of the alarm, such as "member 2". */
+  readonly advice: (member: string) => string;
+  /** The command to begin with. */
+  readonly next: `${'sexton' | 'df' | 'timedatectl'} ${string}`;
+  /** The message may name streams or principals, and is therefore hidden from a caller who is limited to some streams. */
+  readonly mayNameStreams: boolean;
+}
+
+const MEMBERS = 'sexton member list';
+const PURGES = 'sexton purge list';
+const SESSIONS = 'sexton session list';
+const DELETED = 'sexton stream list --state deleted';
+const CHECK_CLOCK = 'timedatectl status';
+const RECOVERY_GUIDE = 'docs/operating/backup.md#an-outdated-catalog';
+
+// The advice is to undelete by name, because --deleted-by would also bring back everything that the principal has deleted on purpose.
+const UNDELETE = "run 'sexton stream undelete NAME' for each stream that was deleted by mistake";
+
+/** Alarms of the same severity are shown in this order. */
+export const ALARMS = {
+  COMMITTED_ENTRIES_LOST: {
+    severity: 'critical',
+    title: 'Committed changes may be lost.',
+    advice: (member) =>
+      `keep the data directory of ${member}, do not replace it, leave purges paused, and follow ${RECOVERY_GUIDE}`,
+    next: PURGES,
+    mayNameStreams: false,
+  },
+  DIGEST_MISMATCH: {
+    severity: 'critical',
+    title: 'The members disagree about the catalog.',
+    advice: (member) => `copy the data directory of ${member}, then let it rejoin as a new member`,
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
+  TIME_UNKNOWN: {
+    severity: 'critical',
+    title: 'The cluster has no reliable time.',
+    advice: () => 'correct the wrong clock, or start another member',
+    next: CHECK_CLOCK,
+    mayNameStreams: false,
+  },
+  NO_FAULT_TOLERANCE: {
+    severity: 'critical',
+    title: 'The cluster cannot lose another member.',
+    advice: () => 'start the members that are down',
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
+  DISK_NEARLY_FULL: {
+    severity: 'critical',
+    title: "A member's disk is nearly full.",
+    advice: (member) => `free space on the disk of ${member}, or it will stop`,
+    next: 'df -h DATA_DIR',
+    mayNameStreams: false,
+  },
+  CERTIFICATE_INVALID: {
+    severity: 'critical',
+    title: 'A certificate is not valid.',
+    advice: (member) => `replace the certificate files of ${member}`,
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  STORAGE_NOT_READY: {
+    severity: 'critical',
+    title: 'Nothing is purged, because the object store is not ready.',
+    advice: () =>
+      "check the object store and the leader's credentials for it; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
+    next: 'sexton status',
+    mayNameStreams: false,
+  },
+  FOREIGN_MARKER: {
+    severity: 'critical',
+    title: "Nothing is purged, because the bucket's marker is not this cluster's.",
+    advice: () => 'check that --object-store names the right bucket',
+    next: 'sexton status',
+    mayNameStreams: false,
+  },
+  PURGES_PAUSED_AFTER_RESTORE: {
+    severity: 'critical',
+    title: 'Purges and writers wait, because the catalog may be outdated.',
+    advice: () =>
+      `restore a newer backup if the alarm names one; otherwise adopt the lost streams with 'sexton adopt --all', then admit the writers with 'sexton purge resume --all' (${RECOVERY_GUIDE})`,
+    next: 'sexton stream list --all',
+    mayNameStreams: false,
+  },
+  PURGES_AWAIT_APPROVAL: {
+    severity: 'critical',
+    title: 'Deletes wait for approval.',
+    advice: () => `${UNDELETE}, and have an admin run 'sexton purge approve NAME' for the others`,
+    next: 'sexton stream list --awaits-approval',
+    mayNameStreams: true,
+  },
+  GRACE_PERIOD_SHORT: {
+    severity: 'critical',
+    title: 'Data will be destroyed sooner than usual.',
+    advice: () => UNDELETE,
+    next: DELETED,
+    mayNameStreams: true,
+  },
+  EVENTS_REFUSED: {
+    severity: 'critical',
+    title: 'A stream may have been deleted by mistake.',
+    advice: () => `${UNDELETE}, and stop the clients of the others`,
+    next: DELETED,
+    mayNameStreams: true,
+  },
+  GATEWAY_GONE: {
+    severity: 'critical',
+    title: 'No gateway reports.',
+    advice: () => 'start the gateway, or see its log',
+    next: SESSIONS,
+    mayNameStreams: true,
+  },
+  MEMBER_UNREACHABLE: {
+    severity: 'warning',
+    title: 'A member does not answer the leader.',
+    advice: (member) => `start the node of ${member}, or repair its network`,
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
+  MEMBERS_DISCONNECTED: {
+    severity: 'warning',
+    title: 'Two members have lost their connection.',
+    advice: () => 'check the network between the two members',
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
+  FILE_REFUSED: {
+    severity: 'warning',
+    title: 'A member has refused a changed file.',
+    advice: (member) => `correct the file that ${member} has refused`,
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  ACCESS_LOG_FAILED: {
+    severity: 'warning',
+    title: 'The access log cannot be written.',
+    advice: (member) => `let ${member} write the file in its --access-log`,
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  RECOVERY_UNFINISHED: {
+    severity: 'warning',
+    title: 'The catalog has gone back in time, and earlier deletes are paused.',
+    advice: () =>
+      `repeat the lost undeletes, holds, pauses and policy changes, then run 'sexton purge finish-recovery', which without --yes only shows what is left (${RECOVERY_GUIDE})`,
+    next: DELETED,
+    mayNameStreams: true,
+  },
+  GRACE_PERIOD_RAISED: {
+    severity: 'warning',
+    title: 'Somebody asked for less than the minimum grace period.',
+    advice: () => UNDELETE,
+    next: DELETED,
+    mayNameStreams: true,
+  },
+  PURGE_BLOCKED: {
+    severity: 'warning',
+    title: 'Deleted data cannot be purged.',
+    advice: () => `follow the advice in the alarm, or remove the cause and run 'sexton purge retry NAME'`,
+    next: 'sexton purge list --phase BLOCKED',
+    mayNameStreams: true,
+  },
+  PURGES_STOPPED: {
+    severity: 'warning',
+    title: 'Nothing is purged.',
+    advice: () =>
+      `read the reason in the alarm, or in the line 'purges' of 'sexton status'; only if purges may continue, run 'sexton purge resume --all'`,
+    next: PURGES,
+    mayNameStreams: false,
+  },
+  STREAMS_DAMAGED: {
+    severity: 'warning',
+    title: 'Streams are damaged.',
+    advice: () => `repair the streams, then run 'sexton usage --scan'`,
+    next: 'sexton check',
+    mayNameStreams: true,
+  },
+  COMMITTED_TIME_AHEAD: {
+    severity: 'warning',
+    title: "The cluster's time is ahead of its clocks.",
+    advice: () => 'check time synchronisation on all members',
+    next: CHECK_CLOCK,
+    mayNameStreams: false,
+  },
+  CLOCK_OFFSET: {
+    severity: 'warning',
+    title: 'A clock is wrong.',
+    advice: (member) => `check time synchronisation on ${member} and on the leader`,
+    next: CHECK_CLOCK,
+    mayNameStreams: false,
+  },
+  CERTIFICATE_EXPIRING: {
+    severity: 'warning',
+    title: 'A certificate expires soon.',
+    advice: (member) => `renew the certificate that the alarm of ${member} names`,
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  ISSUER_UNREACHABLE: {
+    severity: 'warning',
+    title: 'The keys of a token issuer cannot be fetched.',
+    advice: (member) => `check the issuer of JWTs, and the network from ${member} to it`,
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  INGEST_NODE_DOWN: {
+    severity: 'warning',
+    title: 'An ingest node or a query node cannot be used.',
+    advice: () => 'correct what the alarm says about the node; the alarm then ends by itself',
+    next: SESSIONS,
+    mayNameStreams: true,
+  },
+  HELPER_GONE: {
+    severity: 'warning',
+    title: 'The helper does not report.',
+    advice: () =>
+      `start the helper with all nodes; if a node was removed for good, run 'sexton parseable release URL'`,
+    next: SESSIONS,
+    mayNameStreams: true,
+  },
+  PURGE_OVERDUE: {
+    severity: 'warning',
+    title: 'A purge takes longer than it should.',
+    advice: () => 'remove the cause that the alarm names, unless it says that the wait ends by itself',
+    next: 'sexton status',
+    mayNameStreams: true,
+  },
+  BACKUP_OVERDUE: {
+    severity: 'warning',
+    title: 'Scheduled backups do not complete.',
+    advice: () =>
+      'check the place in --backup-to, its free space and its permissions; the leader retries within ten minutes',
+    next: 'sexton status',
+    mayNameStreams: true,
+  },
+  MEMBER_WITHOUT_STORE: {
+    severity: 'warning',
+    title: 'A member cannot use the object store.',
+    advice: (member) => `check the credentials of ${member} for the object store, and its network`,
+    next: 'sexton status',
+    mayNameStreams: false,
+  },
+  CLIENTS_STILL_SENDING: {
+    severity: 'warning',
+    title: 'Deleted streams still receive events.',
+    advice: () => 'stop the clients of deleted streams',
+    next: 'sexton purge list --phase DRAINING',
+    mayNameStreams: true,
+  },
+  SCAN_FAILING: {
+    severity: 'warning',
+    title: 'Scans of the bucket do not complete.',
+    advice: () => 'remove the cause, and scan again',
+    next: 'sexton usage --scan',
+    mayNameStreams: true,
+  },
+  STREAM_REBORN: {
+    severity: 'info',
+    title: 'A purged stream has data again.',
+    advice: () =>
+      'unless the stream is adopted already, do what the alarm says; then keep it, or stop its clients and delete it. The alarm ends within an hour of the adoption',
+    next: 'sexton purge list --phase DONE',
+    mayNameStreams: true,
+  },
+  RESIDUE_FOUND: {
+    severity: 'info',
+    title: 'The bucket has residue.',
+    advice: () => `have the residue purged, then run 'sexton usage --scan'`,
+    next: 'sexton audit',
+    mayNameStreams: true,
+  },
+  INSECURE: {
+    severity: 'info',
+    title: 'A member is not protected.',
+    advice: (member) => `start ${member} with TLS and an access file, and without --insecure`,
+    next: 'sexton serve --help',
+    mayNameStreams: false,
+  },
+} satisfies Readonly<Record<string, AlarmDescription>>;
+
+/** A kind that only a newer server knows. It may be serious, and its message may name anything. */
+const UNKNOWN_ALARM: AlarmDescription = {
+  severity: 'critical',
+  title: 'The cluster reports a problem.',
+  advice: () => 'a newer version of Sexton has advice for this alarm',
+  next: 'sexton --version',
+  mayNameStreams: true,
+};
+
+const BY_KIND: ReadonlyMap<string, AlarmDescription> = new Map(Object.entries(ALARMS));
+
+const WORST_FIRST: readonly AlarmDescription[] = SEVERITIES.flatMap((severity) =>
+  [...BY_KIND.values(), UNKNOWN_ALARM].filter((each) => each.severity === severity),
+);
+
+export function describeAlarm(kind: string): AlarmDescription {
+  return BY_KIND.get(kind) ?? UNKNOWN_ALARM;
+}
+
+/** Advice that names a member gets the id 0 only for the clock of the object store. */
+export function alarmAdvice(kind: string, memberId: number): string {
+  return describeAlarm(kind).advice(memberId === 0 ? 'the object store' : `member ${memberId}`);
+}
+
+export function worstFirst<Alarm extends { readonly kind: string }>(
+  alarms: readonly Alarm[],
+): readonly Alarm[] {
+  const rank = ({ kind }: Alarm): number => WORST_FIRST.indexOf(describeAlarm(kind));
+  return alarms.toSorted((a, b) => rank(a) - rank(b));
+}
