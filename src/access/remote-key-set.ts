@@ -8,6 +8,7 @@ import { errorText } from '../shared/error-text.js';
 import type { Logger } from '../shared/logger.js';
 import { withTimeLimit } from '../shared/time-limit.js';
 import { DAY_MS, MINUTE_MS } from '../shared/time-units.js';
+import { nameLookups } from '../shared/name-lookups.js';
 
 const FETCH_EVERY_MS = 5 * MINUTE_MS;
 /** Between two tries. Anybody can send a token with an unknown key, and must not make the node flood the issuer. */
@@ -86,7 +87,8 @@ export class RemoteKeySet {
     const before = this.#fetched;
     this.#timer?.cancel();
     try {
-      const late = (): Error => new Error(`no answer within ${FETCH_MS_MAX} ms`);
+      const late = (): Error =>
+        new Error(nameLookups.delayOf(new URL(this.#url).hostname) ?? `no answer within ${FETCH_MS_MAX} ms`);
       const limit = { clock, limitMs: FETCH_MS_MAX, error: late, signal };
       const text = await withTimeLimit(limit, (limited) => download(this.#url, limited));
       this.#fetched = { text, keys: keySetOf(text), atMs: clock.monotonicMs() };

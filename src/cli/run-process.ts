@@ -8,9 +8,11 @@ import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
 import { stopSignal } from './stop-signal.js';
+import { shareSocketLookups } from './socket-lookups.js';
 
 // Who runs the program cannot change its libraries. gRPC causes a warning for each TLS connection to an IP address.
 process.noDeprecation = true;
+shareSocketLookups();
 // An inspection makes much garbage, and V8 would let it take hundreds of MiB. Unlike the limits of the heap, these flags work after the start.
 if (process.argv[2] === 'inspect')
   setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');

@@ -15,6 +15,7 @@ import { createSecureContext, rootCertificates, type SecureContext } from 'node:
 import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { onAbort } from '../shared/abort.js';
+import { nameLookups } from '../shared/name-lookups.js';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -104,7 +105,7 @@ export class HttpCaller implements HttpPort {
       const agent = (isTls ? this.#https : this.#http)[method];
       const sent = (isTls ? https : http).request(url, { method, headers, agent });
       const timer = this.#clock.setTimer(withinMs, () =>
-        end(new HttpFailure(`no answer in ${timeoutMs} ms`)),
+        end(new HttpFailure(nameLookups.delayOf(url.hostname) ?? `no answer in ${timeoutMs} ms`)),
       );
       let hasAnswer = false;
       const settle = (): void => {

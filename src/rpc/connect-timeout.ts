@@ -5,9 +5,10 @@
  * occupy a channel for two minutes, and one that accepts and stays silent for ever. The old address of a moved pod does either.
  *
  * The library passes each resolved address to `net.connect` as its options. This resolver therefore adds a `signal` to the
- * addresses that the library's own DNS resolver finds. `test/unit/rpc/connect-timeout.test.ts` fails if that stops working.
+ * addresses that name-resolver.ts finds. `test/unit/rpc/connect-timeout.test.ts` fails if that stops working.
  */
 import { type ChannelInterface, type ChannelOptions, connectivityState, experimental } from '@grpc/grpc-js';
+import { resolverFor } from './name-resolver.js';
 
 /** Linux repeats a lost SYN after 1 s and after 3 s. */
 export const CONNECT_TIMEOUT_MS = 4_000;
@@ -32,8 +33,6 @@ export class ConnectAttempts {
       [OPTION]: this,
       // A shared connection would belong to the attempts of another channel, and inherit its backoff.
       'grpc.use_local_subchannel_pool': 1,
-      // The library's default is 30 s.
-      'grpc.dns_min_time_between_resolutions_ms': 1_000,
       'grpc.service_config_disable_resolution': 1,
     };
     return { target: `${SCHEME}:${address}`, options };
@@ -91,7 +90,7 @@ class TimeLimitedResolver implements experimental.Resolver {
       const value = found.value.map(({ addresses }) => ({ addresses: addresses.map(limited) }));
       return listener({ ok: true, value }, ...rest);
     };
-    this.#dns = experimental.createResolver({ scheme: 'dns', path: target.path }, onResolved, options);
+    this.#dns = resolverFor(target.path, onResolved, options);
   }
 
   updateResolution(): void {

@@ -19,6 +19,7 @@ import {
 import type { CertificateFiles } from './certificate-files.js';
 import { CONNECT_TIMEOUT_MS, ConnectAttempts } from './connect-timeout.js';
 import type { ClientConstructor } from './proto.js';
+import { hostOf } from '../shared/host-port.js';
 
 /** How both sides of a connection know each other. */
 export interface ConnectionSecurity {
@@ -67,7 +68,7 @@ export function openConnection<ClientType extends Client>(
 
 /** Undefined: the host is a name. */
 function ipOf(address: string): string | undefined {
-  const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+  const host = hostOf(address);
   return isIP(host) === 0 ? undefined : host;
 }
 

@@ -34,6 +34,7 @@ import { packageVersion } from '../shared/package-path.js';
 import { systemRandom } from '../shared/random.js';
 import { printable } from '../shared/text.js';
 import { HOUR_MS } from '../shared/time-units.js';
+import { nameLookups } from '../shared/name-lookups.js';
 import { openNodeStorage } from '../storage/directory/open-node-storage.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import { GrpcTransport } from '../transport/grpc-transport.js';
@@ -125,6 +126,7 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
     format: settings.logFormat,
     fields: { cluster: clusterId, member: memberId },
   });
+  nameLookups.logger = logger;
   const clusterClock = new ClusterClock(systemClock);
   const running = new RunningNode(settings, logger, clusterClock, hooks.backups);
   // The timers of the clock do not keep the process alive. Once the listeners are closed, Node would end the process with status 13

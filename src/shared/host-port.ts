@@ -7,6 +7,11 @@ export function isHostPort(text: string): boolean {
   return match !== null && Number(match[1]) <= PORT_MAX;
 }
 
+/** Without the port, and without the brackets of an IPv6 address. */
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+}
+
 /** Where others reach a listener. One that is bound to all addresses gets the host of `advertised`. */
 export function reachableAt(listener: string, advertised: string): string {
   const port = /^(?:0\.0\.0\.0|\[::\])?(:\d+)$/.exec(listener)?.[1];

@@ -22,6 +22,8 @@ export const LOG_EVENTS = {
   'peer.lost': 'the connection to a member broke',
   'peer.refused':
     'this node and another one refuse each other: wrong cluster, directory, version or certificate',
+  'lookup.failing': 'the lookup of `host` took 1 s or more, or failed; connections use `addresses`',
+  'lookup.ready': 'the lookup works again',
   'clock.wrong': 'the clock of a member differs from the others',
   'state.differs': 'the catalog of a member differs from that of the leader',
   'entries.lost':

@@ -3,6 +3,8 @@ import { setTimeout } from 'node:timers/promises';
 import type { LeaderStatus, NodeStatus, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
+import { hostOf } from '../../shared/host-port.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { clientCommand, type ClientFlags, reportError } from '../client-command.js';
 import { INTERVAL } from '../flags/common.js';
 import { switchFlag } from '../flags/flag.js';
@@ -50,6 +52,8 @@ export const statusCommand = clientCommand({
 });
 
 async function status(io: CliIo, flags: StatusFlags, client: SextonClient): Promise<number> {
+  // A slow lookup must not use up the short wait for a leader.
+  await nameLookups.prepare(client.endpoints.map(hostOf), flags.timeout);
   const reading = await read(flags, client);
   printAnswer(io, flags, asJson(reading), () => asText(io, reading));
   if (reading.leader !== undefined) return EXIT_STATUS.OK;

@@ -5,9 +5,12 @@ import { errorText } from '../../shared/error-text.js';
 import { systemAuthorities } from '../../shared/system-authorities.js';
 import { type NextCommand, quoted } from '../error-advice.js';
 import { DAY_MS } from '../../shared/time-units.js';
+import { hostOf } from '../../shared/host-port.js';
+import { FOR_SOCKETS, nameLookups } from '../../shared/name-lookups.js';
 import { type Finding, error, warning } from './finding.js';
 
 export const CONNECT_MS_MAX = 3_000;
+const LOOKUP_MS_MAX = 10_000;
 /** Authorities and operators need time to renew a certificate. */
 const EXPIRES_SOON_MS = 21 * DAY_MS;
 
@@ -25,9 +28,10 @@ export type CertificateLook =
   | { readonly kind: 'none' | 'unreachable'; readonly problem: string };
 
 /** `ca` contains the CA certificates (PEM) to trust. If it is undefined, the system's CA certificates are used. */
-export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Promise<CertificateLook> {
+export async function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Promise<CertificateLook> {
   const colon = endpoint.lastIndexOf(':');
-  const host = endpoint.slice(0, colon).replace(/^\[|\]$/g, '');
+  const host = hostOf(endpoint);
+  await nameLookups.prepare([host], LOOKUP_MS_MAX, FOR_SOCKETS);
   return new Promise((resolve) => {
     const socket = connect({
       host,
@@ -47,7 +51,9 @@ export function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Pro
     socket.once('connect', () => {
       kind = 'none';
     });
-    socket.setTimeout(CONNECT_MS_MAX, () => end({ kind, problem: 'no answer in time' }));
+    socket.setTimeout(CONNECT_MS_MAX, () =>
+      end({ kind, problem: nameLookups.delayOf(host) ?? 'no answer in time' }),
+    );
     socket.on('error', (cause) => end({ kind, problem: errorText(cause) }));
     socket.on('secureConnect', () => {
       const certificate = socket.getPeerCertificate(true);

@@ -4,6 +4,8 @@ import { SextonError } from '../../shared/errors.js';
 import { packageVersion } from '../../shared/package-path.js';
 import { parseCertificates } from '../../shared/pem-file.js';
 import { readUserFile } from '../../shared/user-file.js';
+import { hostOf } from '../../shared/host-port.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { quoted } from '../completion/command-tree.js';
 import type { NextCommand } from '../error-advice.js';
 import type { ReportStep } from '../terminal/steps.js';
@@ -29,6 +31,8 @@ export async function examineDeployment(
 ): Promise<DeploymentLook> {
   const call = { timeoutMs: Math.min(timeoutMs, CALL_MS_MAX) };
   const ask = async (endpoint: string, isNamed: boolean): Promise<NodeLook> => {
+    // A slow lookup must not use up the short wait for the node.
+    await nameLookups.prepare([hostOf(endpoint)], timeoutMs);
     try {
       return { endpoint, isNamed, status: await client.nodeStatus(endpoint, call), speaksTls: false };
     } catch (error) {

@@ -21,6 +21,8 @@ import type { WatchStreamsResponse__Output } from '../../generated/sexton/v1/Wat
 import type { Received } from '../../rpc/received.js';
 import type { Method as AnyMethod, ResponseOf, SentRequestOf } from '../../rpc/methods.js';
 import type { SextonError } from '../../shared/errors.js';
+import { hostOf } from '../../shared/host-port.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 
 /** Every call with one request and one answer. The excluded ones are streaming calls, with their own methods in a transport. */
 export type UnaryMethod = Exclude<
@@ -161,7 +163,8 @@ export class TransportError extends Error {
   readonly endpoint: string;
 
   constructor(kind: TransportFailure, endpoint: string, message: string, options?: ErrorOptions) {
-    super(`${endpoint}: ${message}`, options);
+    const lookup = kind === 'timeout' ? nameLookups.delayOf(hostOf(endpoint)) : undefined;
+    super(`${endpoint}: ${lookup ?? message}`, options);
     this.kind = kind;
     this.endpoint = endpoint;
   }

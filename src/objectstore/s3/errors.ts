@@ -5,6 +5,7 @@
  */
 import { unlessEmpty } from '../../shared/absent.js';
 import { errorText } from '../../shared/error-text.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
 import { TO_DELETE_WITH_CONDITION } from './permissions.js';
 import { childOf, childText, parseXml, XmlError, type XmlElement } from './xml.js';
@@ -236,7 +237,7 @@ export function findErrorElement(body: string): XmlElement | undefined {
 }
 
 /** An error of a socket, a name or a certificate. The request may have been applied. */
-export function networkError(error: unknown, doing: string, where: string): ObjectStoreError {
+export function networkError(error: unknown, doing: string, where: string, host = ''): ObjectStoreError {
   const code = (error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined) ?? '';
   const tls = /CERT|SELF_SIGNED|LEAF_SIGNATURE|ERR_TLS|ERR_SSL/.test(code);
   const hint = tls
@@ -245,7 +246,7 @@ export function networkError(error: unknown, doing: string, where: string): Obje
   return new ObjectStoreError(
     'TRANSIENT',
     unlessEmpty(code),
-    `${doing} at ${where}: ${errorText(error)}${hint}`,
+    `${doing} at ${where}: ${nameLookups.delayOf(host) ?? errorText(error)}${hint}`,
     {
       cause: error,
     },

@@ -29,10 +29,13 @@ export class S3LargeObjects implements LargeObjects {
   readonly #bucket: string;
   readonly #client: S3Client;
   readonly #where: string;
+  /** The host to which connections are opened. */
+  readonly #firstHost: string;
 
   constructor(config: S3Config) {
     const { bucket, endpoint } = config;
-    const { credentials } = openS3Account(config);
+    const { credentials, bucketUrl } = openS3Account(config);
+    this.#firstHost = new URL(config.proxy ?? bucketUrl).hostname;
     const { http: httpAgent, https: httpsAgent } = new KeptConnections(config);
     this.#config = config;
     this.#bucket = bucket;
@@ -123,7 +126,7 @@ export class S3LargeObjects implements LargeObjects {
       readonly $metadata?: { readonly httpStatusCode?: number; readonly requestId?: string };
     };
     const status = $metadata?.httpStatusCode ?? 0;
-    if (status === 0) return networkError(error, doing, this.#where);
+    if (status === 0) return networkError(error, doing, this.#where, this.#firstHost);
     return s3Error(
       { status, code: name, message, requestId: $metadata?.requestId ?? '', permission },
       doing,

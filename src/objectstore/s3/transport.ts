@@ -108,10 +108,13 @@ export class S3Transport {
   readonly #signer: SignatureV4;
   readonly #account: S3Account;
   readonly #bucketUrl: URL;
+  /** The host to which connections are opened. */
+  readonly #firstHost: string;
 
   constructor(config: S3Config, deps: S3TransportDeps) {
     this.#account = openS3Account(config);
     this.#bucketUrl = new URL(this.#account.bucketUrl);
+    this.#firstHost = new URL(config.proxy ?? this.#bucketUrl).hostname;
     this.#clock = deps.clock;
     this.time = new StoreTime(deps.clock);
     this.turns = new LoopTurns(deps.clock, deps.areWritesWaiting);
@@ -248,7 +251,7 @@ export class S3Transport {
           },
         );
       }
-      throw networkError(error, doing, this.where);
+      throw networkError(error, doing, this.where, this.#firstHost);
     } finally {
       deadline.cancel();
       forget();

@@ -7,6 +7,7 @@ import type { Readable } from 'node:stream';
 import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
 import type { NodeConnection } from './node-connections.js';
 import { lateBodyRefusal, type Refusal } from './refusal.js';
@@ -133,7 +134,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     // Parseable answers 503 while it shuts down, and while it is short of memory or CPU.
     if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
     else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
-    else this.#upstream.requestPassed(this.#sentAtMs);
+    else this.#upstream.requestPassed(this.#sentAtMs, this.#lastByteMs);
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
     // These answers never have a body, but undici treats one that states a length as incomplete.
@@ -211,8 +212,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else if (nowMs < quietUntilMs) {
       const waitMs = Math.ceil(Math.min(quietUntilMs, answerDueMs) - nowMs);
       this.#timer = clock.setTimer(waitMs, () => this.#watchTime());
-    } else if (isConnecting) this.#onBroken(`no connection within ${connectTimeoutMs} ms`);
-    else this.#timeOut(`no byte for ${idleTimeoutMs} ms`);
+    } else if (isConnecting) {
+      const lookup = nameLookups.delayOf(this.#upstream.address.hostname);
+      this.#onBroken(lookup ?? `no connection within ${connectTimeoutMs} ms`);
+    } else this.#timeOut(`no byte for ${idleTimeoutMs} ms`);
   }
 
   #timeOut(what: string): void {

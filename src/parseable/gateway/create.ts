@@ -26,6 +26,8 @@ import {
   type GatewaySettings,
 } from './options.js';
 import { aborted } from '../../shared/abort.js';
+import { hostOf } from '../../shared/host-port.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 
 export interface Gateway {
   /**
@@ -63,6 +65,7 @@ export interface GatewayStatus {
 /** Throws INVALID_ARGUMENT that names the flag. The caller must close the client. */
 export function createParseableGateway(client: SextonClient, settings: GatewaySettings, log: Log): Gateway {
   const logger = loggerOf(log);
+  nameLookups.logger = logger;
   const pools = poolsOf(settings, logger);
   const nodeId = nodeIdOf(settings);
   // An address that is not valid is refused now, and not after the wait for the catalog.
@@ -96,7 +99,8 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   );
   const caller = new Caller({ http, pool: pools.query, clock, logger, timeoutMs: settings.idleTimeoutMs });
   const isReady = (): boolean =>
-    (notReadyBecause(link.knowledge(), settings) ?? ingestOutage()) === undefined;
+    (notReadyBecause(link.knowledge(), settings) ?? pools.ingest.notReadyBecause(clock.monotonicMs())) ===
+    undefined;
   const metrics: GatewayMetrics = new GatewayMetrics(() => ({
     requestsInFlight: server.requestsInFlight,
     writesInFlight: link.writesInFlight,
@@ -128,6 +132,9 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       // The session outlives the listener: purges must wait for the last requests.
       const ending = new AbortController();
       const checks = { http: checkHttp, clock, timeoutMs: settings.connectTimeoutMs };
+      // Events need these addresses first. Those of all members must be known before a name server fails.
+      void pools.ingest.lookUp(0);
+      void nameLookups.prepare(client.endpoints.map(hostOf), 0);
       const following = Promise.all([link.run(ending.signal), checkNodes(pools, checks, ending.signal)]);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());

@@ -27,6 +27,8 @@ export interface ForwardOptions extends AttemptOptions {
   readonly expectsContinue: boolean;
 }
 
+const FIRST_LOOKUP_MS_MAX = 15_000;
+
 const UNREACHABLE: Refusal = {
   status: 502,
   reason: 'NODE_UNREACHABLE',
@@ -52,6 +54,11 @@ export class Forwarder {
     await Promise.resolve();
     const mustWait = body !== undefined && req.readableLength === 0 && !res.destroyed;
     const late = mustWait ? await this.#waitForBody(body, res, options) : undefined;
+    // The time limit for a connection is too short for a slow first lookup. The node keeps half of the time that is left.
+    if (late === undefined && options.pool.isCold) {
+      const leftMs = startMs + (options.totalTimeoutMs ?? Infinity) - settings.clock.monotonicMs();
+      await options.pool.lookUp(Math.min(FIRST_LOOKUP_MS_MAX, leftMs / 2));
+    }
     const tried: Upstream[] = [];
     // The client may have left while the gateway asked the catalog.
     while (late === undefined && !res.destroyed) {

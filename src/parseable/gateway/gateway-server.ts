@@ -37,7 +37,7 @@ import {
   type GatewaySettings,
   type Pools,
 } from './options.js';
-import { NO_INGEST_NODE, type Refusal, type RefusalReason } from './refusal.js';
+import type { Refusal, RefusalReason } from './refusal.js';
 import { maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
 
@@ -180,7 +180,7 @@ export class GatewayServer {
     const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
-      const outage = pools.ingest.outage(clock.monotonicMs()) === undefined ? undefined : NO_INGEST_NODE;
+      const outage = pools.ingest.notReadyBecause(clock.monotonicMs());
       const notReady = this.#isStopping
         ? 'the gateway is stopping'
         : (notReadyBecause(knowledge, settings) ?? outage);

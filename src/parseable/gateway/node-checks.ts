@@ -1,6 +1,7 @@
 /**
  * Asks the nodes once a second whether they are alive. Parseable's liveness page needs no credentials, and answers 503 from
- * the start of a shutdown. Because of these checks, no event has to be risked to find out whether a node is back.
+ * the start of a shutdown. Because of these checks, no event has to be risked to find out whether a node is back, and
+ * readiness rests on a recent answer even without traffic.
  */
 import { sleep, type Clock } from '../../shared/clock.js';
 import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from '../http-call.js';
@@ -22,12 +23,9 @@ export interface NodeCheckDeps {
 export async function checkNodes(pools: Pools, deps: NodeCheckDeps, signal: AbortSignal): Promise<void> {
   const loops = [...new Set([pools.ingest, pools.query])].flatMap(({ upstreams }) =>
     upstreams.map(async (upstream) => {
-      while (true) {
+      while (!signal.aborted) {
+        await check(upstream, deps, signal);
         await sleep(deps.clock, CHECK_EVERY_MS, signal);
-        if (signal.aborted) return;
-        // A node without an alternative gets all requests anyway. It is checked only after a failure.
-        const isSuspect = upstream.isDown || upstream.recentErrors(deps.clock.monotonicMs()) > 0;
-        if (upstreams.length > 1 || isSuspect) await check(upstream, deps, signal);
       }
     }),
   );

@@ -63,3 +63,5 @@ function retryAfterSeconds(waitMs: number): number {
 
 /** A reason on the page /sexton/readyz. Clients can read it, so it contains no addresses. */
 export const NO_INGEST_NODE = 'no Parseable node that takes events answers';
+/** The reason until the first checks have decided. */
+export const NO_ANSWER_YET = 'no Parseable node that takes events has answered yet';

@@ -12,8 +12,10 @@
  */
 import { rootCertificates } from 'node:tls';
 import type { Logger } from '../../shared/logger.js';
+import { FOR_SOCKETS, nameLookups } from '../../shared/name-lookups.js';
 import { parseNodeUrl } from '../node-address.js';
 import { NodeConnections } from './node-connections.js';
+import { NO_ANSWER_YET, NO_INGEST_NODE } from './refusal.js';
 
 const REST = { initialMs: 1_000, maxMs: 30_000 };
 /** One failed request marks a node as down until the next check. That alone is no outage. */
@@ -46,8 +48,10 @@ export class Upstream {
   inFlight = 0;
   readonly #logger: Logger | undefined;
   #isDown = false;
-  #outage = { sinceMs: Infinity, problem: '' };
+  readonly #outage = { sinceMs: Infinity, problem: '' };
   #failedAtMs = -Infinity;
+  #hasAnswered = false;
+  #servedAtMs = -Infinity;
   #rests = 0;
   #restsUntilMs = -Infinity;
   #errors = { weight: 0, atMs: -Infinity };
@@ -72,10 +76,16 @@ export class Upstream {
     return this.#isDown;
   }
 
-  /** Why the node has been down for several checks in a row. Undefined: it has not. */
+  /** Whether a check or a request has ever passed. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
+  /** Why the node has been down for several checks in a row. Undefined: it has not, or it is only slow and still serves requests. */
   outage(nowMs: number): string | undefined {
     const { sinceMs, problem } = this.#outage;
-    return this.#isDown && nowMs - sinceMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
+    const silentMs = nowMs - Math.max(sinceMs, this.#servedAtMs);
+    return this.#isDown && silentMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
   }
 
   /** 0: healthy, 1: resting, 2: down. */
@@ -102,7 +112,9 @@ export class Upstream {
   }
 
   /** A node that shuts down still answers the requests that it had begun. Only a request after the failure counts. */
-  requestPassed(sentAtMs: number): void {
+  requestPassed(sentAtMs: number, nowMs: number): void {
+    this.#hasAnswered = true;
+    this.#servedAtMs = nowMs;
     if (sentAtMs <= this.#failedAtMs) return;
     this.#errorsSinceMs = undefined;
     this.#rests = 0;
@@ -119,6 +131,7 @@ export class Upstream {
   }
 
   checkPassed(sentAtMs: number): void {
+    this.#hasAnswered = true;
     if (!this.#isDown || sentAtMs <= this.#failedAtMs) return;
     this.#isDown = false;
     this.#logger?.info({ event: 'parseable.node_up', node: this.url }, 'node answers again');
@@ -126,9 +139,10 @@ export class Upstream {
 
   checkFailed(problem: string, nowMs: number): void {
     this.#failedAtMs = nowMs;
+    this.#outage.problem = problem;
     if (this.#isDown) return;
     this.#isDown = true;
-    this.#outage = { sinceMs: nowMs, problem };
+    this.#outage.sinceMs = nowMs;
     this.connections.closeIdle();
     this.#logger?.warn({ event: 'parseable.node_down', node: this.url, problem }, 'node is down');
   }
@@ -164,6 +178,23 @@ export class UpstreamPool {
   outage(nowMs: number): string | undefined {
     const outages = this.upstreams.map((upstream) => upstream.outage(nowMs));
     return outages.includes(undefined) ? undefined : outages.join(', ');
+  }
+
+  /** For /sexton/readyz. Undefined: a node has answered recently. */
+  notReadyBecause(nowMs: number): string | undefined {
+    if (this.upstreams.some((each) => each.hasAnswered && each.outage(nowMs) === undefined)) return undefined;
+    return this.outage(nowMs) === undefined ? NO_ANSWER_YET : NO_INGEST_NODE;
+  }
+
+  /** No node has answered since the start, and their addresses may still be unknown. */
+  get isCold(): boolean {
+    return !this.upstreams.some((each) => each.hasAnswered);
+  }
+
+  /** Waits at most `waitMs` for the address of any node. */
+  lookUp(waitMs: number): Promise<void> {
+    const hosts = this.upstreams.map(({ address }) => address.hostname);
+    return nameLookups.prepare(hosts, waitMs, FOR_SOCKETS);
   }
 
   close(): void {

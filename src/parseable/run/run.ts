@@ -37,6 +37,7 @@ import {
 import { awaitFree, clusterAt, listenError, requireFree } from './ports.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
 import { type PartName, Supervisor } from './supervisor.js';
+import { NO_ANSWER_YET } from '../gateway/refusal.js';
 
 export interface RunSettings {
   readonly deployment: Deployment;
@@ -341,7 +342,8 @@ async function awaitGateway(
       );
       if (answer.text === 'ok') return undefined;
       // Parseable may be down for long, and the helper must start meanwhile.
-      if (answer.isNotReady || systemClock.monotonicMs() >= untilMs) return answer;
+      const isDecided = answer.isNotReady && !answer.text.endsWith(NO_ANSWER_YET);
+      if (isDecided || systemClock.monotonicMs() >= untilMs) return answer;
     }
   } finally {
     caller.close();

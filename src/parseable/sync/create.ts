@@ -2,6 +2,8 @@
 import type { SextonClient } from '../../client/index.js';
 import { systemClock } from '../../shared/clock.js';
 import { systemRandom } from '../../shared/random.js';
+import { hostOf } from '../../shared/host-port.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { ClientSessions } from './client-sessions.js';
 import { HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
@@ -20,6 +22,10 @@ export function createParseableSync(
   log: Log,
 ): ParseableSync {
   const { sessionTtlMs: ttlMs, uploadDeadlineMs, ca } = settings;
+  const logger = loggerOf(log);
+  nameLookups.logger = logger;
+  // The addresses of all members must be known before a name server fails.
+  void nameLookups.prepare(client.endpoints.map(hostOf), 0);
   return new ParseableSync(settings, {
     client,
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
@@ -27,6 +33,6 @@ export function createParseableSync(
     openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),
     clock: systemClock,
     random: systemRandom,
-    logger: loggerOf(log),
+    logger,
   });
 }

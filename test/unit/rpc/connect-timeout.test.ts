@@ -61,6 +61,21 @@ it('the name is resolved again after the timeout', async () => {
   await expect.poll(() => lookup.mock.calls.length).toBeGreaterThan(1);
 });
 
+it('a call whose lookup fails was never sent, and a later call finds the node', async () => {
+  const [node] = await startNodes(1);
+  cleanUp.push(() => node!.stop());
+  vi.spyOn(dns, 'lookup')
+    .mockRejectedValueOnce(new Error('getaddrinfo EAI_AGAIN'))
+    .mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never);
+  const client = connect(node!.address.replace('127.0.0.1', 'late.invalid'), 60_000);
+  const failure = async () => fromCallError(await call(client), { readOnly: false });
+  expect(await failure()).toMatchObject({
+    reason: 'UNREACHABLE',
+    rawMessage: 'Name resolution failed: getaddrinfo EAI_AGAIN',
+  });
+  await expect.poll(failure).toMatchObject({ reason: 'UNIMPLEMENTED' });
+});
+
 it('closing the channel closes a socket that is still connecting', async () => {
   const { port, accepted } = await silentServer();
   const client = connect(`127.0.0.1:${port}`, 3_600_000);

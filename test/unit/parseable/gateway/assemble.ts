@@ -73,6 +73,8 @@ export async function assembleGateway(
   const warnings: LogFields[] = [];
   const logger = { ...silentLogger, warn: (fields: LogFields) => void warnings.push(fields) };
   const pools = poolsOf(all, logger);
+  // In place of the first liveness check.
+  for (const upstream of pools.ingest.upstreams) upstream.checkPassed(0);
   const http = new HttpCaller({ clock: systemClock });
   const link = new CatalogLink(
     {

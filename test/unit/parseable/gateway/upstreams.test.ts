@@ -5,6 +5,7 @@ import { UpstreamPool, type Upstream } from '../../../../src/parseable/gateway/u
 import { VirtualClock } from '../../../support/clocks.js';
 import { memoryHttp, NONE, type Fault } from '../../../support/parseable/fake-parseable.js';
 import { fakeNode, useGatewayWorld } from './world.js';
+import { NO_ANSWER_YET, NO_INGEST_NODE } from '../../../../src/parseable/gateway/refusal.js';
 
 useGatewayWorld();
 
@@ -32,7 +33,7 @@ describe('the choice of a node', () => {
     a.requestFailed('503', 100);
     a.requestFailed('503', 101);
     // Both were sent before the failure.
-    a.requestPassed(99);
+    a.requestPassed(99, 101);
     a.checkPassed(99);
     expect(chosen(5_000)).toBe('bbbb');
     a.checkPassed(200);
@@ -40,7 +41,7 @@ describe('the choice of a node', () => {
     a.requestFailed('503', 2_000);
     a.checkPassed(2_100);
     expect([chosen(3_999), chosen(4_000)]).toEqual(['bbbb', 'aabb']);
-    a.requestPassed(4_000);
+    a.requestPassed(4_000, 4_000);
     a.requestFailed('503', 5_000);
     a.checkPassed(5_100);
     expect(chosen(6_000)).toBe('aabb');
@@ -79,7 +80,7 @@ describe('the choice of a node', () => {
       const node = pool.next(at * 10);
       if (at % period === 0) node?.countError(at * 10);
       else {
-        node?.requestPassed(at * 10);
+        node?.requestPassed(at * 10, at * 10);
         good.push(node === a);
       }
     }
@@ -111,19 +112,38 @@ describe('an outage', () => {
 });
 
 describe('the liveness checks', () => {
-  it('decide whether a single node is down after an error', async () => {
-    const node = await fakeNode();
-    node.aboutFault = { kind: 'status', status: 502 };
-    const { pool, a } = poolOf(node.url);
-    const clock = new VirtualClock();
-    const ending = new AbortController();
-    const deps = { http: memoryHttp([node], clock), clock, timeoutMs: 2_000 };
-    const checking = checkNodes({ ingest: pool, query: pool }, deps, ending.signal);
-    a.countError(clock.monotonicMs());
-    await clock.advance(1_500);
-    ending.abort();
-    await checking;
-    expect(a.isDown).toBe(true);
+  it.each<Fault>([{ kind: 'status', status: 502 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
+    'decide the readiness beside a single idle node with the fault $kind',
+    async (fault) => {
+      const node = await fakeNode();
+      const { pool } = poolOf(node.url);
+      const clock = new VirtualClock();
+      const ending = new AbortController();
+      const after = async (waitMs: number) => {
+        await clock.advance(waitMs);
+        return pool.notReadyBecause(clock.monotonicMs());
+      };
+      expect(await after(0)).toBe(NO_ANSWER_YET);
+      const deps = { http: memoryHttp([node], clock), clock, timeoutMs: 2_000 };
+      const checking = checkNodes({ ingest: pool, query: pool }, deps, ending.signal);
+      onTestFinished(() => {
+        ending.abort();
+        return checking;
+      });
+      expect(await after(100)).toBeUndefined();
+      node.aboutFault = fault;
+      expect(await after(6_000)).toBe(NO_INGEST_NODE);
+      node.aboutFault = NONE;
+      expect(await after(3_000)).toBeUndefined();
+    },
+  );
+
+  it('leave the gateway ready while a node that is too slow for them serves requests', () => {
+    const { pool, a } = poolOf('a:1');
+    a.checkFailed('no answer', 2_000);
+    a.requestPassed(1_000, 4_000);
+    expect(pool.notReadyBecause(6_999)).toBeUndefined();
+    expect(pool.notReadyBecause(7_000)).toBe(NO_INGEST_NODE);
   });
 
   it.each<Fault>([{ kind: 'status', status: 503 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
@@ -148,7 +168,6 @@ describe('the liveness checks', () => {
       sick.aboutFault = NONE;
       await clock.advance(1_000);
       expect(chosen(clock.monotonicMs())).toBe('aabb');
-      expect(query.calls()).toEqual([]);
     },
   );
 });

@@ -1,0 +1,116 @@
+/**
+ * Looks up host names so that a slow name server stops nothing that already works.
+ *
+ * - Every new connection asks the system's resolver. While that answers promptly, no old address is ever used.
+ * - Callers with the same question share one lookup. Node runs only two lookups at once, on the threads that also serve the disk,
+ *   and cannot cancel one. Lookups of abandoned connections would pile up without end.
+ * - If the resolver is slow or fails, the last known addresses are used. The answer that the name does not exist removes them.
+ */
+import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
+import { isIP } from 'node:net';
+import { systemClock, type Clock } from './clock.js';
+import { errorText } from './error-text.js';
+import { silentLogger, type Logger } from './logger.js';
+
+/** How long a lookup may delay a connection whose address is known. */
+const PATIENCE_MS = 250;
+const SLOW_MS = 1_000;
+const NAMES_MAX = 4_096;
+
+/** What `net.connect` asks. gRPC asks without hints. */
+export const FOR_SOCKETS: LookupOptions = { hints: dns.ADDRCONFIG };
+
+type Addresses = readonly LookupAddress[];
+export type SystemLookup = (host: string, options: LookupOptions) => Promise<Addresses>;
+
+interface Name {
+  readonly host: string;
+  known?: Addresses | undefined;
+  /** What callers get until the running lookup ends. */
+  pending?: Promise<Addresses> | undefined;
+  isTroubled: boolean;
+}
+
+export class NameLookups {
+  /** Gets a line when the lookups of a name become slow or fail, and when they recover. */
+  logger: Logger = silentLogger;
+  readonly #system: SystemLookup;
+  readonly #clock: Clock;
+  /** By question, the least recently used first. */
+  readonly #names = new Map<string, Name>();
+
+  constructor(system: SystemLookup, clock: Clock) {
+    this.#system = system;
+    this.#clock = clock;
+  }
+
+  /** Without a known address, this takes as long as the system's resolver, and rejects with its error. */
+  addressesOf(host: string, options: LookupOptions = {}): Promise<Addresses> {
+    if (isIP(host) !== 0) return Promise.resolve([{ address: host, family: isIP(host) }]);
+    const key = [host, options.family ?? 0, options.hints ?? 0, options.order].join(' ');
+    const name = this.#names.get(key) ?? { host, isTroubled: false };
+    this.#names.delete(key);
+    this.#names.set(key, name);
+    const [oldest = key] = this.#names.keys();
+    if (this.#names.size > NAMES_MAX) this.#names.delete(oldest);
+    if (name.pending === undefined) {
+      const lookup = this.#lookUp(name, options).finally(() => (name.pending = undefined));
+      name.pending = name.known === undefined ? lookup : this.#within(PATIENCE_MS, lookup, name.known);
+    }
+    return name.pending;
+  }
+
+  /**
+   * Looks up all hosts before they are needed. Resolves when one has an address, when all have failed, or after `waitMs`.
+   * It never rejects, because the connection that follows reports the failure.
+   */
+  async prepare(hosts: readonly string[], waitMs: number, options: LookupOptions = {}): Promise<void> {
+    const first = Promise.any(hosts.map((host) => this.addressesOf(host, options)));
+    await Promise.allSettled([this.#within(waitMs, first, [])]);
+  }
+
+  /** For the message of a timeout. Undefined: connections to this host do not wait for its lookup. */
+  delayOf(host: string): string | undefined {
+    for (const name of this.#names.values())
+      if (name.host === host && name.known === undefined && name.pending !== undefined)
+        return `the lookup of the name ${host} has no answer yet`;
+    return undefined;
+  }
+
+  async #lookUp(name: Name, options: LookupOptions): Promise<Addresses> {
+    const startMs = this.#clock.monotonicMs();
+    try {
+      name.known = await this.#system(name.host, options);
+      const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
+      this.#report(name, tookMs < SLOW_MS ? undefined : `it took ${tookMs} ms`);
+    } catch (error) {
+      // The old address of a removed name may belong to another machine by now.
+      if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') name.known = undefined;
+      this.#report(name, errorText(error));
+      if (name.known === undefined) throw error;
+    }
+    return name.known;
+  }
+
+  #report(name: Name, problem: string | undefined): void {
+    if (name.isTroubled === (problem !== undefined)) return;
+    name.isTroubled = !name.isTroubled;
+    const fields = { host: name.host, addresses: name.known?.map(({ address }) => address) ?? [] };
+    if (name.isTroubled)
+      this.logger.warn({ event: 'lookup.failing', ...fields, problem }, 'a name lookup is slow or fails');
+    else this.logger.info({ event: 'lookup.ready', ...fields }, 'a name lookup works again');
+  }
+
+  #within(waitMs: number, lookup: Promise<Addresses>, otherwise: Addresses): Promise<Addresses> {
+    return new Promise((resolve, reject) => {
+      const timer = this.#clock.setTimer(waitMs, () => resolve(otherwise));
+      lookup.finally(() => timer.cancel()).then(resolve, reject);
+    });
+  }
+}
+
+/** One for the process, like the threads on which lookups run. */
+export const nameLookups = new NameLookups(
+  (host, options) => dns.promises.lookup(host, { ...options, all: true }),
+  systemClock,
+);
