@@ -9,12 +9,14 @@ import {
 import type { TokenCredential } from '@azure/identity';
 import { abortable, onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
+import { nameLookups } from '../../shared/name-lookups.js';
 import { checkKey } from '../limits.js';
 import { ObjectStoreError, type CallOptions } from '../object-store.js';
 import { LoopTurns } from '../pacing/loop-turns.js';
 import { StoreTime } from '../store-time.js';
 import type { AzureConfig } from './config.js';
 import { azureError } from './errors.js';
+import { proxyRemedy } from './proxy.js';
 
 const DEADLINE_MS = 60_000;
 /** A server may close a kept connection without notice. A request that fails so soon for that reason is sent once more. */
@@ -97,15 +99,7 @@ export class AzureAccount {
     signal.throwIfAborted();
     const stop = new AbortController();
     const forget = onAbort(signal, () => stop.abort(signal.reason));
-    const timer = this.clock.setTimer(DEADLINE_MS, () =>
-      stop.abort(
-        new ObjectStoreError(
-          'TRANSIENT',
-          'Timeout',
-          `${this.what(doing)}: no answer within ${DEADLINE_MS} ms`,
-        ),
-      ),
-    );
+    const timer = this.clock.setTimer(DEADLINE_MS, () => stop.abort(this.#timeout(doing)));
     const sentMs = this.clock.monotonicMs();
     try {
       const sendOnce = (): Promise<T> => abortable(send({ abortSignal: stop.signal }), stop.signal);
@@ -122,10 +116,18 @@ export class AzureAccount {
       stop.signal.throwIfAborted();
       const { response } = error as { readonly response?: RawResponse };
       if (response !== undefined) this.time.answered(response.headers.get('date'), sentMs);
-      throw azureError(error, this.what(doing));
+      throw azureError(error, this.what(doing), proxyRemedy(this.config.endpoint));
     } finally {
       timer.cancel();
       forget();
     }
+  }
+
+  #timeout(doing: string): ObjectStoreError {
+    const { endpoint } = this.config;
+    const problem = nameLookups.delayOf(new URL(endpoint).hostname) ?? `no answer within ${DEADLINE_MS} ms`;
+    return new ObjectStoreError('TRANSIENT', 'Timeout', `${this.what(doing)}: ${problem}`, {
+      remedy: proxyRemedy(endpoint),
+    });
   }
 }

@@ -63,8 +63,11 @@ export function refusalError({ status, code, message }: Refusal, what: string): 
   return new ObjectStoreError(kind, code === '' ? undefined : code, problem, { remedy });
 }
 
-/** The SDK's errors hold the request with its signature, and therefore do not become the cause. */
-export function azureError(error: unknown, what: string): ObjectStoreError {
+/**
+ * The SDK's errors hold the request with its signature, and therefore do not become the cause. `proxyRemedy`: the advice for a
+ * failure that a proxy may have caused, if one is in use.
+ */
+export function azureError(error: unknown, what: string, proxyRemedy?: string): ObjectStoreError {
   if (error instanceof ObjectStoreError) return error;
   const {
     name = '',
@@ -80,8 +83,12 @@ export function azureError(error: unknown, what: string): ObjectStoreError {
   const message = errorText(error);
   if (/Authentication|Credential/.test(name)) return tokenError(name, message, what);
   if (statusCode === undefined)
-    return new ObjectStoreError('TRANSIENT', code, `${what}: ${summary(message)}`);
-  return refusalError({ status: statusCode, code: details?.errorCode ?? code ?? '', message }, what);
+    return new ObjectStoreError('TRANSIENT', code, `${what}: ${summary(message)}`, { remedy: proxyRemedy });
+  const refused = refusalError({ status: statusCode, code: details?.errorCode ?? code ?? '', message }, what);
+  // Azure names each of its own refusals. PARSE_ERROR is the SDK's code for a page that it cannot read.
+  const isFromAzure = refused.code !== undefined && refused.code !== 'PARSE_ERROR';
+  if (isFromAzure || proxyRemedy === undefined) return refused;
+  return new ObjectStoreError(refused.kind, refused.code, refused.problem, { remedy: proxyRemedy });
 }
 
 /** Only a refusal by Microsoft Entra ID is final. The SDK reports an outage in the same way as a machine without an identity. */
@@ -93,7 +100,7 @@ function tokenError(name: string, message: string, what: string): ObjectStoreErr
     });
   return new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', problem, {
     remedy:
-      'unless Microsoft Entra ID or the metadata service has an outage, set P_AZR_ACCESS_KEY, ' +
+      'unless Microsoft Entra ID or the metadata service has an outage, or a proxy from the environment blocks it, set P_AZR_ACCESS_KEY, ' +
       'or give Sexton a service principal, a workload identity or a managed identity',
   });
 }

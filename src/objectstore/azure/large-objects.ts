@@ -8,6 +8,7 @@ import { ObjectStoreError } from '../object-store.js';
 import { blobOf, describe, openService } from './account.js';
 import type { AzureConfig } from './config.js';
 import { azureError, isBlobAbsent } from './errors.js';
+import { proxyRemedy } from './proxy.js';
 
 /** A blob has at most 50,000 blocks, and therefore 390 GiB. */
 const BLOCK_BYTES = 8 * 1024 * 1024;
@@ -19,10 +20,12 @@ const SILENCE_MS_MAX = 300_000;
 export class AzureLargeObjects implements LargeObjects {
   readonly #container: ContainerClient;
   readonly #where: string;
+  readonly #proxyRemedy: string | undefined;
 
   private constructor(container: ContainerClient, where: string) {
     this.#container = container;
     this.#where = where;
+    this.#proxyRemedy = proxyRemedy(container.url);
   }
 
   static async open(config: AzureConfig): Promise<AzureLargeObjects> {
@@ -45,7 +48,7 @@ export class AzureLargeObjects implements LargeObjects {
           watch.abort();
         }
       },
-      toStoreError: (error) => azureError(error, `writing ${key} to ${this.#where}`),
+      toStoreError: (error) => azureError(error, `writing ${key} to ${this.#where}`, this.#proxyRemedy),
       onProgress: () => watch.progress(),
     });
   }
@@ -62,7 +65,7 @@ export class AzureLargeObjects implements LargeObjects {
         yield bytes as Buffer;
       }
     } catch (cause) {
-      const error = azureError(cause, `reading ${key} from ${this.#where}`);
+      const error = azureError(cause, `reading ${key} from ${this.#where}`, this.#proxyRemedy);
       if (!isBlobAbsent(error)) throw error;
       const { accountName, containerName } = this.#container;
       const prefix = quoted(key.slice(0, key.lastIndexOf('/') + 1));
@@ -79,7 +82,7 @@ export class AzureLargeObjects implements LargeObjects {
       const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
       for await (const { name } of this.#container.listBlobsFlat({ prefix, abortSignal })) yield name;
     } catch (error) {
-      throw azureError(error, `listing ${prefix} in ${this.#where}`);
+      throw azureError(error, `listing ${prefix} in ${this.#where}`, this.#proxyRemedy);
     }
   }
 
@@ -88,7 +91,7 @@ export class AzureLargeObjects implements LargeObjects {
       const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
       await blobOf(this.#container, key).deleteIfExists({ deleteSnapshots: 'include', abortSignal });
     } catch (error) {
-      throw azureError(error, `deleting ${key} from ${this.#where}`);
+      throw azureError(error, `deleting ${key} from ${this.#where}`, this.#proxyRemedy);
     }
   }
 
