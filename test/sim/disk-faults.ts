@@ -8,6 +8,8 @@ export interface DiskFaults {
   /** For a batch without sync, which is only written to the page cache. */
   writeMs: number;
   syncMs: number;
+  /** Added to every sync, as on overloaded shared storage. */
+  syncDelayMs: number;
   /** For each operation: the whole disk stalls for up to `stallMaxMs`. */
   stallProbability: number;
   stallMaxMs: number;
@@ -24,6 +26,7 @@ export function healthyDisk(): DiskFaults {
     readMs: 0.05,
     writeMs: 0.1,
     syncMs: 1,
+    syncDelayMs: 0,
     stallProbability: 0,
     stallMaxMs: 5_000,
     isFull: false,

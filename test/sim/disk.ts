@@ -213,7 +213,7 @@ export class SimulatedDisk {
   }
 
   drawMs(kind: 'read' | 'write' | 'sync'): number {
-    return this.random.latencyMs(this.faults[`${kind}Ms`]);
+    return this.random.latencyMs(this.faults[`${kind}Ms`]) + (kind === 'sync' ? this.faults.syncDelayMs : 0);
   }
 
   /** Throws an error if the current faults affect this write. */

@@ -29,6 +29,7 @@ import { SextonError } from '../../src/shared/errors.js';
 import { FatalError, asFatal } from '../../src/shared/fatal.js';
 import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
 import type { NodeStorage } from '../../src/storage/node-storage.js';
+import type { StorageSizes } from '../../src/storage/sizes.js';
 import type { PeerItem } from '../../src/transport/transport.js';
 import type { Listener } from './client-transport.js';
 import { drawSizes } from './disk-sizes.js';
@@ -110,6 +111,8 @@ export class Machine implements ObservedMachine {
   durableBeforeWipe: LogMirror | undefined;
   #process: Process | undefined;
   #incarnations = 0;
+  /** Replace the sizes that each process draws. */
+  fixedSizes: Partial<StorageSizes> = {};
   /** Set if the process has ended by itself, until the next start. */
   ending: Ending | undefined;
 
@@ -297,6 +300,7 @@ export class Machine implements ObservedMachine {
         logger,
         makeDirectoryId: () => hex(deps.random, 32),
         ...drawSizes(deps.random.fork(`storage ${incarnation}`)),
+        ...this.fixedSizes,
       },
     );
     process.storage = storage;

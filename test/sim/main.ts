@@ -11,6 +11,7 @@
  *   npm run sim -- --seeds 1000 --gateway       each with Parseable's gateway and its callers
  *   npm run sim -- --seeds 1000 --scenes        each a short story about the last look before a purge
  *   npm run sim -- --seeds 1000 --absences      each a purge during which a helper, a node or the leader is away
+ *   npm run sim -- --seeds 1000 --disks         each a story about disks that are slow or hang
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { MUTANTS } from './mutants/index.js';
@@ -33,6 +34,7 @@ interface Flags {
   readonly gateway?: boolean;
   readonly scenes?: boolean;
   readonly absences?: boolean;
+  readonly disks?: boolean;
 }
 
 const program = new Command('sim')
@@ -54,6 +56,7 @@ const program = new Command('sim')
   .option('--gateway', "run only worlds with Parseable's gateway and its callers")
   .option('--scenes', 'run only short stories about the last look before a purge')
   .option('--absences', 'run only purges during which a helper, a node or the leader is away')
+  .option('--disks', 'run only stories about disks that are slow or hang')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -97,6 +100,7 @@ async function main(): Promise<number> {
     ...(flags.gateway === undefined ? {} : { gateway: flags.gateway }),
     ...(flags.scenes === undefined ? {} : { scenes: flags.scenes }),
     ...(flags.absences === undefined ? {} : { absences: flags.absences }),
+    ...(flags.disks === undefined ? {} : { disks: flags.disks }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

@@ -10,6 +10,7 @@ export function failureText(
     gateway,
     scenes,
     absences,
+    disks,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
@@ -17,10 +18,11 @@ export function failureText(
     readonly gateway?: boolean;
     readonly scenes?: boolean;
     readonly absences?: boolean;
+    readonly disks?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({ scenes, absences, gateway, guarded }).find(
+  const special = Object.entries({ scenes, disks, absences, gateway, guarded }).find(
     ([, isChosen]) => isChosen === true,
   );
   const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;

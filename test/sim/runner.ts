@@ -26,6 +26,8 @@ export interface RunOptions {
   readonly scenes?: boolean;
   /** Whether all worlds are about absences (`absences/world.ts`). Default: the seed decides, unless another kind is given. */
   readonly absences?: boolean;
+  /** Whether all worlds are stories about slow disks (`slow-disks/world.ts`). Default: none is. */
+  readonly disks?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -60,6 +62,7 @@ export class Simulator {
       gateway,
       scenes,
       absences,
+      disks,
       switchedOn,
       ended,
     }: RunOptions,
@@ -71,7 +74,7 @@ export class Simulator {
       const { done, value } = left.next();
       return done === true
         ? undefined
-        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, switchedOn };
+        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, disks, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

@@ -10,6 +10,7 @@ import { GuardedWorld } from './guards/world.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
 import { playScene } from './scenes/world.js';
+import { playSlowDisks } from './slow-disks/world.js';
 import { simulate, type RunResult } from './world.js';
 
 export interface WorkerAnswer {
@@ -33,6 +34,8 @@ export interface WorkerRequest {
   readonly scenes?: boolean | undefined;
   /** Whether it is a world about absences. Undefined: the seed decides, unless another kind is given. */
   readonly absences?: boolean | undefined;
+  /** Whether it is a story about slow disks. */
+  readonly disks?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -68,7 +71,9 @@ function runWorld({
   gateway,
   scenes,
   absences,
+  disks,
 }: WorkerRequest): Promise<RunResult> {
+  if (disks === true) return playSlowDisks(seed, { trace });
   if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();
   if (absences ?? (parseable === undefined && guarded === undefined && isAbsenceSeed(seed)))

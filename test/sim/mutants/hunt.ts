@@ -112,12 +112,14 @@ async function cheapestCatch(
 
 const worldsOf = (
   mutant: Mutant,
-): SimulatorOptions & Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences'> => ({
+): SimulatorOptions &
+  Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks'> => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
   guarded: mutant.inGuardedWorlds ?? false,
   gateway: mutant.inGatewayWorlds ?? false,
   scenes: mutant.inScenes ?? false,
+  disks: mutant.onSlowDisks ?? false,
   absences: mutant.inAbsences ?? false,
 });
 

@@ -20,6 +20,8 @@ export interface Mutant {
   readonly inScenes?: true;
   /** All worlds of the search are about absences (`absences/world.ts`). Absent: none of them is. */
   readonly inAbsences?: true;
+  /** All worlds of the search are stories about slow disks (`slow-disks/world.ts`). Absent: none of them is. */
+  readonly onSlowDisks?: true;
 }
 
 export interface Edit {
