@@ -30,10 +30,11 @@ import { ApplyPacer } from './driver/apply-pacer.js';
 import { Driver } from './driver/driver.js';
 import { EntryTraces } from './driver/entry-traces.js';
 import { FirstElection } from './driver/first-election.js';
+import { LaggingLeader } from './driver/lagging-leader.js';
 import { LatencyWindow, compactionPoint, LogWriter } from './driver/log-writer.js';
 import { Proposals } from './driver/proposals.js';
 import { Reads } from './driver/reads.js';
-import { Ticker, hasFasterDisk } from './driver/ticker.js';
+import { Ticker } from './driver/ticker.js';
 import { ClusterUidAssigner } from './leader/cluster-uid-assigner.js';
 import { type LeadershipDeps, LeadershipServices } from './leader/leadership.js';
 import { MemberServices, type MemberServicesDeps } from './membership/member-services.js';
@@ -41,7 +42,9 @@ import { StaleAddresses } from './membership/stale-addresses.js';
 import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
 import { LostEntries, PAUSE_ALL_PURGES } from './monitoring/lost-entries.js';
+import { MemberDisks } from './monitoring/member-disks.js';
 import { PeerReports } from './monitoring/peer-reports.js';
+import { CatchUps } from './snapshots/catch-ups.js';
 import { SnapshotReceiver } from './snapshots/receiver.js';
 import { SnapshotSender } from './snapshots/sender.js';
 import { ClockHandover } from './time/clock-handover.js';
@@ -99,12 +102,14 @@ export interface EngineParts {
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
   readonly reports: PeerReports;
+  readonly disks: MemberDisks;
   readonly featureLevels: FeatureLevels;
   readonly digests: DigestMonitor;
   readonly lostEntries: LostEntries;
   readonly clockHandover: ClockHandover;
   readonly leadership: LeadershipServices;
   readonly uidAssigner: ClusterUidAssigner;
+  readonly catchUps: CatchUps;
   readonly snapshotSender: SnapshotSender;
   readonly snapshotReceiver: SnapshotReceiver;
 }
@@ -303,7 +308,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     clockOffsetAlarmMs,
     members: memberIds,
     featureLevel: () => featureLevels.acceptedLevel,
-    logWriteMs: () => writer.latestMs,
+    logWriteMs: () => writer.writeMs,
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
     storeProblem: deps.storeProblem,
@@ -313,6 +318,7 @@ function buildParts(deps: EngineDeps): EngineParts {
       if (proposals.hasBatch) driver.wake();
     },
   });
+  const disks = new MemberDisks({ memberId, members: memberIds, writer, reports, driver });
   clusterClock.committed(readSummary(storage.catalog).committedTimeMs);
   clusterClock.follow({ memberId, voters: voterIds, readings: reports });
   const clockHandover = new ClockHandover({
@@ -357,12 +363,16 @@ function buildParts(deps: EngineDeps): EngineParts {
   });
 
   // Snapshots, for followers that need entries which the leader's log no longer has.
+  const catchUps = new CatchUps({ clock, keepEntries: options.keepEntries, status: () => core.status() });
   const snapshotSender = new SnapshotSender({
     storage,
     transport,
     clock,
     logger,
-    sent: (to, index, ok) => driver.feed({ kind: 'snapshotSent', to, index, ok }),
+    sent: (to, index, ok) => {
+      if (ok) catchUps.begin(to, index);
+      driver.feed({ kind: 'snapshotSent', to, index, ok });
+    },
   });
   const snapshotReceiver = new SnapshotReceiver({
     core,
@@ -396,12 +406,14 @@ function buildParts(deps: EngineDeps): EngineParts {
     catalogReads,
     watches,
     reports,
+    disks,
     featureLevels,
     digests,
     lostEntries,
     clockHandover,
     leadership,
     uidAssigner,
+    catchUps,
     snapshotSender,
     snapshotReceiver,
   };
@@ -416,22 +428,19 @@ function stateDigest(storage: Pick<NodeStorage, 'appliedIndex' | 'catalog'>): St
 function buildTicker({ clock, options, logger, metrics, storage }: EngineDeps, parts: EngineParts): Ticker {
   const { core, driver, writer } = parts;
   const firstElection = new FirstElection(options, driver);
+  const laggingLeader = new LaggingLeader(core, writer);
   return new Ticker({
     clock,
     tickMs: options.tickMs,
     restTicks: restTicksOf(options),
     stallMs: electionTimeoutMs(options),
     logger,
-    diskInFlightMs: () => writer.inFlightMs,
-    hasFasterDisk: (diskMs) => {
-      const sinceMs = clock.monotonicMs() - diskMs;
-      return hasFasterDisk(diskMs, core.status(), (voter) => parts.reports.logWriteMsOf(voter, sinceMs));
-    },
+    diskLagMs: () => laggingLeader.measureMs(),
     isSettled: () => core.leader !== undefined && writer.inFlightMs === 0,
     isLeader: () => core.role === 'leader',
     tick: () => {
       storage.tick();
-      tick(parts);
+      tick(options, parts);
       if (options.campaignsAtStart) firstElection.tick();
     },
     stepDown: (cause) => driver.feed({ kind: 'stepDown', cause }),
@@ -444,10 +453,14 @@ function restTicksOf({ heartbeatTicks, electionTicks }: NodeOptions): number {
   return Math.max(1, Math.min(heartbeatTicks, Math.floor(electionTicks / 5)));
 }
 
-function tick(parts: EngineParts): void {
+function tick(options: NodeOptions, parts: EngineParts): void {
   parts.proposals.expire();
   parts.reads.expire();
-  parts.driver.feed({ kind: 'tick' });
+  // A member that waits for its disk could not store its vote. Its campaign would only interrupt the election of another.
+  const waitsForDisk = parts.writer.inFlightMs > electionTimeoutMs(options) / 2;
+  if (parts.core.leader !== undefined || !waitsForDisk) parts.driver.feed({ kind: 'tick' });
+  parts.disks.tick();
+  parts.catchUps.tick();
   parts.digests.tick();
   parts.lostEntries.tick();
   parts.membership.tick();
@@ -567,7 +580,7 @@ export function deliverAppliedBatch(
     options,
     startIndex: storage.log.start.index,
     appliedIndex: index,
-    pinnedIndex: parts.snapshotSender.pinnedIndex,
+    pinnedIndex: Math.min(parts.snapshotSender.pinnedIndex ?? index, parts.catchUps.pinnedIndex),
     configurationAt: (at) => parts.core.configurationAt(at),
   });
   if (upTo !== undefined) parts.writer.requestCompaction(upTo);

@@ -198,6 +198,9 @@ export class RaftCore {
       case 'peerUnreachable':
         this.#peerUnreachable(input.member);
         return DONE;
+      case 'disksStalled':
+        state.stalledMembers = input.members;
+        return DONE;
       case 'campaign':
         if (state.leader === undefined && role.kind !== 'candidate') campaign(state);
         return DONE;

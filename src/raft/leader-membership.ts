@@ -49,6 +49,7 @@ function whyNotReady(state: RaftState, role: LeaderRole, change: MembershipChang
  */
 export function promotionObstacle(state: RaftState, role: LeaderRole, id: MemberId): string | undefined {
   const { config, nowTick, log } = state;
+  if (state.stalledMembers.includes(id)) return `the disk of learner ${id} is stalled`;
   const peer = peerOf(role, id);
   const lag = log.lastIndex - (peer?.matchIndex ?? 0);
   if (peer?.kind !== 'replicate' || lag > config.promotionLagEntries) {
@@ -58,7 +59,7 @@ export function promotionObstacle(state: RaftState, role: LeaderRole, id: Member
 }
 
 /**
- * R28: the voters that answer must be a majority of the group after the change. Only members that have answered this
+ * R28: the voters that answer and can store must be a majority of the group after the change. Only members that have answered this
  * leader lately count. Check-quorum also counts those that a new leader has not heard yet; here that would let it
  * remove the only follower that is alive.
  */
@@ -67,10 +68,13 @@ function whyAtRisk(state: RaftState, role: LeaderRole, after: Configuration): St
   const { voters } = after;
   const heard = voters.filter(({ id }) => id === state.id || peerOf(role, id)?.isHeard(nowTick, config));
   const needed = quorumSize(voters.length);
-  if (heard.length >= needed) return undefined;
+  const stalled = heard.filter(({ id }) => state.stalledMembers.includes(id));
+  const working = heard.length - stalled.length;
+  if (working >= needed) return undefined;
+  const disks = stalled.map(({ id }) => `; the disk of member ${id} is stalled`).join('');
   return {
     kind: 'refused',
     reason: 'QUORUM_AT_RISK',
-    cause: `only ${heard.length} of the ${voters.length} voters after the change answer, ${needed} are needed`,
+    cause: `only ${working} of the ${voters.length} voters after the change work, ${needed} are needed${disks}`,
   };
 }

@@ -17,6 +17,9 @@ import type { Progress } from './progress.js';
 import { ForwardedReads, type LeaderReads, type ReadRequest } from './read-index.js';
 import type { Contradiction, LogIndex, MemberId, Role, Term } from './types.js';
 
+/** The longest election timeout is eight times the configured one. */
+const TIMEOUT_DOUBLINGS_MAX = 3;
+
 /** Follows a leader, or waits for one. A learner is a follower that is not a voter. */
 export interface FollowerRole {
   readonly kind: 'follower';
@@ -91,6 +94,8 @@ export class RaftState {
   votedFor: MemberId | undefined;
   role: RoleState;
   nowTick = 0;
+  /** The members that cannot store entries, as the driver last reported them (R28). */
+  stalledMembers: readonly MemberId[] = [];
   /** Set once and never cleared. This node then takes part in nothing (R20); see `contradiction.ts`. */
   contradiction: Contradiction | undefined;
   #commitIndex: LogIndex;
@@ -160,6 +165,16 @@ export class RaftState {
   }
 
   /**
+   * The timeout of a member that waits for the result of an election. An election needs two writes in a row (R3), and on slow disks
+   * each new term would interrupt the previous one. The wait therefore doubles with each term that has added nothing to the log.
+   */
+  #drawTimeoutForResult(): number {
+    const failedTerms = this.term - this.log.lastTerm - 1;
+    const doublings = Math.max(0, Math.min(failedTerms, TIMEOUT_DOUBLINGS_MAX));
+    return this.drawElectionTimeout() * 2 ** doublings;
+  }
+
+  /**
    * R6: whether this node believes that a leader is alive. Then it votes for no one else: a node that was cut off
    * must not depose a leader that all others still hear (thesis §4.2.3). A leader vouches for itself; if it has lost
    * its majority, check-quorum makes it step down (R9).
@@ -202,7 +217,7 @@ export class RaftState {
       kind,
       votes: new Map([[this.id, true]]),
       elapsedTicks: 0,
-      timeoutTicks: this.drawElectionTimeout(),
+      timeoutTicks: kind === 'candidate' ? this.#drawTimeoutForResult() : this.drawElectionTimeout(),
     };
     this.role = role;
     return role;
@@ -214,7 +229,7 @@ export class RaftState {
       leader,
       leaderUnreachable: false,
       elapsedTicks: 0,
-      timeoutTicks: this.drawElectionTimeout(),
+      timeoutTicks: leader === undefined ? this.#drawTimeoutForResult() : this.drawElectionTimeout(),
       reads: new ForwardedReads(this.config.maxPendingReads),
     };
   }

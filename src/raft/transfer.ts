@@ -9,11 +9,12 @@ import type { MemberId, StepOutcome } from './types.js';
 
 const DONE: StepOutcome = Object.freeze({ kind: 'done' });
 
-/** The recently active voter with the most complete log; the lowest id among equals. */
+/** The working voter with the most complete log; the lowest id among equals. */
 export function successor(state: RaftState, role: LeaderRole): Progress | undefined {
   let best: Progress | undefined;
   for (const peer of role.peers) {
     if (!peer.isVoter || !peer.isRecentlyActive(state.nowTick, state.config)) continue;
+    if (state.stalledMembers.includes(peer.id)) continue;
     if (best === undefined || peer.matchIndex > best.matchIndex) best = peer;
   }
   return best;
@@ -29,11 +30,13 @@ export function transferLeadership(
   const peer = target === undefined ? successor(state, role) : peerOf(role, target);
   if (peer === undefined) {
     return target === undefined
-      ? { kind: 'refused', reason: 'TRANSFER_FAILED', cause: 'no other voter answers' }
+      ? { kind: 'refused', reason: 'TRANSFER_FAILED', cause: 'no other voter answers and can store' }
       : { kind: 'refused', reason: 'MEMBER_NOT_FOUND', cause: `no member ${target}` };
   }
   if (!peer.isVoter)
     return { kind: 'refused', reason: 'NOT_A_VOTER', cause: `member ${target} is a learner` };
+  if (state.stalledMembers.includes(peer.id))
+    return { kind: 'refused', reason: 'TRANSFER_FAILED', cause: `the disk of member ${peer.id} is stalled` };
   if (role.transfer?.target === peer.id) return DONE;
   role.transfer = { target: peer.id, elapsedTicks: 0 };
   role.flushDue = true;

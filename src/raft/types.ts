@@ -269,6 +269,8 @@ export type Input =
    * not treat it as proof that the peer is dead.
    */
   | { readonly kind: 'peerUnreachable'; readonly member: MemberId }
+  /** Exactly these members cannot store entries now, although they may answer. A hint that only makes a leader refuse more (R28). */
+  | { readonly kind: 'disksStalled'; readonly members: readonly MemberId[] }
   /** A voter that knows no leader asks for pre-votes now, without waiting for its timeout. This disturbs no leader (R5, R6). */
   | { readonly kind: 'campaign' }
   /**

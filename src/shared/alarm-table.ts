@@ -60,7 +60,7 @@ export const ALARMS = {
   NO_FAULT_TOLERANCE: {
     severity: 'critical',
     title: 'The cluster cannot lose another member.',
-    advice: () => 'start the members that are down',
+    advice: () => 'start the members that are down, and repair stalled disks',
     next: MEMBERS,
     mayNameStreams: false,
   },
@@ -129,11 +129,27 @@ export const ALARMS = {
     next: SESSIONS,
     mayNameStreams: true,
   },
+  DISK_STALLED: {
+    severity: 'warning',
+    title: 'A member answers, but cannot write to its disk.',
+    advice: (member) =>
+      `repair the disk of ${member} or replace that member, and stop no other member until then`,
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
   MEMBER_UNREACHABLE: {
     severity: 'warning',
     title: 'A member does not answer the leader.',
     advice: (member) => `start the node of ${member}, or repair its network`,
     next: MEMBERS,
+    mayNameStreams: false,
+  },
+  DISK_SLOW: {
+    severity: 'warning',
+    title: "A member's disk is slow.",
+    advice: (member) =>
+      `find what else uses the disk of ${member}, or move its data directory to a faster disk`,
+    next: 'sexton status',
     mayNameStreams: false,
   },
   MEMBERS_DISCONNECTED: {

@@ -283,6 +283,12 @@ export class DurableNodeStorage implements NodeStorage {
     return this.#logLane.run(() => this.#append(batch));
   }
 
+  testWrite(): Promise<void> {
+    return this.#logLane.run(() =>
+      this.#appendRecord({ hardState: this.#hardState, truncateFrom: undefined, entries: [] }),
+    );
+  }
+
   async #append(batch: LogBatch): Promise<void> {
     const { truncateFrom, entries } = batch;
     const hardState = batch.hardState ?? this.#hardState;

@@ -143,6 +143,9 @@ export interface NodeStorage {
    */
   appendLog(batch: LogBatch): Promise<void>;
 
+  /** Writes and syncs a journal record that changes nothing, to show that the disk works. It may run beside any other call. */
+  testWrite(): Promise<void>;
+
   /**
    * Resolves when `catalog` shows the effects. They are durable later, many entries at once, always together with the applied
    * index (C4). What a crash takes is applied again from the log.

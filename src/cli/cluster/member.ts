@@ -146,12 +146,11 @@ const COLUMNS: readonly Column[] = [
 ];
 
 function memberTable(status: LeaderStatus, look: TableLook = {}): string {
-  const { members, leader } = status;
-  const rows = members.map((progress) => [
+  const rows = status.members.map((progress) => [
     String(progress.member.memberId),
     progress.member.address,
     progress.member.role.toLowerCase(),
-    memberState(progress, leader),
+    memberState(progress, status),
     String(progress.trailingEntries),
     progress.lastContactMs === undefined ? 'never' : formatDuration(progress.lastContactMs),
     note(progress),

@@ -3,7 +3,6 @@ import type {
   ClockMeasurement,
   HealthAnswer,
   LeaderStatus,
-  Member,
   MemberLink,
   MemberProgress,
   NodeStatus,
@@ -75,7 +74,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     String(progress.member.memberId),
     progress.member.address,
     progress.member.role.toLowerCase(),
-    memberState(progress, status.leader),
+    memberState(progress, status),
     String(progress.matchIndex),
     String(progress.trailingEntries),
     progress.lastContactMs === undefined ? 'never' : formatDuration(progress.lastContactMs),
@@ -158,8 +157,13 @@ export function healthLine(answer: HealthAnswer, paint: Paint = plain): string {
 }
 
 /** The state in one word, for the tables of `status` and `member list`. */
-export function memberState({ member, reachable, state }: MemberProgress, leader: Member): string {
+export function memberState(
+  { member, reachable, state }: MemberProgress,
+  { leader, alarms }: LeaderStatus,
+): string {
   if (member.memberId === leader.memberId) return 'leader';
+  if (alarms.some(({ kind, memberId }) => kind === 'DISK_STALLED' && memberId === member.memberId))
+    return 'stalled';
   return reachable ? (state ?? 'UNKNOWN').toLowerCase() : 'unreachable';
 }
 

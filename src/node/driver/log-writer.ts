@@ -24,7 +24,7 @@ export interface WriteJob {
 }
 
 export interface LogWriterDeps {
-  readonly storage: Pick<NodeStorage, 'appendLog' | 'compactLog'>;
+  readonly storage: Pick<NodeStorage, 'appendLog' | 'compactLog' | 'testWrite'>;
   readonly clock: Clock;
   readonly send: (messages: readonly Message[]) => void;
   /** The last entry of a finished batch. */
@@ -56,6 +56,11 @@ export function mergeJobs(jobs: readonly WriteJob[]): LogBatch {
   return { hardState, truncateFrom, entries };
 }
 
+interface Unwritten {
+  readonly index: LogIndex;
+  readonly enqueuedAtMs: number;
+}
+
 export class LogWriter {
   readonly #deps: LogWriterDeps;
   #queue: (WriteJob & { readonly spans?: readonly Span[] })[] = [];
@@ -63,14 +68,24 @@ export class LogWriter {
   #running = false;
   #stopped = false;
   #startedAtMs: number | undefined;
+  #wroteAtMs: number;
   #latestMs = 0;
+  #previousMs = 0;
+  #isTestDue = false;
+  /** The first entry of the queue, and of the batch in flight. */
+  #firstQueued: Unwritten | undefined;
+  #firstInFlight: Unwritten | undefined;
   #idle: Deferred<void>[] = [];
 
   constructor(deps: LogWriterDeps) {
     this.#deps = deps;
+    this.#wroteAtMs = deps.clock.monotonicMs();
   }
 
   enqueue(job: WriteJob): void {
+    const first = job.entries[0];
+    if (first !== undefined)
+      this.#firstQueued ??= { index: first.index, enqueuedAtMs: this.#deps.clock.monotonicMs() };
     const spans = this.#deps.traces?.startAppends(job.entries);
     this.#queue.push(spans === undefined ? job : { ...job, spans });
     this.#kick();
@@ -82,14 +97,36 @@ export class LogWriter {
     this.#kick();
   }
 
-  /** Milliseconds that the batch now on its way to the disk has taken; 0 when no batch is in flight. */
+  /** Measures the disk with a write that changes nothing. */
+  requestTest(): void {
+    this.#isTestDue = true;
+    this.#kick();
+  }
+
+  /** How long the write or compaction in flight has taken, or 0. */
   get inFlightMs(): number {
     return this.#startedAtMs === undefined ? 0 : this.#deps.clock.monotonicMs() - this.#startedAtMs;
   }
 
-  /** The same, or how long the latest batch took when no batch is in flight. */
+  /** How long the latest finished write took. */
   get latestMs(): number {
-    return this.#startedAtMs === undefined ? this.#latestMs : this.inFlightMs;
+    return this.#latestMs;
+  }
+
+  /** How long a write takes at present. One slow write counts only while it lasts: the process may merely have been paused. */
+  get writeMs(): number {
+    return Math.max(this.inFlightMs, Math.min(this.#latestMs, this.#previousMs));
+  }
+
+  /** The time since the latest write, or 0 while there is work. */
+  get idleMs(): number {
+    return this.#running ? 0 : this.#deps.clock.monotonicMs() - this.#wroteAtMs;
+  }
+
+  /** The entry that has waited longest for the disk. */
+  get oldestUnwritten(): { readonly index: LogIndex; readonly waitedMs: number } | undefined {
+    const oldest = this.#firstInFlight ?? this.#firstQueued;
+    return oldest && { index: oldest.index, waitedMs: this.#deps.clock.monotonicMs() - oldest.enqueuedAtMs };
   }
 
   /** Resolves once everything enqueued so far is durable. */
@@ -122,6 +159,7 @@ export class LogWriter {
     for (;;) {
       if (this.#queue.length > 0) await this.#writeBatch();
       else if (this.#compactUpTo > 0) await this.#compact();
+      else if (this.#isTestDue) await this.#test();
       else break;
     }
     this.#running = false;
@@ -133,24 +171,42 @@ export class LogWriter {
   async #writeBatch(): Promise<void> {
     const jobs = this.#queue;
     this.#queue = [];
+    this.#firstInFlight = this.#firstQueued;
+    this.#firstQueued = undefined;
     const batch = mergeJobs(jobs);
     const last = batch.entries[batch.entries.length - 1];
     if (batch.hardState !== undefined || batch.truncateFrom !== undefined || last !== undefined) {
       this.#startedAtMs = this.#deps.clock.monotonicMs();
       await this.#deps.storage.appendLog(batch);
-      this.#latestMs = this.inFlightMs;
-      this.#deps.observeSync(this.#latestMs);
-      this.#startedAtMs = undefined;
+      this.#written();
     }
+    this.#firstInFlight = undefined;
     for (const job of jobs) this.#deps.send(job.sendAfterPersist);
     for (const job of jobs) job.spans?.forEach((span) => span.end());
     if (last !== undefined) this.#deps.persisted(last.index, last.term);
   }
 
+  async #test(): Promise<void> {
+    this.#isTestDue = false;
+    this.#startedAtMs = this.#deps.clock.monotonicMs();
+    await this.#deps.storage.testWrite();
+    this.#written();
+  }
+
+  #written(): void {
+    this.#previousMs = this.#latestMs;
+    this.#latestMs = this.inFlightMs;
+    this.#startedAtMs = undefined;
+    this.#wroteAtMs = this.#deps.clock.monotonicMs();
+    this.#deps.observeSync(this.#latestMs);
+  }
+
   async #compact(): Promise<void> {
     const upTo = this.#compactUpTo;
     this.#compactUpTo = 0;
+    this.#startedAtMs = this.#deps.clock.monotonicMs();
     await this.#deps.storage.compactLog(upTo);
+    this.#startedAtMs = undefined;
     this.#deps.compacted(upTo);
   }
 }
@@ -159,7 +215,7 @@ export interface LogExtent {
   readonly options: Pick<NodeOptions, 'keepEntries' | 'snapshotEntries'>;
   readonly startIndex: LogIndex;
   readonly appliedIndex: LogIndex;
-  /** The end of a snapshot that is being sent. Its follower needs the log entries after it. */
+  /** The end of a snapshot that is being sent, or was just installed. Its follower needs the log entries after it. */
   readonly pinnedIndex: LogIndex | undefined;
   readonly configurationAt: (index: LogIndex) => Configuration;
 }

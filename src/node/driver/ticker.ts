@@ -3,15 +3,11 @@
  * the disk hangs. In both cases a leader can no longer do its work, although it still sends heartbeats (etcd #13527). It must
  * step down, and its purger must stop.
  *
- * A leader with a stalled disk stays if no other voter has a faster one. Members often share a disk. To step down would then only
- * add an election to each stall.
- *
  * A wake-up costs an idle process far more than a tick does. After an election timeout without a write or a change of role, the
  * ticker therefore rests: it runs several ticks at each wake-up, and a follower runs them when a heartbeat has woken it anyway.
  * A tick may then be late, but it is never early. A follower whose heartbeats have stopped does not rest: two followers that
  * wake up together would often time out together, and split the vote.
  */
-import type { CoreStatus, MemberId } from '../../raft/types.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 
@@ -23,9 +19,8 @@ export interface TickerDeps {
   /** An election timeout. A leader that was blocked for this long steps down. */
   readonly stallMs: number;
   readonly logger: Logger;
-  readonly diskInFlightMs: () => number;
-  /** Whether another voter can lead and writes its log much faster than this node, whose write has taken `diskMs`. */
-  readonly hasFasterDisk: (diskMs: number) => boolean;
+  /** How long a leader has waited for its own disk, if the other disks are much faster (`lagging-leader.ts`). Otherwise 0. */
+  readonly diskLagMs: () => number;
   /** A leader is known, and no write is on its way to the disk. */
   readonly isSettled: () => boolean;
   readonly isLeader: () => boolean;
@@ -126,14 +121,14 @@ export class Ticker {
   #watch(lagMs: number): void {
     const { stallMs, logger } = this.#deps;
     if (!this.#deps.isLeader()) return;
-    const diskMs = this.#deps.diskInFlightMs();
+    const diskMs = this.#deps.diskLagMs();
     if (lagMs > stallMs) {
       logger.warn(
         { event: 'node.stalled', lagMs },
         'the event loop stood still for longer than an election timeout; stepping down',
       );
       this.#deps.stepDown(`event loop stalled for ${Math.round(lagMs)} ms`);
-    } else if (diskMs > stallMs && this.#deps.hasFasterDisk(diskMs)) {
+    } else if (diskMs > stallMs) {
       logger.warn(
         { event: 'node.stalled', diskMs },
         'a log write takes longer than an election timeout; stepping down',
@@ -141,27 +136,4 @@ export class Ticker {
       this.#deps.stepDown(`disk stalled for ${Math.round(diskMs)} ms`);
     }
   }
-}
-
-/** A smaller difference between two disks is not worth an election. */
-const MUCH_FASTER = 4;
-
-/**
- * Decides whether a leader with a stalled disk should step down: only if another voter can do better.
- *
- * `diskMs`: how long the leader's log write has taken. `logWriteMsOf`: how long those of a member take, reported since the leader's
- * write began. Undefined: not reported since. Older reports say nothing about a disk that the members share.
- */
-export function hasFasterDisk(
-  diskMs: number,
-  { peers, configuration }: Pick<CoreStatus, 'peers' | 'configuration'>,
-  logWriteMsOf: (member: MemberId) => number | 'unsupported' | undefined,
-): boolean {
-  return peers.some(({ id, recentlyActive }) => {
-    if (!recentlyActive || !configuration.voters.some((voter) => voter.id === id)) return false;
-    const theirsMs = logWriteMsOf(id);
-    // An older version cannot report its disk, and that must not keep a stalled leader in place.
-    if (theirsMs === 'unsupported') return true;
-    return theirsMs !== undefined && MUCH_FASTER * theirsMs <= diskMs;
-  });
 }

@@ -21,7 +21,7 @@ export interface LeadershipTransferDeps {
   readonly onLeaderChanged: (listener: () => void) => () => void;
 }
 
-/** On the leader only. NOT_A_VOTER, MEMBER_NOT_FOUND, TRANSFER_FAILED: the old leader continues to lead. */
+/** On the leader only. NOT_A_VOTER, MEMBER_NOT_FOUND, TRANSFER_FAILED. */
 export async function transferLeadership(
   deps: LeadershipTransferDeps,
   target: MemberId | undefined,
@@ -43,17 +43,17 @@ export async function transferLeadership(
       retryAfterMs: RETRY_MS,
     });
   }
-  const timeoutMs = Math.min(deadlineMs, 2 * electionTimeoutMs(options));
-  const moved = await until(deps, () => core.term > term && core.leader !== undefined, timeoutMs);
+  const hasResult = (): boolean => core.term > term && core.leader !== undefined;
+  const endMs = deps.clock.monotonicMs() + Math.min(deadlineMs, options.proposalTimeoutMs);
+  await until(deps, hasResult, Math.min(deadlineMs, 2 * electionTimeoutMs(options)));
+  // The target has begun its election, which takes longer on slow disks.
+  if (core.term > term) await until(deps, hasResult, Math.max(0, endMs - deps.clock.monotonicMs()));
   const { leader } = core;
-  if (!moved || leader === undefined || leader === self) {
-    throw new SextonError(
-      'TRANSFER_FAILED',
-      'the target did not take over in time; the old leader continues',
-      {
-        retryAfterMs: RETRY_MS,
-      },
-    );
+  if (leader === undefined || leader === self) {
+    const state = leader === self ? 'the old leader continues' : 'an election is in progress';
+    throw new SextonError('TRANSFER_FAILED', `the target did not take over in time; ${state}`, {
+      retryAfterMs: RETRY_MS,
+    });
   }
   return { leaderId: leader, term: core.term };
 }

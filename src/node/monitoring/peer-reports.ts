@@ -174,15 +174,11 @@ export class PeerReports implements ClockReadings {
     this.#sendAll([...this.#peers.keys()]);
   }
 
-  /**
-   * How long the member's log writes take, if it has reported since the given monotonic time. Undefined: no report since.
-   * 'unsupported': its version does not report the duration.
-   */
-  logWriteMsOf(member: MemberId, sinceMs: number): number | 'unsupported' | undefined {
+  /** How long the member's log writes take. Undefined: it is silent, or its version does not report the duration. */
+  logWriteMsOf(member: MemberId): number | undefined {
     const received = this.#peers.get(member)?.report;
-    return received === undefined || received.atMs < sinceMs
-      ? undefined
-      : (received.report.logWriteMs ?? 'unsupported');
+    const sinceMs = this.#deps.clock.monotonicMs() - this.#silentAfterMs;
+    return received !== undefined && received.atMs >= sinceMs ? received.report.logWriteMs : undefined;
   }
 
   /** From the member's latest report. Undefined: there is none, or its version does not report the index. */

@@ -4,6 +4,7 @@ import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MemberId } from '../../raft/types.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { DiskSpace, LinkView, PeerView } from '../api/cluster-api.js';
+import type { DiskTrouble } from '../monitoring/member-disks.js';
 
 /** A disk with less free space than either limit is nearly full. A node with a full disk stops (S5). */
 const DISK_FREE_MIN_BYTES = 1024 ** 3;
@@ -129,6 +130,17 @@ export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): Al
   if (freeBytes >= Math.min(DISK_FREE_MIN_BYTES, totalBytes * DISK_FREE_MIN_PART)) return [];
   const message = `${Math.floor(freeBytes / 1024 ** 2)} MiB are free on the disk of the data directory: free more space`;
   return [{ kind: 'DISK_NEARLY_FULL', memberId, message, raisedMs: undefined }];
+}
+
+export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): AlarmView {
+  return {
+    kind: isStalled ? 'DISK_STALLED' : 'DISK_SLOW',
+    memberId,
+    message: isStalled
+      ? `member ${memberId} cannot store: a write to its disk has taken ${seconds(writeMs)}`
+      : `the disk of member ${memberId} is slow: a write has taken ${seconds(writeMs)}`,
+    raisedMs: undefined,
+  };
 }
 
 function seconds(ms: number): string {

@@ -13,7 +13,7 @@ import type {
   NewMember,
   NodeView,
 } from '../api/cluster-api.js';
-import { callTimeoutMs, electionTimeoutMs } from '../api/options.js';
+import { callTimeoutMs } from '../api/options.js';
 import { noLeader, notLeader } from '../driver/refusals.js';
 import type { Engine } from '../engine.js';
 import { handOver, transferLeadership, type LeadershipTransferDeps } from '../leader/leadership-transfer.js';
@@ -74,7 +74,8 @@ export class ClusterCalls implements ClusterApi {
     if (core.role !== 'leader') return undefined;
     // A majority must confirm the leader first: a deposed leader must never answer as the leader.
     const { term } = core;
-    await reads.read(electionTimeoutMs(this.#deps.options));
+    // The read also waits for this node's disk, and the status is needed most when that is slow.
+    await reads.read(this.#deps.options.proposalTimeoutMs);
     const pending = await this.#pendingPurges.read(term);
     if (core.role !== 'leader' || core.term !== term) return undefined;
     return leaderView({ ...this.#deps, engine }, pending);

@@ -34,6 +34,7 @@ async function slowElection(oracle: ProgressOracle): Promise<void> {
   delaySyncs(oracle.followers().slice(random.between(0, 1)), random.between(1_100, 4_000));
   leader.crash('process');
   await oracle.replaces(leader, 80_000);
+  leader.start();
 }
 
 async function slowTransfer(oracle: ProgressOracle): Promise<void> {
@@ -77,7 +78,9 @@ async function slowSnapshot(oracle: ProgressOracle): Promise<void> {
   const late = oracle.followers()[0]!;
   world.network.cut(leader.host, late.host);
   await oracle.keepsWriting(3_000, 100);
-  delaySyncs([late], oracle.random.between(1_000, 1_500));
+  // More entries gather during the snapshot than the leader can send at once.
+  late.disk.stall(7_000);
+  delaySyncs([late], oracle.random.between(200, 400));
   world.network.mend(leader.host, late.host);
   const progress = (): string | undefined =>
     oracle.leading.engine?.core.status().peers.find(({ id }) => id === late.member)?.progress;
@@ -90,7 +93,7 @@ async function slowSnapshot(oracle: ProgressOracle): Promise<void> {
       return late.durable.lastIndex >= lastIndex;
     });
   };
-  await Promise.all([oracle.keepsWriting(10_000, 50), needsOneSnapshot()]);
+  await Promise.all([oracle.keepsWriting(10_000, 20), needsOneSnapshot()]);
 }
 
 export const STORIES: readonly Story[] = [
@@ -102,7 +105,7 @@ export const STORIES: readonly Story[] = [
   {
     title: 'a snapshot outlasts the log',
     lastsMs: 35_000,
-    plan: { voters: 3, snapshotEntries: 8, keepEntries: 2, maxMessageBytes: 200, networkLatencyMs: 10 },
+    plan: { voters: 3, snapshotEntries: 8, keepEntries: 2, maxMessageBytes: 1, networkLatencyMs: 10 },
     play: slowSnapshot,
   },
 ];

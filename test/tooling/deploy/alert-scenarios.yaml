@@ -422,6 +422,24 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonDiskSlow", severity="warning", job="logs", instance="a"}
             value: 1
+  - name: one disk hangs, and another needs seconds for each write
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="disk_stalled", member="2"}
+        values: 1x10
+      - series: sexton_alarms{job="logs", instance="a", kind="disk_slow", member="3"}
+        values: 1x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 0m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonDiskStalled", severity="warning", job="logs", member="2"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonDiskVerySlow", severity="warning", job="logs", member="3"}
+            value: 1
   - name: the timers of a node are late
     interval: 1m
     input_series:

@@ -39,6 +39,7 @@ it('delivers an applied batch to every part, in the documented order', () => {
     reads: part('reads'),
     driver: part('driver'),
     membership: { changes: part('changes') },
+    catchUps: { pinnedIndex: Infinity },
     snapshotSender: { pinnedIndex: undefined },
     core: { configurationAt: () => configuration },
     writer: part('writer'),

@@ -217,6 +217,19 @@ describe('a membership change', () => {
     expect(change(node, { kind: 'promote', id: 4 })).toMatchObject({ kind: 'appended' });
   });
 
+  it('R28: relies on no member with a stalled disk, and can remove one', () => {
+    const node = settledLeader({ configuration: configurationOf([1, 2, 3], [4]) });
+    for (const from of [2, 3, 4]) node.receive(accepted(1, { from }));
+    node.core.step({ kind: 'disksStalled', members: [3, 4] });
+    expect(change(node, { kind: 'promote', id: 4 })).toMatchObject({
+      cause: 'the disk of learner 4 is stalled',
+    });
+    expect(change(node, { kind: 'remove', id: 2 })).toMatchObject({
+      cause: 'only 1 of the 2 voters after the change work, 2 are needed; the disk of member 3 is stalled',
+    });
+    expect(change(node, { kind: 'remove', id: 3 })).toMatchObject({ kind: 'appended' });
+  });
+
   it('R28: counts only members that have answered this leader', () => {
     // Member 3 may have been dead for long. Check-quorum counts it at first, a removal must not.
     const node = leader();
@@ -224,7 +237,7 @@ describe('a membership change', () => {
     node.settle();
     expect(change(node, { kind: 'remove', id: 2 })).toMatchObject({
       reason: 'QUORUM_AT_RISK',
-      cause: 'only 1 of the 2 voters after the change answer, 2 are needed',
+      cause: 'only 1 of the 2 voters after the change work, 2 are needed',
     });
     expect(change(node, { kind: 'remove', id: 1 })).toMatchObject({ reason: 'QUORUM_AT_RISK' });
     node.receive(heartbeatResponse({ from: 3 }));

@@ -59,8 +59,7 @@ describe('enum names', () => {
   });
 
   it('ALARM_KINDS has the values of the proto enum', () => {
-    // No node raises DISK_SLOW.
-    const actual = ['UNSPECIFIED', 'DISK_SLOW', ...ALARM_KINDS].map((name) => `ALARM_KIND_${name}`);
+    const actual = ['UNSPECIFIED', ...ALARM_KINDS].map((name) => `ALARM_KIND_${name}`);
     expect(actual.sort()).toEqual(Object.keys(AlarmKind).sort());
   });
 

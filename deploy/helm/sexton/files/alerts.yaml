@@ -79,8 +79,8 @@ groups:
         annotations:
           summary: 'If {{ $labels.job }} loses one more member, all writes stop'
           description: >-
-            Run `sexton member list` to see which members are unreachable, and start them. If the disk of a member is lost,
-            replace the member: see docs/operating/members.md.
+            Run `sexton member list` to see which members are unreachable or stalled. Start them, or repair their disks.
+            If the disk of a member is lost, replace the member: see docs/operating/members.md.
 
       - alert: SextonMemberUnreachable
         expr: max by (job, namespace, member) (sexton_alarms{kind="member_unreachable"}) > 0
@@ -286,6 +286,27 @@ groups:
           description: >-
             Compare `sexton_storage_size_bytes` with the used space: if Sexton is not the cause, another program on this
             machine is. Make room, or enlarge the disk.
+
+      - alert: SextonDiskStalled
+        expr: max by (job, namespace, member) (sexton_alarms{kind="disk_stalled"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot write to its disk'
+          description: >-
+            The member answers, but stores nothing. Repair the disk, or replace the member: see docs/operating/members.md.
+            Stop no other member until then.
+
+      - alert: SextonDiskVerySlow
+        expr: max by (job, namespace, member) (sexton_alarms{kind="disk_slow"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Each write to the disk of member {{ $labels.member }} of {{ $labels.job }} takes a second or longer'
+          description: >-
+            Look for another program that uses the disk, or move the data directory to a faster one.
 
       - alert: SextonDiskSlow
         expr: >-

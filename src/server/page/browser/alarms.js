@@ -5,7 +5,13 @@ import { h, prose } from './elements.js';
 /** @import { AlarmRow, StatusDocument } from '../status-document.js' */
 
 /** The table of members has more about these. */
-const ABOUT_MEMBERS = new Set(['NO_LEADER', 'MEMBER_UNREACHABLE', 'DISK_NEARLY_FULL']);
+const ABOUT_MEMBERS = new Set([
+  'NO_LEADER',
+  'MEMBER_UNREACHABLE',
+  'DISK_SLOW',
+  'DISK_STALLED',
+  'DISK_NEARLY_FULL',
+]);
 
 /** The worst ones come first. @param {StatusDocument} status @returns {readonly AlarmRow[]} */
 export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
@@ -77,7 +83,9 @@ function detailsOf({ kind, memberId, message }) {
       // The leader may be at work on the other side of a broken link.
       return `${message.replace(/^no leader is known: /, '')}. While the cluster has no leader, no stream is created, deleted or purged`;
     case 'NO_FAULT_TOLERANCE':
-      return 'One more failure stops all creates, deletes and purges';
+      return message.includes('too few members')
+        ? message
+        : 'One more failure stops all creates, deletes and purges';
     case 'DISK_NEARLY_FULL':
       return `On member ${memberId}, ${message}`;
     case 'STREAMS_DAMAGED':

@@ -66,6 +66,7 @@ function disk(): Disk {
         writes.push({ batch, done });
         return done.promise;
       },
+      testWrite: () => Promise.resolve(),
       compactLog: (upTo) => {
         events.push(`compact ${upTo}`);
         return Promise.resolve();

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Ticker, hasFasterDisk } from '../../../../src/node/driver/ticker.js';
-import type { PeerStatus } from '../../../../src/raft/types.js';
+import { Ticker } from '../../../../src/node/driver/ticker.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
@@ -14,7 +13,7 @@ let lags: number[];
 let isLeader: boolean;
 let isSettled: boolean;
 let diskMs: number;
-let fastestOtherMs: number;
+
 let ticker: Ticker;
 let onTick: () => void;
 
@@ -26,7 +25,6 @@ beforeEach(() => {
   isLeader = true;
   isSettled = false;
   diskMs = 0;
-  fastestOtherMs = 1;
   onTick = () => undefined;
   ticker = new Ticker({
     clock,
@@ -35,8 +33,7 @@ beforeEach(() => {
     stallMs: STALL_MS,
     isSettled: () => isSettled,
     logger: silentLogger,
-    diskInFlightMs: () => diskMs,
-    hasFasterDisk: (ownMs) => fastestOtherMs < ownMs,
+    diskLagMs: () => diskMs,
     isLeader: () => isLeader,
     tick: () => {
       ticks++;
@@ -120,13 +117,6 @@ describe('Ticker', () => {
     expect(stepDowns).toEqual([`disk stalled for ${STALL_MS + 1} ms`]);
   });
 
-  it('keeps a leader whose disk is no slower than the others', () => {
-    diskMs = 5 * STALL_MS;
-    fastestOtherMs = diskMs;
-    clock.advanceSync(10 * TICK_MS);
-    expect(stepDowns).toEqual([]);
-  });
-
   it('reports nothing to a follower, and continues to tick', () => {
     isLeader = false;
     diskMs = 10 * STALL_MS;
@@ -207,31 +197,5 @@ describe('a ticker at rest', () => {
     ticker.wake();
     clock.advanceSync(STALL_MS);
     expect(ticks).toBe(0);
-  });
-});
-
-const peer = (id: number, recentlyActive = true): PeerStatus => ({
-  id,
-  progress: 'replicate',
-  matchIndex: 10,
-  nextIndex: 11,
-  recentlyActive,
-  lastContactTicks: 0,
-});
-const member = (id: number) => ({ id, address: `member-${id}:7450`, directoryId: undefined });
-const CONFIGURATION = { voters: [1, 2, 3].map(member), learners: [member(4)] };
-
-describe('a leader whose log write has taken a second', () => {
-  it.each<[string, boolean, Record<number, number | 'unsupported'>, PeerStatus[]?]>([
-    ['a voter writes quickly', true, { 2: 900, 3: 2 }],
-    ['all disks are slow', false, { 2: 900, 3: 1_000 }],
-    ['a voter is only a little faster', false, { 2: 300 }],
-    ['nobody has reported since', false, {}],
-    ['only a learner writes quickly', false, { 2: 900, 4: 1 }],
-    ['only a voter that is gone wrote quickly', false, { 2: 1 }, [peer(2, false), peer(3)]],
-    ['a voter of an older version does not report it', true, { 2: 'unsupported' }],
-  ])('%s: another member can do better: %s', (_case, expected, logWriteMs, peers) => {
-    const status = { peers: peers ?? [peer(2), peer(3), peer(4)], configuration: CONFIGURATION };
-    expect(hasFasterDisk(1_000, status, (id) => logWriteMs[id])).toBe(expected);
   });
 });

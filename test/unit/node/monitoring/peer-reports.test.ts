@@ -372,16 +372,15 @@ describe('the lowest feature level', () => {
 });
 
 describe('the duration of log writes', () => {
-  it('is known of members that have reported since a given time', () => {
+  it('is known of members that report it', () => {
     const cluster = new Cluster({ 1: 0, 2: 0 });
     const reports = cluster.at(1);
-    expect(reports.logWriteMsOf(2, 0)).toBeUndefined();
+    expect(reports.logWriteMsOf(2)).toBeUndefined();
     cluster.run(2 * INTERVAL_MS);
-    expect(reports.logWriteMsOf(2, 0)).toBe(LOG_WRITE_MS);
-    expect(reports.logWriteMsOf(2, Infinity)).toBeUndefined();
+    expect(reports.logWriteMsOf(2)).toBe(LOG_WRITE_MS);
     const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: FEATURE_LEVEL };
     reports.receive(2, { sequence: Number.MAX_SAFE_INTEGER, ...report });
-    expect(reports.logWriteMsOf(2, 0)).toBe('unsupported');
+    expect(reports.logWriteMsOf(2)).toBeUndefined();
   });
 });
 

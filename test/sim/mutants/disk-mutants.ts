@@ -1,0 +1,55 @@
+import type { Edit, Mutant } from './mutant.js';
+
+const mutant = (name: string, about: string, edit: Edit): Mutant => ({
+  name,
+  about,
+  edits: [edit],
+  withinSeeds: 60,
+  onSlowDisks: true,
+});
+
+export const DISK_MUTANTS: readonly Mutant[] = [
+  mutant('leader-leaves-an-equally-slow-disk', 'A leader steps down although no other disk is faster.', {
+    file: 'src/node/engine.ts',
+    find: 'laggingLeader.measureMs()',
+    replace: 'writer.inFlightMs',
+  }),
+  mutant(
+    'leader-stays-on-a-hung-disk',
+    'A leader that cannot write keeps sending heartbeats (etcd #13527).',
+    {
+      file: 'src/node/engine.ts',
+      find: 'laggingLeader.measureMs()',
+      replace: '0',
+    },
+  ),
+  mutant('elections-never-wait-longer', 'Each election times out before its votes are on disk.', {
+    file: 'src/raft/state.ts',
+    find: ' * 2 ** doublings',
+    replace: '',
+  }),
+  mutant('stalled-voter-counts-for-a-change', 'R28: a removal leaves a majority that cannot store.', {
+    file: 'src/raft/leader-membership.ts',
+    find: 'heard.length - stalled.length',
+    replace: 'heard.length',
+  }),
+  mutant('stalled-voter-is-the-successor', 'A leader chooses a successor that cannot store its vote.', {
+    file: 'src/raft/transfer.ts',
+    find: 'if (state.stalledMembers.includes(peer.id)) continue;',
+    replace: '',
+  }),
+  mutant('idle-disk-is-never-tested', 'The status of a disk is as old as the latest write of a client.', {
+    file: 'src/node/monitoring/member-disks.ts',
+    find: 'if (writer.idleMs >= testAfterMs) writer.requestTest();',
+    replace: '',
+  }),
+  mutant(
+    'log-dropped-after-a-snapshot',
+    'The leader drops the entries that a follower needs after its snapshot.',
+    {
+      file: 'src/node/engine.ts',
+      find: 'if (ok) catchUps.begin(to, index);',
+      replace: '',
+    },
+  ),
+];
