@@ -58,7 +58,7 @@ export class Scenario {
   readonly #commands: Readonly<Record<string, Handler>> = {
     cluster: (args) => this.#create(args),
     tick: ([id, times]) => this.#quietly(() => this.#node(id).tick(Number(times ?? 1))),
-    campaign: ([id]) => this.#quietly(() => this.#node(id).tick(this.#node(id).config.electionTicks)),
+    campaign: ([id]) => this.#quietly(() => timeOut(this.#node(id))),
     propose: ([id, ...texts]) => [describeOutcome(this.#node(id).propose(...texts))],
     take: ([id]) => this.#takeEffects(this.#node(id)),
     persist: ([id]) => this.#sent(this.#node(id).persist()),
@@ -288,4 +288,12 @@ export class Scenario {
 function changeOf(verb: string | undefined, id: MemberId): MembershipChange {
   if (verb === 'add') return { kind: 'addLearner', member: member(id) };
   return verb === 'promote' ? { kind: 'promote', id } : { kind: 'remove', id };
+}
+
+/** After terms without a leader, the timeout of a follower is up to eight times as long. */
+function timeOut(node: TestNode): void {
+  for (let timeouts = 0; timeouts < 8; timeouts++) {
+    node.tick(node.config.electionTicks);
+    if (node.core.role !== 'follower') return;
+  }
 }
