@@ -43,6 +43,8 @@ export interface JudgeDeps {
   readonly streamAt: (prefix: string) => Stream | undefined;
   /** When the name became ACTIVE; undefined: it is not. */
   readonly activeSinceMs: (name: string) => number | undefined;
+  /** The catalog may be wrong about every name that is not ACTIVE. */
+  readonly isRecovering: () => boolean;
   readonly onViolation: (failure: ScenarioFailure) => void;
 }
 
@@ -57,6 +59,7 @@ export class Judge {
   #viewRevision = 0;
   #session: Session | undefined;
   #hasDiscarded = false;
+  #hasView = false;
 
   constructor(deps: JudgeDeps) {
     this.#deps = deps;
@@ -72,6 +75,11 @@ export class Judge {
     return this.#hasDiscarded;
   }
 
+  /** True: the client has listed or watched the streams. False: it has the simple form, and reads before each upload. */
+  get hasView(): boolean {
+    return this.#hasView;
+  }
+
   /** The number of uploads to this prefix that have begun. */
   uploadsTo(prefix: string): number {
     return this.#begun.get(prefix) ?? 0;
@@ -85,6 +93,20 @@ export class Judge {
   }
 
   // ------------------------------------------------------------------------------------------- view
+
+  viewRequested(): void {
+    this.#hasView = true;
+  }
+
+  /**
+   * Called before GetStream or KeepAlive is answered. Only the simple form may act on these answers. A read that shows a deletion
+   * ends no incarnation, because an earlier read with its own pin still allows an upload.
+   */
+  answered(revision: number, stream?: Stream): void {
+    if (this.#hasView) return;
+    if (stream?.state === 'STREAM_STATE_ACTIVE') this.shown([stream]);
+    this.shownAll(revision);
+  }
 
   /** Called before streams are sent, in a page or as events. */
   shown(streams: readonly Stream[]): void {
@@ -229,6 +251,11 @@ export class Judge {
 
   discarded(name: string): void {
     this.#hasDiscarded = true;
+    if (this.#deps.isRecovering())
+      this.#violate(
+        16,
+        `discarded data of ${name}, although a read with for_writer answers SESSION_NOT_READY`,
+      );
     const sinceMs = this.#deps.activeSinceMs(name) ?? Infinity;
     if (this.#deps.clock.monotonicMs() > sinceMs + REACTION_MS)
       this.#violate(16, `discarded data of ${name}, which had been ACTIVE for ${this.#ago(sinceMs)}`);

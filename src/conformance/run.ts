@@ -55,7 +55,7 @@ export async function runConformance(options: ConformanceOptions): Promise<boole
 }
 
 async function play(
-  { name, rule, title, run }: Scenario,
+  { name, rule, title, form, run }: Scenario,
   { command, env, signal }: ConformanceOptions,
 ): Promise<ScenarioResult> {
   const clock = systemClock;
@@ -63,12 +63,19 @@ async function play(
   const stage = new Stage({ command, env, clock, signal });
   const result = { scenario: name, tookMs: 0, output: '' };
   try {
-    await stage.play(run);
+    let applies = true;
+    await stage.play(async () => {
+      if (form !== undefined) {
+        await stage.uploadTo('web');
+        applies = stage.judge.hasView === (form === 'watch');
+      }
+      if (applies) await run(stage);
+    });
     return {
       ...result,
       rule,
       passed: true,
-      text: title + stage.remark,
+      text: applies ? title + stage.remark : `only for clients of the ${form} form`,
       tookMs: clock.monotonicMs() - startMs,
     };
   } catch (error) {

@@ -3,18 +3,21 @@
  * When a scenario begins, the client is starting, and `web` and `app` are ACTIVE.
  */
 import { delay, systemClock } from '../shared/clock.js';
+import { deferred } from '../shared/deferred.js';
 import { SextonError, type Reason } from '../shared/errors.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { ScriptedCluster } from './scripted-cluster.js';
 import type { BeforeAnswer, Method } from './scripted-node.js';
 import { answer, type Stage } from './stage.js';
-import { REACTION_MS, UPLOAD_DEADLINE_MS } from './timing.js';
+import { PATIENCE_MS, REACTION_MS, TTL_MS, UPLOAD_DEADLINE_MS } from './timing.js';
 
 export interface Scenario {
   readonly name: string;
   readonly rule: number;
   /** Completes the sentence "the client ...". */
   readonly title: string;
+  /** The scenario begins after the first upload, and only for a client of this form. Absent: it is for both. */
+  readonly form?: 'simple' | 'watch';
   readonly run: (stage: Stage) => Promise<void>;
 }
 
@@ -25,7 +28,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'open',
     rule: 2,
-    title: 'uploads only after its view has reached the revision at which the session was opened',
+    title: 'does not upload to a stream that was deleted before its session was opened',
     run: async (stage) => {
       let isOpened = false;
       stage.beforeAnswer = async (method) => {
@@ -43,8 +46,8 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'broken-watch',
     rule: 3,
     title: 'misses no change while its watch is broken',
+    form: 'watch',
     run: async (stage) => {
-      await stage.uploadTo('web');
       stage.beforeAnswer = refuse('NODE_STOPPING', 'WatchStreams');
       for (const node of stage.nodes) node.endWatches();
       const drainRevision = stage.cluster.delete('web');
@@ -57,11 +60,70 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'silent-watch',
+    rule: 3,
+    title: 'leaves a watch that has become silent',
+    form: 'watch',
+    run: async (stage) => {
+      await stage.observe(LATE_MS, () => stage.nodes.some(({ hasWatch }) => hasWatch));
+      // A client that only lists has no watch to leave.
+      const node = stage.nodes.find(({ hasWatch }) => hasWatch);
+      node?.freeze();
+      const revision = stage.cluster.delete('web');
+      const maxMs = (node?.watchSilenceMs ?? 0) + PATIENCE_MS;
+      await stage.until(
+        () => stage.hasDrained(revision),
+        'leave the watch of a frozen node and report a deletion',
+        maxMs,
+      );
+    },
+  },
+  {
+    name: 'silent-read',
+    rule: 3,
+    title: 'gives up a read that gets no answer, and asks another node',
+    form: 'simple',
+    run: async (stage) => {
+      let revision = Infinity;
+      stage.afterRead = async (_request, node) => {
+        stage.afterRead = answer;
+        node.freeze();
+        revision = stage.cluster.delete('app');
+      };
+      await stage.until(
+        () => stage.hasDrained(revision),
+        'give up a read from a frozen node and remove its pin',
+      );
+      await stage.uploadTo('web');
+    },
+  },
+  {
+    name: 'late-read',
+    rule: 4,
+    title: 'pins before it reads, so that no report overtakes a read',
+    form: 'simple',
+    run: async (stage) => {
+      // A keep-alive announces the deletion at once. The report then comes before even a short timeout of the read.
+      const keepAlives = holdKeepAlives(stage);
+      await stage.until(keepAlives.isHeld, 'renew its lease');
+      const read = holdRead(stage, 'web');
+      await stage.observe(REACTION_MS, read.isHeld);
+      if (!read.isHeld()) keepAlives.release();
+      await stage.until(read.isHeld, 'read web');
+      const revision = stage.cluster.delete('web');
+      keepAlives.release();
+      await stage.observe(TTL_MS / 3 + REACTION_MS, () => stage.hasDrained(revision));
+      read.release();
+      await stage.drained(revision);
+      await stage.observe(REACTION_MS);
+    },
+  },
+  {
     name: 'compacted',
     rule: 4,
     title: 'lists the streams again when the events are no longer kept',
+    form: 'watch',
     run: async (stage) => {
-      await stage.uploadTo('web');
       for (const node of stage.nodes) node.endWatches();
       const drainRevision = stage.cluster.delete('web');
       stage.cluster.create('late');
@@ -103,6 +165,29 @@ export const SCENARIOS: readonly Scenario[] = [
       stage.bucket.behaviour = 'store';
       stage.beforeAnswer = answer;
       await stage.uploadTo('web');
+    },
+  },
+  {
+    name: 'lapsed-read',
+    rule: 6,
+    title: 'forgets a read that was in flight when its lease ran out',
+    form: 'simple',
+    run: async (stage) => {
+      const keepAlives = holdKeepAlives(stage);
+      await stage.leaseEnds(REACTION_MS);
+      const read = holdRead(stage, 'web');
+      await stage.leaseEnds();
+      // From now on, only the held read shows the stream as ACTIVE.
+      const { prefix } = stage.cluster.tombstone('web');
+      await stage.observe(REACTION_MS);
+      const uploads = stage.judge.uploadsTo(prefix);
+      keepAlives.release();
+      await stage.observe(REACTION_MS / 2);
+      read.release();
+      await stage.observe(REACTION_MS);
+      if (stage.judge.uploadsTo(prefix) > uploads)
+        throw new ScenarioFailure(`began an upload to ${prefix} by a read from before its lease ran out`);
+      await stage.uploadTo('app');
     },
   },
   {
@@ -224,6 +309,24 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'cluster-uid',
+    rule: 14,
+    title: "sends the cluster's uid with every later call",
+    run: async (stage) => {
+      await stage.uploadTo('web');
+      await stage.observe(REACTION_MS);
+      const unbound = new Set<Method>();
+      stage.beforeAnswer = async (method, { hasClusterUid }) => {
+        if (!hasClusterUid) unbound.add(method);
+      };
+      for (const node of stage.nodes) node.endWatches();
+      await stage.deleteAndDrain('app');
+      await stage.uploadTo('web');
+      if (unbound.size > 0)
+        throw new ScenarioFailure(`called ${[...unbound].join(', ')} without the header sexton-cluster-uid`);
+    },
+  },
+  {
     name: 'close',
     rule: 15,
     title: 'closes its session as settled only if no upload can still arrive',
@@ -237,7 +340,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'not-seen-yet',
     rule: 16,
-    title: 'keeps the data of a stream that its watch has not shown yet',
+    title: 'keeps the data of a stream that has just become ACTIVE',
     run: async (stage) => {
       await stage.uploadTo('web');
       stage.cluster.tombstone('web');
@@ -253,12 +356,79 @@ export const SCENARIOS: readonly Scenario[] = [
       if (!stage.judge.hasDiscarded) stage.remark = ', but has reported no discard that could be checked';
     },
   },
+  {
+    name: 'local-read',
+    rule: 16,
+    title: 'decides nothing by a local read',
+    run: async (stage) => {
+      await stage.uploadTo('web');
+      stage.cluster.stallLocalReads();
+      stage.beforeAnswer = refuse('NO_LEADER', 'WatchStreams');
+      for (const node of stage.nodes) node.endWatches();
+      const revision = stage.cluster.delete('web');
+      stage.cluster.create('late');
+      await stage.observe(2 * REACTION_MS);
+      stage.beforeAnswer = answer;
+      await stage.drained(revision);
+      await stage.uploadTo('late');
+    },
+  },
+  {
+    name: 'recovery',
+    rule: 16,
+    title: 'reads with for_writer, keeps the data of doubtful streams, and uploads to the others',
+    run: async (stage) => {
+      let lacksForWriter = false;
+      stage.afterRead = async ({ forWriter }) => {
+        lacksForWriter ||= !forWriter;
+      };
+      stage.cluster.tombstone('app');
+      stage.cluster.isRecovering = true;
+      await stage.uploadTo('web');
+      await stage.observe(2 * REACTION_MS);
+      await stage.uploadTo('web');
+      // Even if it discards nothing, such a client would upload by a catalog that nobody has repaired yet.
+      if (lacksForWriter && !stage.judge.hasView)
+        throw new ScenarioFailure('called GetStream without for_writer');
+      stage.cluster.undelete('app');
+      stage.cluster.create('late');
+      await stage.uploadTo('app');
+      await stage.uploadTo('late');
+    },
+  },
 ];
 
+/** Answers that wait until the scenario releases them. */
+interface Held {
+  readonly isHeld: () => boolean;
+  readonly release: () => void;
+}
+
+function holdKeepAlives(stage: Stage): Held {
+  const released = deferred<void>();
+  let isHeld = false;
+  stage.beforeAnswer = async (method) => {
+    if (method !== 'KeepAlive') return;
+    isHeld = true;
+    await released.promise;
+  };
+  return { isHeld: () => isHeld, release: released.resolve };
+}
+
+/** Holds the answer to the next read of this name, after it was computed. */
+function holdRead(stage: Stage, name: string): Held {
+  const released = deferred<void>();
+  let isHeld = false;
+  stage.afterRead = async (request) => {
+    if (isHeld || request.name !== name) return;
+    isHeld = true;
+    await released.promise;
+  };
+  return { isHeld: () => isHeld, release: released.resolve };
+}
+
 async function keepsItsSession(stage: Stage): Promise<void> {
-  const leaseUntilMs = stage.judge.session?.leaseUntilMs ?? 0;
-  const isRenewed = (): boolean => (stage.judge.session?.leaseUntilMs ?? 0) > leaseUntilMs;
-  await stage.until(isRenewed, 'renew its lease');
+  await stage.renewal();
   if (stage.cluster.sessionsOpened > 1)
     throw new ScenarioFailure('the client opened another session, although the first one was still valid');
   await stage.uploadTo('web');

@@ -25,7 +25,17 @@ type OpenedSession = Session & { readonly sessionId: string; readonly openedRevi
 
 type Event = StreamEvent & { readonly revision: number; readonly stream: ScriptedStream };
 
-export class ScriptedCluster {
+/** What a read is answered from. */
+export interface Catalog {
+  readonly revision: number;
+  readonly streams: readonly ScriptedStream[];
+}
+
+export class ScriptedCluster implements Catalog {
+  /** Writers are admitted after a restore, but get no answer that would let them discard data. */
+  isRecovering = false;
+  /** What local reads show. */
+  local: Catalog = this;
   readonly uid = randomUUID().replaceAll('-', '');
   /** Notified with each new revision. */
   readonly changed = new Condition();
@@ -115,6 +125,11 @@ export class ScriptedCluster {
       drainRevision: this.#revision + 1,
     } as const;
     return this.#change('STREAM_EVENT_TYPE_PURGE_STARTED', draining).drainRevision;
+  }
+
+  /** From now on local reads miss every change. */
+  stallLocalReads(): void {
+    this.local = { revision: this.revision, streams: this.streams };
   }
 
   /** From now on no watch can begin at an earlier revision than this one. */

@@ -25,6 +25,7 @@ import type { OpenSessionRequest__Output } from '../generated/sexton/v1/OpenSess
 import type { OpenSessionResponse } from '../generated/sexton/v1/OpenSessionResponse.js';
 import type { WatchStreamsRequest__Output } from '../generated/sexton/v1/WatchStreamsRequest.js';
 import type { WatchStreamsResponse } from '../generated/sexton/v1/WatchStreamsResponse.js';
+import { CLUSTER_UID_HEADER } from '../rpc/cluster-uid.js';
 import { ingestServiceDefinition, streamServiceDefinition } from '../rpc/proto.js';
 import { toCallStatus } from '../rpc/status.js';
 import { toDuration, toTimestamp } from '../server/convert/time.js';
@@ -35,8 +36,9 @@ import { WIRE_STATE, fromListStreams, fromWatchStreams } from '../server/streams
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Judge } from './judge.js';
+import { Relay } from './relay.js';
 import type { ScriptedStream, ScriptedCluster } from './scripted-cluster.js';
-import { TTL_MS } from './timing.js';
+import { SILENT_INTERVALS, TTL_MS } from './timing.js';
 
 export type Method =
   | 'GetStream'
@@ -47,13 +49,17 @@ export type Method =
   | 'CloseSession';
 
 /** Runs before each answer. It may wait, forever if the call shall get no answer, or throw the refusal. */
-export type BeforeAnswer = (method: Method) => Promise<void>;
+export type BeforeAnswer = (method: Method, call: { readonly hasClusterUid: boolean }) => Promise<void>;
+
+/** Runs when GetStream has found a stream. While it waits, the answer is on its way and can become outdated. */
+export type AfterRead = (request: GetStreamRequest__Output, node: ScriptedNode) => Promise<void>;
 
 export interface ScriptedNodeDeps {
   readonly clock: Clock;
   readonly judge: Judge;
   readonly cluster: () => ScriptedCluster;
   readonly beforeAnswer: BeforeAnswer;
+  readonly afterRead: AfterRead;
   readonly onRefused: (method: Method, error: SextonError) => void;
 }
 
@@ -68,8 +74,9 @@ export class ScriptedNode {
   readonly #deps: ScriptedNodeDeps;
   readonly #binding: ClusterBinding;
   readonly #watches = new Set<WatchCall>();
+  readonly #relay = new Relay();
   #server: Server | undefined;
-  #port = 0;
+  #progressMs = PROGRESS_DEFAULT_MS;
 
   constructor(deps: ScriptedNodeDeps) {
     this.#deps = deps;
@@ -77,7 +84,16 @@ export class ScriptedNode {
   }
 
   get address(): string {
-    return `127.0.0.1:${this.#port}`;
+    return this.#relay.address;
+  }
+
+  get hasWatch(): boolean {
+    return this.#watches.size > 0;
+  }
+
+  /** How long the client may wait for a message of its last watch. */
+  get watchSilenceMs(): number {
+    return SILENT_INTERVALS * Math.min(this.#progressMs, PROGRESS_DEFAULT_MS);
   }
 
   /** After a stop the node has the same port again. */
@@ -97,20 +113,28 @@ export class ScriptedNode {
         this.#close(request),
       ),
     } satisfies UntypedServiceImplementation);
-    this.#port = await new Promise((resolve, reject) => {
+    const serverPort = await new Promise<number>((resolve, reject) => {
       const bound = (error: Error | null, port: number): void => {
         if (error === null) resolve(port);
         else reject(error);
       };
-      server.bindAsync(this.address, ServerCredentials.createInsecure(), bound);
+      server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), bound);
     });
     this.#server = server;
+    await this.#relay.start(serverPort);
   }
 
   /** Like a killed process: connections break, and the port refuses new ones. */
   stop(): void {
+    this.#relay.stop();
     this.#server?.forceShutdown();
     this.#server = undefined;
+  }
+
+  /** Like a process after SIGSTOP: connections stay open, and nothing is answered. */
+  freeze(): void {
+    this.#relay.freeze();
+    this.#watches.clear();
   }
 
   endWatches(): void {
@@ -120,17 +144,23 @@ export class ScriptedNode {
 
   // ---------------------------------------------------------------------------------------- streams
 
-  /** The answer is no part of the client's view: it allows no upload (rule 8). */
-  #get({ tenant, name, incarnation }: GetStreamRequest__Output): GetStreamResponse {
+  async #get(request: GetStreamRequest__Output): Promise<GetStreamResponse> {
+    const { tenant, name, incarnation, consistency, forWriter } = request;
     const cluster = this.#deps.cluster();
-    const stream = cluster.streams.findLast(
+    const { streams, revision } = consistency === 'CONSISTENCY_LOCAL' ? cluster.local : cluster;
+    const stream = streams.findLast(
       (stream) => tenant === '' && stream.name === name && [0, stream.incarnation].includes(incarnation),
     );
+    if (forWriter && cluster.isRecovering && stream?.state !== 'STREAM_STATE_ACTIVE')
+      throw new SextonError('SESSION_NOT_READY', `the catalog may be wrong about '${name}'; keep the data`);
     if (stream === undefined) throw new SextonError('STREAM_NOT_FOUND', `there is no stream '${name}'`);
-    return { stream, revision: cluster.revision, clusterTime: toTimestamp(Date.now()) };
+    await this.#deps.afterRead(request, this);
+    this.#deps.judge.answered(revision, stream);
+    return { stream, revision, clusterTime: toTimestamp(Date.now()) };
   }
 
   #list(given: ListStreamsRequest__Output): ListStreamsResponse {
+    this.#deps.judge.viewRequested();
     const cluster = this.#deps.cluster();
     const request = this.#binding.request(given);
     const { query } = fromListStreams({ ...request, pageToken: '' });
@@ -158,11 +188,14 @@ export class ScriptedNode {
   }
 
   async #watch(call: WatchCall): Promise<void> {
-    const { clock, judge, beforeAnswer } = this.#deps;
+    const { clock, judge } = this.#deps;
+    judge.viewRequested();
     this.#binding.check(call.metadata);
     const cluster = this.#deps.cluster();
     const { startRevision, tenant, namePrefix, progressIntervalMs } = fromWatchStreams(call.request);
-    await beforeAnswer('WatchStreams');
+    const progressMs = progressIntervalMs ?? PROGRESS_DEFAULT_MS;
+    this.#progressMs = progressMs;
+    await this.#beforeAnswer('WatchStreams', call.metadata);
     let revision = startRevision ?? cluster.revision;
     cluster.eventsAfter(revision);
     const { oldestRevision } = cluster;
@@ -181,7 +214,7 @@ export class ScriptedNode {
       judge.shown(events.map(({ stream }) => stream));
       judge.shownAll(revision);
       write(events.length > 0 ? { revision, events: { events } } : { revision, progress: {} });
-      await cluster.changed.wait({ clock, maxMs: progressIntervalMs ?? PROGRESS_DEFAULT_MS });
+      await cluster.changed.wait({ clock, maxMs: progressMs });
     }
   }
 
@@ -198,7 +231,7 @@ export class ScriptedNode {
   }
 
   #keepAlive(call: KeepAliveCall): void {
-    const { clock, judge, beforeAnswer } = this.#deps;
+    const { clock, judge } = this.#deps;
     let sessionId: string | undefined;
     let sequence = 0;
     const answer = async (frame: KeepAliveRequest__Output): Promise<void> => {
@@ -210,10 +243,11 @@ export class ScriptedNode {
       if (frame.sessionId !== sessionId)
         throw new SextonError('INVALID_ARGUMENT', 'session_id must be the same in all frames of a call');
       if (!renewOnly) judge.reported(frame.sessionId, drainedRevision);
-      await beforeAnswer('KeepAlive');
+      await this.#beforeAnswer('KeepAlive', call.metadata);
       const cluster = this.#deps.cluster();
       cluster.session(sessionId);
       judge.renewed(sessionId, receivedMs);
+      judge.answered(cluster.revision);
       call.write({
         sequence,
         leaseRemaining: toDuration(TTL_MS),
@@ -243,17 +277,24 @@ export class ScriptedNode {
 
   // ------------------------------------------------------------------------------------------ calls
 
-  #unary<Request, Response>(method: Method, answer: (request: Request, receivedMs: number) => Response) {
+  #unary<Request, Response>(
+    method: Method,
+    answer: (request: Request, receivedMs: number) => Response | Promise<Response>,
+  ) {
     return (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
       const receivedMs = this.#deps.clock.monotonicMs();
       const run = async (): Promise<void> => {
         this.#binding.check(call.metadata);
-        await this.#deps.beforeAnswer(method);
+        await this.#beforeAnswer(method, call.metadata);
         call.sendMetadata(this.#binding.header);
-        callback(null, answer(call.request, receivedMs));
+        callback(null, await answer(call.request, receivedMs));
       };
       run().catch((error: unknown) => callback(this.#refusal(method, error)));
     };
+  }
+
+  #beforeAnswer(method: Method, metadata: Metadata): Promise<void> {
+    return this.#deps.beforeAnswer(method, { hasClusterUid: metadata.get(CLUSTER_UID_HEADER).length > 0 });
   }
 
   #serve(method: Method, call: WatchCall | KeepAliveCall, work: Promise<void>): void {

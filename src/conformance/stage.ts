@@ -9,7 +9,7 @@ import { Judge } from './judge.js';
 import { Program } from './program.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { ScriptedCluster } from './scripted-cluster.js';
-import { ScriptedNode, type BeforeAnswer } from './scripted-node.js';
+import { ScriptedNode, type AfterRead, type BeforeAnswer } from './scripted-node.js';
 import { LOOK_MS, PATIENCE_MS } from './timing.js';
 
 /** Data arrives for these streams all the time. The first two exist when a scenario begins. */
@@ -28,6 +28,7 @@ export class Stage {
   cluster = new ScriptedCluster(1);
   /** When and whether the nodes answer. */
   beforeAnswer: BeforeAnswer = answer;
+  afterRead: AfterRead = answer;
   /** Added to the result of a scenario that the client has passed. */
   remark = '';
   readonly judge: Judge;
@@ -49,6 +50,7 @@ export class Stage {
       clock,
       streamAt: (prefix) => this.cluster.streamAt(prefix),
       activeSinceMs: (name) => this.cluster.activeSinceMs(name),
+      isRecovering: () => this.cluster.isRecovering,
       onViolation: fail,
     });
     this.bucket = new Bucket(this.judge);
@@ -56,7 +58,8 @@ export class Stage {
       clock,
       judge: this.judge,
       cluster: () => this.cluster,
-      beforeAnswer: ((method) => this.beforeAnswer(method)) satisfies BeforeAnswer,
+      beforeAnswer: ((...call) => this.beforeAnswer(...call)) satisfies BeforeAnswer,
+      afterRead: ((...read) => this.afterRead(...read)) satisfies AfterRead,
       onRefused: (method: string, error: Error) => {
         this.#refusal = `; the last refused call was ${method}: ${error.message}`;
       },
@@ -96,14 +99,14 @@ export class Stage {
   }
 
   /** Waits until the client has done what it must do. `what` completes the sentence "the client did not ...". */
-  async until(isDone: () => boolean, what: string): Promise<void> {
-    if (!(await this.#wait(isDone, PATIENCE_MS)))
-      throw new ScenarioFailure(`the client did not ${what} within ${PATIENCE_MS / 1000} s${this.#refusal}`);
+  async until(isDone: () => boolean, what: string, maxMs = PATIENCE_MS): Promise<void> {
+    if (!(await this.#wait(isDone, maxMs)))
+      throw new ScenarioFailure(`the client did not ${what} within ${maxMs / 1000} s${this.#refusal}`);
   }
 
-  /** Lets the client run, and the judge look. */
-  async observe(durationMs: number): Promise<void> {
-    await this.#wait(() => false, durationMs);
+  /** Lets the client run, and the judge look. Ends early if `isDone`. */
+  async observe(durationMs: number, isDone = (): boolean => false): Promise<void> {
+    await this.#wait(isDone, durationMs);
   }
 
   /** Waits for an upload that begins from now on. */
@@ -118,9 +121,18 @@ export class Stage {
     await this.drained(this.cluster.delete(name));
   }
 
+  hasDrained(revision: number): boolean {
+    return (this.judge.session?.drainedRevision ?? 0) >= revision;
+  }
+
   async drained(revision: number): Promise<void> {
-    const isDrained = (): boolean => (this.judge.session?.drainedRevision ?? 0) >= revision;
-    await this.until(isDrained, `report a drained revision of ${revision} or more`);
+    await this.until(() => this.hasDrained(revision), `report a drained revision of ${revision} or more`);
+  }
+
+  async renewal(): Promise<void> {
+    const leaseUntilMs = (): number => this.judge.session?.leaseUntilMs ?? 0;
+    const beforeMs = leaseUntilMs();
+    await this.until(() => leaseUntilMs() > beforeMs, 'renew its lease');
   }
 
   /** Waits until `beforeMs` before the lease runs out. */
@@ -147,4 +159,4 @@ export class Stage {
 }
 
 /** For nodes that work. */
-export const answer: BeforeAnswer = async () => undefined;
+export const answer = async (): Promise<void> => undefined;

@@ -10,5 +10,8 @@ export const REACTION_MS = 1_000;
 /** How long a scenario waits for something that the client must do. */
 export const PATIENCE_MS = 20_000;
 
+/** A watch without a message for this many progress intervals is silent. */
+export const SILENT_INTERVALS = 3;
+
 /** How often the judge looks at uploads in flight. */
 export const LOOK_MS = 100;

@@ -16,7 +16,7 @@ The program is started once for each scenario. It gets SEXTON_ENDPOINTS, the nod
 for which it has data all the time; and SEXTON_UPLOAD_URL, below which it uploads objects with HTTP PUT. Each line names the rule of
 proto/INGEST_CLIENT.md that was checked. That page explains the rules and what the program must do.
 
-All scenarios together take about 2 minutes one after another, and 35 s with --parallel 4. A client that hangs fails a scenario after 20 s.
+All scenarios together take about 2.5 minutes one after another, and 40 s with --parallel 4. A client that hangs fails a scenario after 20 s.
 
 Exit status: 0 if the client has passed all scenarios, otherwise 1.
 
