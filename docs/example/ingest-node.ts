@@ -33,13 +33,24 @@ const CLAIMED = /^[\da-f]{16}_/;
 /** Runs one request to the store inside `session.guard`. */
 type Guard = <T>(request: (abortSignal: AbortSignal, context: UploadContext) => Promise<T>) => Promise<T>;
 
+/** The progress through the folder of one stream. */
+interface Backlog {
+  /** The folder is listed again only when all of these have had a try. Files that always fail therefore hide no others. */
+  files: string[];
+  filesAtOnce: number;
+  pausedUntilMs: number;
+}
+
+// On Node 20 the SDK warns about its own future versions.
+process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+
 const Bucket = /^s3:\/\/([^/?]+)\/?$/.exec(INGEST_BUCKET)?.[1];
 if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
   throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
 // One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
 const S3_OPTIONS = { region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 };
 const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, new S3(S3_OPTIONS));
-const filesAtOnce = new Map<string, number>();
+const backlogs = new Map<string, Backlog>();
 
 const stopping = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
@@ -79,29 +90,42 @@ async function runSession(client: SextonClient): Promise<void> {
 /** Takes a few files of each stream, so that a busy or failing stream does not stop the others. False: no file has left the spool. */
 async function ingestSome(session: IngestSession): Promise<boolean> {
   let hasProgressed = false;
-  for (const name of await namesIn(INGEST_SPOOL, 'isDirectory')) {
-    if (stopping.signal.aborted) break;
-    if (name === 'lost+found') continue; // The spool may be the root of a volume.
-    const files = await namesIn(join(INGEST_SPOOL, name), 'isFile').catch((error: unknown) => {
+  const names = new Set(await namesIn(INGEST_SPOOL, 'isDirectory'));
+  names.delete('lost+found'); // The spool may be the root of a volume.
+  for (const name of backlogs.keys()) if (!names.has(name)) backlogs.delete(name);
+  for (const name of names) {
+    const backlog = backlogs.get(name) ?? { files: [], filesAtOnce: FILES_AT_ONCE_MAX, pausedUntilMs: 0 };
+    backlogs.set(name, backlog);
+    if (stopping.signal.aborted || performance.now() < backlog.pausedUntilMs) continue;
+    if (await ingestBatch(session, name, backlog)) hasProgressed = true;
+    else backlog.pausedUntilMs = performance.now() + PAUSE_MS;
+  }
+  return hasProgressed;
+}
+
+/** Tries the next files of one stream. False: none of them has left the spool. */
+async function ingestBatch(session: IngestSession, name: string, backlog: Backlog): Promise<boolean> {
+  if (backlog.files.length === 0)
+    backlog.files = await namesIn(join(INGEST_SPOOL, name), 'isFile').catch((error: unknown) => {
       console.error(`skipped the folder ${name}: ${String(error)}`);
       return [];
     });
-    if (files.length === 0) continue;
-    const startMs = performance.now();
-    const tries = files.slice(0, filesAtOnce.get(name) ?? FILES_AT_ONCE_MAX).map(async (file) => {
-      try {
-        await ingest(session, name, await claim(name, file));
-        hasProgressed = true;
-      } catch (error) {
-        console.error(`kept ${name}/${file} for another try: ${String(error)}`);
-      }
-    });
-    await Promise.all(tries);
-    // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
-    const next = performance.now() - startMs > SLOW_ROUND_MS ? Math.ceil(tries.length / 2) : tries.length + 1;
-    filesAtOnce.set(name, Math.min(next, FILES_AT_ONCE_MAX));
-  }
-  return hasProgressed;
+  if (backlog.files.length === 0) return false;
+  const startMs = performance.now();
+  const tries = backlog.files.splice(0, backlog.filesAtOnce).map(async (file) => {
+    try {
+      await ingest(session, name, await claim(name, file));
+      return true;
+    } catch (error) {
+      console.error(`kept ${name}/${file} for another try: ${String(error)}`);
+      return false;
+    }
+  });
+  const results = await Promise.all(tries);
+  // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
+  const next = performance.now() - startMs > SLOW_ROUND_MS ? Math.ceil(tries.length / 2) : tries.length + 1;
+  backlog.filesAtOnce = Math.min(next, FILES_AT_ONCE_MAX);
+  return results.includes(true);
 }
 
 /** If this rejects, for whatever reason, the file stays in the spool and is tried again. */
@@ -140,8 +164,9 @@ async function uploadToS3(client: S3, path: string, Key: string, guard: Guard): 
     await send((s3, abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }));
     return;
   }
-  // The SDK sends this checksum with each part, so the upload must announce it.
-  const create = { Bucket, Key, ChecksumAlgorithm: 'CRC32' } as const;
+  // If the SDK is set to send a checksum with each part, the upload must announce it.
+  const hasChecksums = (await client.config.requestChecksumCalculation()) === 'WHEN_SUPPORTED';
+  const create = { Bucket, Key, ChecksumAlgorithm: hasChecksums ? 'CRC32' : undefined } as const;
   const { UploadId } = await send((s3, abortSignal) => s3.createMultipartUpload(create, { abortSignal }));
   try {
     const Parts: CompletedPart[] = [];
@@ -176,8 +201,9 @@ function expiring({ config }: S3, context: UploadContext): S3 {
 
 /** No purge has to wait for a request that the store has certainly refused. After any other error, it may still be applied. */
 function markRefusal(error: unknown): never {
-  const isRefused = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403;
-  throw isRefused ? new UploadNotApplied(error.message, { cause: error }) : error;
+  const isDenied = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403;
+  const isUnsent = error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED';
+  throw isDenied || isUnsent ? new UploadNotApplied(error.message, { cause: error }) : error;
 }
 
 /** For `npm start`, whose bucket is a directory. */
