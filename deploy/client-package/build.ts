@@ -47,7 +47,8 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
   copy(join(ROOT, 'proto/INGEST_CLIENT.md'), 'proto/INGEST_CLIENT.md');
   copy(join(ROOT, 'docs/client.md'), 'README.md');
-  copy(join(ROOT, 'docs/example/ingest-node.ts'), 'example/ingest-node.ts');
+  for (const file of ['ingest-node.ts', 'ingest_node.py', 'requirements.txt'])
+    copy(join(ROOT, 'docs/example', file), join('example', file));
   copy(join(ROOT, 'LICENSE'), 'LICENSE');
   const { version, license, engines, type } = root;
   const manifest = {

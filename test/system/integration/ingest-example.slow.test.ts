@@ -9,6 +9,18 @@ import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { Action } from '../../support/s3-endpoint/faults.js';
 import { runProgram, testCluster, type TestCluster } from './processes.js';
 
+const TYPESCRIPT = {
+  name: 'TypeScript',
+  program: process.execPath,
+  args: ['--import=tsx', 'docs/example/ingest-node.ts'],
+};
+/** A Python that has the example's packages. `.ci/run` sets it. */
+const PYTHON = process.env['SEXTON_TEST_PYTHON'];
+const EXAMPLES = [
+  TYPESCRIPT,
+  ...(PYTHON ? [{ name: 'Python', program: PYTHON, args: ['docs/example/ingest_node.py'] }] : []),
+];
+
 async function oneMember(options: Parameters<typeof testCluster>[0] = {}): Promise<TestCluster> {
   const running = await testCluster({ members: 1, ...options });
   onTestFinished(() => running.close());
@@ -19,20 +31,20 @@ async function textsIn(folder: string) {
   return Promise.all((await readdir(folder)).map((file) => readFile(join(folder, file), 'utf8')));
 }
 
-function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEnv) {
+function startExample(
+  { directory, cluster }: TestCluster,
+  env: NodeJS.ProcessEnv,
+  { program, args } = TYPESCRIPT,
+) {
   const spool = join(directory, 'spool');
-  const { child, ran } = startProcess(
-    process.execPath,
-    ['--import=tsx', 'docs/example/ingest-node.ts'],
-    undefined,
-    {
-      INGEST_NODE_ID: 'n1',
-      INGEST_SPOOL: spool,
-      SEXTON_ENDPOINTS: cluster.endpoints.join(','),
-      AWS_EC2_METADATA_DISABLED: 'true',
-      ...env,
-    },
-  );
+  const { child, ran } = startProcess(program, args, undefined, {
+    INGEST_NODE_ID: 'n1',
+    INGEST_SPOOL: spool,
+    SEXTON_ENDPOINTS: cluster.endpoints.join(','),
+    AWS_EC2_METADATA_DISABLED: 'true',
+    PYTHONPATH: 'proto',
+    ...env,
+  });
   const stop = async (signal: NodeJS.Signals) => {
     child.kill(signal);
     return (await ran).code;
@@ -40,6 +52,7 @@ function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEn
   onTestFinished(() => stop('SIGKILL').then(() => undefined));
   return {
     stop,
+    ran,
     waiting: async (folder: string) =>
       (await readdir(join(spool, folder))).map((file) => file.split('_').at(-1)),
     async add(stream: string, file: string, body: string | Buffer) {
@@ -50,62 +63,105 @@ function startExample({ directory, cluster }: TestCluster, env: NodeJS.ProcessEn
   };
 }
 
-it('stores small and large files although each kind of request fails', async () => {
-  const running = await oneMember();
-  running.cluster.start();
-  const { prefix } = await running.client.createStream({ name: 'web' });
-  const slowDown: Action = { kind: 'error', status: 503, code: 'SlowDown' };
-  const faults: Record<string, Action[]> = {
-    PutObject: [
-      slowDown,
-      { kind: 'cut', when: 'before' },
-      { kind: 'error', status: 403, code: 'AccessDenied' },
-    ],
-    CreateMultipartUpload: [slowDown],
-    UploadPart: [{ kind: 'cut', when: 'after' }],
-    CompleteMultipartUpload: [{ kind: 'error-in-200', code: 'InternalError' }],
-  };
-  const keys = new Set<string>();
-  const withoutExpiry = new Set<string>();
-  const s3 = await S3Endpoint.start({
-    onRequest: ({ operation, query, key }) => {
+it.each(EXAMPLES)(
+  '$name stores small and large files although each kind of request fails',
+  async (language) => {
+    const running = await oneMember();
+    running.cluster.start();
+    const { prefix } = await running.client.createStream({ name: 'web' });
+    const slowDown: Action = { kind: 'error', status: 503, code: 'SlowDown' };
+    const faults: Record<string, Action[]> = {
+      PutObject: [
+        slowDown,
+        { kind: 'cut', when: 'before' },
+        { kind: 'error', status: 403, code: 'AccessDenied' },
+      ],
+      CreateMultipartUpload: [slowDown],
+      UploadPart: [{ kind: 'cut', when: 'after' }],
+      CompleteMultipartUpload: [{ kind: 'error-in-200', code: 'InternalError' }],
+    };
+    const keys = new Set<string>();
+    const withoutExpiry = new Set<string>();
+    const s3 = await S3Endpoint.start({
+      onRequest: ({ operation, query, key }) => {
+        keys.add(key);
+        if (!query.has('X-Amz-Expires')) withoutExpiry.add(operation);
+        return faults[operation]?.shift();
+      },
+    });
+    onTestFinished(() => s3.stop());
+    const bucket = s3.createBucket('logs');
+    const example = startExample(
+      running,
+      {
+        INGEST_BUCKET: 's3://logs',
+        AWS_ENDPOINT_URL: s3.url,
+        ...s3.environment,
+      },
+      language,
+    );
+    const files = Object.entries({ small: randomBytes(10), large: randomBytes(9 * 1024 * 1024) });
+    await example.add('unknown', 'stray', 'x');
+    for (const [file, body] of files) await example.add('web', file, body);
+
+    await expect.poll(() => example.waiting('web')).toEqual([]);
+    const bodiesOf = (file: string) =>
+      [...keys]
+        .filter((key) => key.startsWith(prefix) && key.endsWith(file))
+        .map((key) => bucket.current(key)!.body);
+    for (const [file, body] of files) expect(bodiesOf(file).map((each) => body.equals(each))).toEqual([true]);
+    expect(Object.values(faults).flat()).toEqual([]);
+    expect(bucket.uploads.size).toBe(0);
+    expect([...withoutExpiry].filter((operation) => operation !== 'AbortMultipartUpload')).toEqual([]);
+    expect(await example.waiting('.discarded/unknown')).toEqual(['stray']);
+
+    // A name is used again while its first file is being uploaded.
+    const next = ['second'];
+    s3.onRequest = async ({ key }) => {
       keys.add(key);
-      if (!query.has('X-Amz-Expires')) withoutExpiry.add(operation);
-      return faults[operation]?.shift();
-    },
-  });
-  onTestFinished(() => s3.stop());
-  const bucket = s3.createBucket('logs');
-  const example = startExample(running, {
-    INGEST_BUCKET: 's3://logs',
-    AWS_ENDPOINT_URL: s3.url,
-    ...s3.environment,
-  });
-  const files = Object.entries({ small: randomBytes(10), large: randomBytes(9 * 1024 * 1024) });
-  await example.add('unknown', 'stray', 'x');
-  for (const [file, body] of files) await example.add('web', file, body);
+      for (const text of next.splice(0)) await example.add('web', 'twice', text);
+      return undefined;
+    };
+    await example.add('web', 'twice', 'first');
+    await expect.poll(() => bodiesOf('twice').map(String)).toEqual(['first', 'second']);
+  },
+);
 
-  await expect.poll(() => example.waiting('web')).toEqual([]);
-  const bodiesOf = (file: string) =>
-    [...keys]
-      .filter((key) => key.startsWith(prefix) && key.endsWith(file))
-      .map((key) => bucket.current(key)!.body);
-  for (const [file, body] of files) expect(bodiesOf(file).map((each) => body.equals(each))).toEqual([true]);
-  expect(Object.values(faults).flat()).toEqual([]);
-  expect(bucket.uploads.size).toBe(0);
-  expect([...withoutExpiry]).toEqual(['AbortMultipartUpload']);
-  expect(await example.waiting('.discarded/unknown')).toEqual(['stray']);
+it.each(EXAMPLES)(
+  '$name gets past files that always fail, and omits checksums if the SDK is set to',
+  async (language) => {
+    const running = await oneMember();
+    running.cluster.start();
+    await running.client.createStream({ name: 'web' });
+    const names = new Set<string>();
+    const s3 = await S3Endpoint.start({
+      onRequest: ({ key, query, headers }) => {
+        for (const name of [...query.keys(), ...Object.keys(headers)]) names.add(name);
+        return key.endsWith('denied') ? { kind: 'error', status: 403, code: 'AccessDenied' } : undefined;
+      },
+    });
+    onTestFinished(() => s3.stop());
+    s3.createBucket('logs');
+    const env = {
+      INGEST_BUCKET: 's3://logs',
+      AWS_ENDPOINT_URL: s3.url,
+      AWS_REQUEST_CHECKSUM_CALCULATION: 'WHEN_REQUIRED',
+    };
+    const example = startExample(running, { ...env, ...s3.environment }, language);
+    for (let at = 0; at < 9; at++) {
+      await example.add('web', `000000000000000${at}_denied`, 'x');
+      await example.add('an invalid name', String(at), 'x');
+    }
+    await example.add('web', 'large', randomBytes(9 * 1024 * 1024));
 
-  // A name is used again while its first file is being uploaded.
-  const next = ['second'];
-  s3.onRequest = async ({ key }) => {
-    keys.add(key);
-    for (const text of next.splice(0)) await example.add('web', 'twice', text);
-    return undefined;
-  };
-  await example.add('web', 'twice', 'first');
-  await expect.poll(() => bodiesOf('twice').map(String)).toEqual(['first', 'second']);
-});
+    await expect.poll(() => example.waiting('web')).toEqual(Array(9).fill('denied'));
+    expect(await example.waiting('an invalid name')).toHaveLength(9);
+    expect(names).toContain('host');
+    expect([...names].filter((name) => /checksum/i.test(name))).toEqual([]);
+    expect(await example.stop('SIGTERM')).toBe(0);
+    expect((await example.ran).stderr).not.toContain('Warning');
+  },
+);
 
 it('keeps the files of a stream that the backup lacks, and stores them after the restore', async () => {
   const old = await oneMember();
