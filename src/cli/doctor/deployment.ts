@@ -6,7 +6,7 @@ import { adviceFor, withNodeAlarms } from '../cluster/alarm-advice.js';
 import { clockText } from '../cluster/render.js';
 import { quoted } from '../completion/command-tree.js';
 import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, VERSION } from '../error-advice.js';
-import { error, type Finding, ok, warning } from './finding.js';
+import { error, type Finding, notice, ok, warning } from './finding.js';
 
 export interface NodeLook {
   readonly endpoint: string;
@@ -56,6 +56,7 @@ export function judgeDeployment(look: DeploymentLook): readonly Finding[] {
   const answered = look.nodes.filter((node): node is Answered => !(node.status instanceof Error));
   return [
     ...judgeLeader(look, answered),
+    ...judgeLeaderAddress(look, answered),
     ...judgeReachability(look.nodes, answered),
     ...judgeMembers(answered),
     ...judgeAlarms(look),
@@ -89,6 +90,28 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
           DOCTOR,
         ),
       );
+}
+
+/** During a move, a node that has another address for the leader cannot follow it. The alarms only call that node unreachable. */
+function judgeLeaderAddress({ leader }: DeploymentLook, answered: readonly Answered[]): Finding[] {
+  if (leader instanceof Error) return [];
+  const { memberId, address } = leader.leader;
+  const followers = leader.members.filter(({ member }) => member.memberId !== memberId);
+  const successor = followers.find(({ member, reachable }) => reachable && member.role === 'VOTER');
+  return answered.flatMap(({ endpoint, status }) => {
+    const known = status.members.find((member) => member.memberId === memberId)?.address ?? address;
+    const isCutOff = followers.some(
+      ({ member, reachable }) => !reachable && member.memberId === status.memberId,
+    );
+    if (known === address || !isCutOff || status.clusterId !== leader.clusterId) return [];
+    return [
+      error(
+        `${endpoint} looks for the leader, member ${memberId}, at ${known}, not at ${address}`,
+        `if member ${memberId} is being moved, let another member lead; otherwise correct --members of ${endpoint}`,
+        successor === undefined ? MEMBERS : `sexton leader transfer --to ${successor.member.memberId}`,
+      ),
+    ];
+  });
 }
 
 function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answered[]): Finding[] {
@@ -224,9 +247,9 @@ function judgeVersions(own: string, answered: readonly Answered[]): Finding[] {
   return version === own
     ? [ok(`version ${version} everywhere`)]
     : [
-        warning(
+        notice(
           `the nodes run version ${version}, and this command is ${own}`,
-          'use the same version',
+          'use the same version, unless you are preparing an upgrade',
           VERSION,
         ),
       ];

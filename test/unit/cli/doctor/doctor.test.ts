@@ -141,6 +141,28 @@ describe('a deployment', () => {
       judgeDeployment({ nodes: [node(1), node(2)], leader, clock: undefined, version: '1.0.0', ...look }),
     );
 
+  it('advises a transfer first if a node cannot follow a leader that is being moved', () => {
+    const moved = [{ ...members[0], address: 'new:1' }, members[1]] as NodeStatus['members'];
+    const firstProblem = (reachable: boolean): Finding | undefined => {
+      const progress = [1, 2, 3].map((memberId) => ({
+        member: { memberId, role: 'VOTER' },
+        reachable: memberId !== 2 || reachable,
+      }));
+      return judgeDeployment({
+        nodes: [node(1), node(2, { members: moved })],
+        leader: { ...leader, clusterId: 'logs', members: progress } as unknown as LeaderStatus,
+        clock: undefined,
+        version: '1.0.0',
+      }).find(({ severity }) => severity !== 'ok');
+    };
+    expect(firstProblem(false)).toMatchObject({
+      message: 'n2:1 looks for the leader, member 1, at new:1, not at n1:1',
+      next: 'sexton leader transfer --to 3',
+    });
+    // Both names may lead to the same machine.
+    expect(firstProblem(true)).toMatchObject({ severity: 'warning', next: 'sexton member list' });
+  });
+
   it.each<[string, Partial<DeploymentLook>, string[]]>([
     ['healthy', {}, []],
     ['down', { nodes: [{ ...node(1), status: gone }], leader: gone }, ['error: n1:1 does not answer']],
@@ -189,7 +211,7 @@ describe('a deployment', () => {
     [
       'another version here',
       { version: '2.0.0' },
-      ['warning: the nodes run version 1.0.0, and this command is 2.0.0'],
+      ['notice: the nodes run version 1.0.0, and this command is 2.0.0'],
     ],
     [
       'a wrong clock here',
