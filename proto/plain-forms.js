@@ -57,6 +57,8 @@ export const PLAIN_FORMS = {
     },
   },
   PauseAnswer: { message: 'PausePurgesResponse', requiredUpTo: 2, fields: { summary: ALWAYS } },
+  RecoveryAnswer: { message: 'FinishRecoveryResponse', requiredUpTo: 6 },
+  RecoveryObjection: { requiredUpTo: 2 },
 
   // Guards
   Hold: { requiredUpTo: 3 },

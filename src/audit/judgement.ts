@@ -78,7 +78,7 @@ export function aliveNote(
 ): string | undefined {
   const { prefix, hasCertainData } = contents;
   const { owner, lostRevisions } = view;
-  const question = 'this catalog is new, or was restored from an older backup: is the stream alive?';
+  const question = 'this catalog has lost some of its history: is the stream alive?';
   if (owner === undefined && isLostPrefix(prefix, view))
     return `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`;
   if (owner !== undefined && mayHaveLostSuccessor(owner, lostRevisions))
@@ -168,9 +168,10 @@ export function ownershipObstacle(
     return `after a purge, this prefix cannot be used again before ${new Date(view.fencedUntilMs).toISOString()}`;
   if (current?.state !== 'ACTIVE') return undefined;
   const taken = `the name has an ACTIVE stream, incarnation ${current.incarnation}`;
-  return isLostPrefix(prefix, view) && defaultIncarnationOf(prefix) > current.incarnation
-    ? `${taken}. If that stream was deleted after the backup, delete it again and repeat this command; otherwise adopt this folder under another name`
-    : `${taken}; adopt it under another name`;
+  // Once writers are admitted, the ACTIVE stream may have new data, which a delete would destroy.
+  return view.areWritersWaiting === true && defaultIncarnationOf(prefix) > current.incarnation
+    ? `${taken}. If the catalog has lost the delete of that stream, delete it again and repeat this command; otherwise adopt this folder under another name`
+    : `${taken}; adopt it under another name: sexton adopt NEW_NAME --prefix ${quoted(prefix)}`;
 }
 
 /** Names an object that is not log data and that a purge of the prefix would delete; undefined: there is none. */

@@ -62,7 +62,7 @@ async function deletedFindings(
   if (contents.late.isEmpty) return findings;
   const after = `newer than the tombstone of ${new Date(tombstoneOf(stream).deleteTimeMs).toISOString()}`;
   const outlook = mayHaveLostUndelete(stream, lost)
-    ? 'the stream may have been undeleted after the backup from which this cluster was restored'
+    ? 'the catalog may have lost an undelete of this stream'
     : 'its purge removes late uploads, and stops if the stream is still in use';
   const note = waitsForPurge(stream) ? `${after}; ${outlook}` : after;
   const late = finding('LATE_OBJECTS', stream.prefix, contents.late.totals(), ages(), {

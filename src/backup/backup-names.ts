@@ -4,6 +4,8 @@
 const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 export const SUFFIX = '.backup';
 export const RECENT_SUFFIX = '.recent.backup';
+/** `NAME.keep` marks the backup `NAME` for all later leaders: it is never removed, and it does not begin another recovery. */
+export const KEEP_SUFFIX = '.keep';
 
 /** `CLUSTER-20261221T041500Z.backup`, in UTC. */
 export function backupName(clusterId: string, atMs: number, suffix = SUFFIX): string {
@@ -33,4 +35,9 @@ export function scheduledBackupsOf(clusterId: string, names: readonly string[]):
   return [SUFFIX, RECENT_SUFFIX].flatMap((suffix) =>
     backupsOf(clusterId, names, suffix).map(({ name }) => name),
   );
+}
+
+/** Of any cluster. */
+export function isScheduledBackup(name: string): boolean {
+  return scheduledBackupsOf(name.slice(0, name.lastIndexOf('-')), [name]).length > 0;
 }

@@ -6,12 +6,14 @@
  */
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
+import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import { CLUSTER_UID_KEY, LOST_REVISIONS_KEY, META_KEY } from '../catalog/keys.js';
 import { readDigest, readMeta, readSummary } from '../catalog/queries.js';
 import type { BackupChunk__Output } from '../generated/sexton/v1/BackupChunk.js';
 import type { BackupHeader__Output } from '../generated/sexton/v1/BackupHeader.js';
 import type { BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
 import type { BackupTrailer__Output } from '../generated/sexton/v1/BackupTrailer.js';
+import { unlessZero } from '../shared/absent.js';
 import { BACKUP_FORMAT } from './backup-frames.js';
 import { assertDefined } from '../shared/assert.js';
 import { checkVersion, DecodeError, NewerVersionError } from '../shared/binary.js';
@@ -25,6 +27,10 @@ export interface BackupSummary {
   readonly term: Term;
   readonly revision: number;
   readonly createTimeMs: number;
+  /** The committed time. A copy of a member that was away is much older than its `createTimeMs`. Undefined: unknown. */
+  readonly lastChangeTimeMs: number | undefined;
+  /** The catalog had itself lost history, and its recovery was not finished. */
+  readonly isOutdated: boolean;
   readonly memberAddresses: readonly string[];
   readonly recordCount: number;
   readonly byteCount: number;
@@ -175,6 +181,8 @@ export class BackupVerifier {
       term,
       revision,
       createTimeMs: createTime === null ? 0 : createTime.seconds * 1000 + Math.floor(createTime.nanos / 1e6),
+      lastChangeTimeMs: unlessZero(content?.committedTimeMs),
+      isOutdated: content !== undefined && recoveryPhaseOf(content) !== 'none',
       memberAddresses: members.map(({ address }) => address),
       recordCount: trailer.recordCount,
       byteCount: this.#byteCount,

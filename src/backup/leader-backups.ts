@@ -1,24 +1,22 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
-import { markOutdated } from '../catalog/purges/commands.js';
-import type { CatalogSummary, Command } from '../catalog/types.js';
+import { markOutdated, recoveryPhaseOf } from '../catalog/cluster/recovery.js';
+import type { CatalogReader, CatalogSummary, Command } from '../catalog/types.js';
 import type { AlarmView } from '../node/api/alarm.js';
 import type { ClusterApi } from '../node/api/cluster-api.js';
 import type { Environment } from '../objectstore/settings.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { Duty } from '../shared/duty.js';
 import { errorText } from '../shared/error-text.js';
+import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
-import { systemRandom } from '../shared/random.js';
+import { type Random, systemRandom } from '../shared/random.js';
+import { withTimeLimit } from '../shared/time-limit.js';
 import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
-import { openBackupPlace } from './backup-place.js';
+import { type BackupPlace, openBackupPlace } from './backup-place.js';
+import { type BackupDoubt, compareWithBackups, notCompared } from './better-backup.js';
 import { NewerBackups } from './newer-backups.js';
-import {
-  type BackupMetrics,
-  type BackupScheduleDeps,
-  runBackupSchedule,
-  runRecentBackups,
-} from './schedule.js';
+import { type BackupMetrics, type BackupScheduleDeps, RecentBackups, runBackupSchedule } from './schedule.js';
 
 /** What {@link ScheduledBackups.whileLeading} may use. */
 export interface LeadingNode {
@@ -32,12 +30,18 @@ export interface LeadingNode {
 interface LeaderCatalog {
   summary(): CatalogSummary;
   propose(command: Command): Promise<unknown>;
+  reader(): CatalogReader;
 }
 
 /** The leader has a majority already when it begins. */
 const CONFIRM_MS_MAX = 30_000;
 /** Purges must not depend on the place of the backups. If it is slow or down, they begin after this time, and the check continues. */
 const CHECK_MS_MAX = 30_000;
+/** A stop is not delayed for longer. */
+const LAST_BACKUP_MS_MAX = 10_000;
+/** The pause before an unfinished comparison is repeated. */
+const COMPARE_AGAIN_MS = 5_000;
+const RECOVERY_POLL_MS = 1_000;
 
 type Schedule = Pick<BackupScheduleDeps, 'place' | 'everyMs' | 'keepCount' | 'random' | 'newer'>;
 
@@ -59,7 +63,11 @@ function depsOf(
     ...schedule,
     clusterId: cluster.clusterId,
     clusterUid: () => cluster.clusterUid(),
-    isPaused: async () => (await cluster.leaderView())?.summary.purgesPaused ?? true,
+    isPaused: async () => {
+      const summary = (await cluster.leaderView())?.summary;
+      // Until a recovery is finished, an old backup may be the only record of a hold.
+      return summary === undefined || summary.purgesPaused || recoveryPhaseOf(summary) !== 'none';
+    },
     clock,
     logger: logger.child({ component: 'backup' }),
     metrics,
@@ -89,17 +97,49 @@ export interface ScheduledBackups {
   ): { readonly checked: Promise<void>; readonly done: Promise<unknown> };
   /** Of the present term. */
   alarms(): readonly AlarmView[];
+  /** For the alarm of a recovery: what this leader's comparison has found. */
+  recoveryNote(): string | undefined;
+  /** A new comparison, on any member. */
+  compare(catalog: CatalogReader, clock: Clock, signal: AbortSignal): Promise<BackupDoubt | undefined>;
+  /** At an orderly stop, the leader saves what no backup has yet. A failure is only logged. */
+  saveBeforeStop(): Promise<void>;
+}
+
+interface Term {
+  readonly node: LeadingNode;
+  readonly leading: AbortSignal;
+  readonly regular: Duty;
+  readonly recent: Duty;
+  readonly recentBackups: RecentBackups;
+  doubt: BackupDoubt | undefined;
 }
 
 /** Throws INVALID_ARGUMENT for a location that cannot be one. Does not access it. */
 export async function openScheduledBackups(
-  { location, everyMs, keepCount }: ScheduledBackupSettings,
+  settings: ScheduledBackupSettings,
   env: Environment,
 ): Promise<ScheduledBackups> {
-  const place = await openBackupPlace(location, env, '--backup-to');
-  let term: { readonly leading: AbortSignal; readonly regular: Duty; readonly recent: Duty } | undefined;
+  return scheduledBackups(
+    await openBackupPlace(settings.location, env, '--backup-to'),
+    settings,
+    systemRandom,
+  );
+}
+
+export function scheduledBackups(
+  place: BackupPlace,
+  { everyMs, keepCount }: Omit<ScheduledBackupSettings, 'location'>,
+  random: Random,
+): ScheduledBackups {
+  let term: Term | undefined;
   return {
     description: place.description,
+    recoveryNote: () =>
+      (term === undefined || term.leading.aborted ? stillComparing(place) : term.doubt)?.message,
+    compare: (catalog, clock, signal) => compareWithBackups(place, catalog, clock, signal),
+    async saveBeforeStop() {
+      if (term !== undefined && !term.leading.aborted) await saveLast(place, term);
+    },
     alarms() {
       if (term === undefined || term.leading.aborted) return [];
       const problem = term.regular.problem ?? term.recent.problem;
@@ -126,15 +166,66 @@ export async function openScheduledBackups(
             'could not check yet whether a backup is newer than the catalog',
           );
       });
-      const schedule = { place, everyMs, keepCount, newer, random: systemRandom };
-      term = { leading, regular: new Duty(clock), recent: new Duty(clock) };
+      const schedule = { place, everyMs, keepCount, newer, random };
+      const recent = new Duty(clock);
+      const recentBackups = new RecentBackups(
+        depsOf(node, schedule, recent),
+        () => catalog.summary().revision,
+      );
+      const own: Term = {
+        node,
+        leading,
+        regular: new Duty(clock),
+        recent,
+        recentBackups,
+        doubt: stillComparing(place),
+      };
+      term = own;
+      const checked = Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]);
       return {
-        checked: Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]),
+        checked,
         done: Promise.all([
-          backUpWhileLeading(node, schedule, leading, term.regular),
-          runRecentBackups(depsOf(node, schedule, term.recent), () => catalog.summary().revision, leading),
+          backUpWhileLeading(node, schedule, leading, own.regular),
+          recentBackups.run(leading),
+          checked.then(() => compareInRecoveries(place, catalog, own)),
         ]),
       };
     },
   };
+}
+
+function stillComparing(place: BackupPlace): BackupDoubt {
+  return notCompared(place, 'the leader is still reading it');
+}
+
+/** Keeps `term.doubt` current. One finished comparison serves a whole recovery. */
+async function compareInRecoveries(place: BackupPlace, catalog: LeaderCatalog, term: Term): Promise<void> {
+  const { node, leading } = term;
+  const isOpen = (): boolean => term.doubt !== undefined && term.doubt.name === undefined;
+  while (!leading.aborted) {
+    const isOutdated = recoveryPhaseOf(catalog.summary()) !== 'none';
+    if (!isOutdated) term.doubt = stillComparing(place);
+    else if (isOpen()) term.doubt = await compareWithBackups(place, catalog.reader(), node.clock, leading);
+    await sleep(node.clock, isOutdated ? COMPARE_AGAIN_MS : RECOVERY_POLL_MS, leading);
+  }
+}
+
+async function saveLast(place: BackupPlace, { node, recentBackups }: Term): Promise<void> {
+  const { cluster, clock, logger } = node;
+  // A backup without a uid would never be removed.
+  if (cluster.clusterUid() === undefined) return;
+  // The other members may be stopping too, so this asks no majority. What the leader has applied is committed.
+  const backup = () => encodeBackup(onlineBackup(cluster, clock, undefined));
+  const error = () => new Error(`it took longer than ${LAST_BACKUP_MS_MAX / 1_000} s`);
+  try {
+    await withTimeLimit({ clock, limitMs: LAST_BACKUP_MS_MAX, error }, (signal) =>
+      recentBackups.saveChanges(signal, backup),
+    );
+  } catch (failure) {
+    if (isUnrecoverable(failure)) throw failure;
+    logger.error(
+      { event: 'backup.failed', place: place.description, cause: errorText(failure) },
+      'the last backup before the stop failed',
+    );
+  }
 }

@@ -15,12 +15,10 @@ import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import { forEachParallel } from '../shared/parallel.js';
 import { decodeBackup, readBackupHeader } from './backup-file.js';
-import { scheduledBackupsOf } from './backup-names.js';
+import { KEEP_SUFFIX, scheduledBackupsOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
 
-/** `NAME.keep` marks the backup `NAME` for all later leaders: it is never removed, and it does not pause purges again. */
-const KEEP_SUFFIX = '.keep';
 const KEEP_TEXT =
   'The backup with this name has changes that its cluster has lost. Sexton never removes it. When you no longer need it, remove the backup first, and then this file.\n';
 const READS_AT_ONCE = 8;
@@ -32,7 +30,7 @@ export interface NewerBackupsDeps {
   readonly clusterUid: string | undefined;
   /** Of the catalog when this leader began. Later changes must not hide the loss. */
   readonly revision: number;
-  /** Commits the pause of all purges. Rejects if this node no longer leads. */
+  /** Commits that the catalog is outdated. Rejects if this node no longer leads. */
   readonly pausePurges: (reason: string) => Promise<unknown>;
   readonly logger: Logger;
 }
@@ -126,10 +124,5 @@ export class NewerBackups {
 }
 
 function pauseReason(name: string, backupRevision: number, revision: number): string {
-  return (
-    `the backup ${name} has revision ${backupRevision}, but the catalog had only reached ${revision}. ` +
-    'A disk was probably restored from an older copy, and streams, undeletes or holds may be lost. ' +
-    'Restore that backup, or repeat the lost changes and then run `sexton purge resume --all`. ' +
-    'See "A backup that is newer than the catalog" in docs/operating/backup.md'
-  );
+  return `a disk was probably restored from an older copy, because the backup ${name} has revision ${backupRevision}, but the catalog had only reached ${revision}`;
 }

@@ -10,6 +10,7 @@ import type { Duty } from '../shared/duty.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Random } from '../shared/random.js';
+import { Semaphore } from '../shared/semaphore.js';
 import { MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
 import { backupName, backupsOf, RECENT_SUFFIX, SUFFIX } from './backup-names.js';
 import type { NewerBackups } from './newer-backups.js';
@@ -63,29 +64,44 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
   });
 }
 
-/** Saves a backup soon after each change of the catalog. Ends like {@link runBackupSchedule}. */
-export async function runRecentBackups(
-  deps: BackupScheduleDeps,
-  catalogRevision: () => number,
-  signal: AbortSignal,
-): Promise<void> {
-  const { clock } = deps;
-  // A pause keeps the regular backups. Keeping these too would add up to 2,880 a day, and could fill the member's disk.
-  const isPaused = () => Promise.resolve(false);
-  const pruner = new BackupPruner({ ...deps, keepCount: RECENT.keepCount, isPaused });
-  // Unknown at first: the process may have ended between a change and its backup.
-  let savedRevision: number | undefined;
-  await sleep(clock, RECENT.pauseMsMin, signal);
-  await repeat(deps, RECENT_RETRY, signal, async () => {
-    const startMs = clock.monotonicMs();
-    const revision = catalogRevision();
-    if (revision !== savedRevision) {
-      await deps.newer.check(signal);
-      await makeBackup(deps, RECENT.suffix, pruner, signal);
-      savedRevision = revision;
-    }
-    return Math.max(RECENT.pauseMsMin, (clock.monotonicMs() - startMs) * RECENT_PAUSE_FACTOR);
-  });
+/** Saves a backup soon after each change of the catalog. */
+export class RecentBackups {
+  readonly #deps: BackupScheduleDeps;
+  readonly #catalogRevision: () => number;
+  readonly #pruner: BackupPruner;
+  /** Two saves within a second would have the same name. */
+  readonly #saves = new Semaphore({ atOnceMax: 1, waitingMax: 1 });
+  /** Unknown at first: the process may have ended between a change and its backup. */
+  #savedRevision: number | undefined;
+
+  constructor(deps: BackupScheduleDeps, catalogRevision: () => number) {
+    this.#deps = deps;
+    this.#catalogRevision = catalogRevision;
+    // A pause keeps the regular backups. Keeping these too would add up to 2,880 a day, and could fill the member's disk.
+    const isPaused = () => Promise.resolve(false);
+    this.#pruner = new BackupPruner({ ...deps, keepCount: RECENT.keepCount, isPaused });
+  }
+
+  /** Ends like {@link runBackupSchedule}. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    await sleep(clock, RECENT.pauseMsMin, signal);
+    await repeat(this.#deps, RECENT_RETRY, signal, async () => {
+      const startMs = clock.monotonicMs();
+      await this.saveChanges(signal);
+      return Math.max(RECENT.pauseMsMin, (clock.monotonicMs() - startMs) * RECENT_PAUSE_FACTOR);
+    });
+  }
+
+  saveChanges(signal: AbortSignal, backup = this.#deps.backup): Promise<void> {
+    return this.#saves.run('backups', async () => {
+      const revision = this.#catalogRevision();
+      if (revision === this.#savedRevision) return;
+      await this.#deps.newer.check(signal);
+      await makeBackup({ ...this.#deps, backup }, RECENT.suffix, this.#pruner, signal);
+      this.#savedRevision = revision;
+    });
+  }
 }
 
 /** `step` returns the time until its next call. */

@@ -207,7 +207,7 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
         result,
         meta: { ...meta, ...outcome.change, revision: index },
         event: undefined,
-        writes: [],
+        writes: outcome.write === undefined ? [] : [outcome.write],
       };
     case 'bucketBound':
       return {

@@ -233,6 +233,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
   expireSession: { version: 1, fields: { sessionId: varint } },
   recordAbsences: { version: 1, fields: ABSENCES_FIELDS },
 
+  finishRecovery: { version: 1, fields: { inheritedUpTo: varint, by: principal(2) } },
   bindBucket: { version: 1, fields: { bucketId: text, replaces: textOrNone } },
   assignClusterUid: { version: 1, fields: { clusterUid: text } },
   raiseFeatureLevel: { version: 1, fields: { level: varint, programVersion: text } },

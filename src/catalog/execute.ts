@@ -2,6 +2,7 @@
 import { assertNever } from '../shared/assert.js';
 import { raiseFeatureLevel } from './cluster/feature-level.js';
 import { bindBucket, assignClusterUid } from './cluster/identity.js';
+import { finishRecovery } from './cluster/recovery.js';
 import { endGracePeriod, executeGuardCommand } from './guards/commands.js';
 import { refusedWithoutAdmin } from './guards/rules.js';
 import { type ExecutionContext, type Outcome, resultOf } from './outcome.js';
@@ -57,6 +58,8 @@ export function execute(context: ExecutionContext, command: Command): Outcome {
       return command.name === undefined
         ? (refusedWithoutAdmin(context, command) ?? pauseCluster(context, command))
         : pauseStream(context, command, command.name);
+    case 'finishRecovery':
+      return finishRecovery(context, command);
     case 'amendReceipt':
       return amendReceipt(context, command);
     case 'beginSweep':

@@ -38,6 +38,7 @@ export const COMMAND_TAGS: Readonly<Record<CommandKind, number>> = {
   markEmptied: 35,
   recordAbsences: 36,
   correctDeleteTime: 38,
+  finishRecovery: 42,
 };
 
 /**

@@ -50,6 +50,7 @@ export type Outcome =
       readonly change: Partial<
         Pick<CatalogSummary, 'purgesPaused' | 'pause' | 'pausedByRestore' | 'outdatedBecause'>
       >;
+      readonly write?: CatalogWrite;
     }
   | { readonly kind: 'bucketBound'; readonly bucketId: string }
   /** A record that exists once in the cluster. */

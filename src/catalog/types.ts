@@ -427,6 +427,14 @@ export interface SetPurgePaused {
   readonly isOutdated?: true | undefined;
 }
 
+/** By an admin: releases the inherited deletes, see `cluster/recovery.ts`. Changes nothing without a recovery. */
+export interface FinishRecovery {
+  readonly kind: 'finishRecovery';
+  /** Names the recovery that the proposer has checked. */
+  readonly inheritedUpTo: Revision;
+  readonly by?: string;
+}
+
 /** Changes nothing if the stream already has a hold with this reason. */
 export interface HoldStream extends StreamTarget {
   readonly kind: 'holdStream';
@@ -567,7 +575,13 @@ export type Command =
   | ClusterCommand;
 
 /** Commands about the whole cluster, not about a stream or session. */
-export type ClusterCommand = BindBucket | AssignClusterUid | RaiseFeatureLevel | SetPolicy | RecordAbsences;
+export type ClusterCommand =
+  | BindBucket
+  | AssignClusterUid
+  | RaiseFeatureLevel
+  | SetPolicy
+  | RecordAbsences
+  | FinishRecovery;
 
 export type GuardCommand = HoldStream | ReleaseHold | ApprovePurge | SetPolicy;
 
@@ -669,9 +683,9 @@ export interface CatalogSummary {
   /** Number of PURGING streams in each phase. */
   readonly purges: Readonly<Record<PurgingPhase, number>>;
   readonly purgesPaused: boolean;
-  /** P10: paused because the state came from a backup or is outdated, and no operator has resumed purges since. See `cluster/after-restore.ts`. */
+  /** P10: the catalog is outdated, and no operator has resumed purges since. See `cluster/recovery.ts`. */
   readonly pausedByRestore: boolean;
-  /** The leader's evidence for `pausedByRestore`. Undefined after `sexton restore`. */
+  /** The evidence, until the recovery is finished. Undefined between `sexton restore` and the resume. */
   readonly outdatedBecause?: string | undefined;
   /** Of all purges. Undefined: not paused, paused only by a restore, or paused below the level of `pauseReason`. */
   readonly pause?: Pause | undefined;

@@ -198,6 +198,8 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
       ];
     case 'recordAbsences':
       return [...command.silent, ...command.troubled].flatMap((id) => countViolations('session_id', id));
+    case 'finishRecovery':
+      return countViolations('inherited_up_to', command.inheritedUpTo);
     case 'bindBucket':
       return [
         ...bucketIdViolations('bucket_id', command.bucketId),

@@ -28,6 +28,7 @@ export { parseEndpoints } from './options.js';
 export type { SextonClientOptions } from './options.js';
 export type { StreamName, StreamSelector } from './calls/requests.js';
 export type { CreateStreamInput, DeleteStreamInput, ListStreamsInput } from './streams/requests.js';
+export type { FinishRecoveryOptions } from './purges/finish-recovery.js';
 export type { ListPurgesInput, RetryPurgeInput } from './purges/requests.js';
 export type {
   GuardOptions,

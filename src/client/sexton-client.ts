@@ -15,6 +15,7 @@ import {
   toStream,
   toTransferAnswer,
 } from '../generated/to-plain.js';
+import { finishRecovery, type FinishRecoveryOptions } from './purges/finish-recovery.js';
 import {
   listPurgesRequest,
   targetOf,
@@ -71,6 +72,7 @@ import type {
   PromoteMemberAnswer,
   Purge,
   PurgePage,
+  RecoveryAnswer,
   RemoveMemberAnswer,
   Stream,
   StreamAnswer,
@@ -375,6 +377,14 @@ export class SextonClient {
   async resumePurges(target: StreamSelector | 'cluster', options: WriteOptions = {}): Promise<PauseAnswer> {
     const request = { ...targetOf(target), requestId: this.#requestId(options) };
     return toPauseAnswer(await this.#calls.write('ResumePurges', request, options));
+  }
+
+  /**
+   * Ends the recovery of an outdated catalog, and releases the deletes that it has inherited. If the answer has objections, nothing
+   * was changed. Only for admins. PURGE_PENDING: call `resumePurges('cluster')` first.
+   */
+  finishRecovery(options: FinishRecoveryOptions = {}): Promise<RecoveryAnswer> {
+    return finishRecovery(this.#deps, this.#requestId(options), options);
   }
 
   /** Holds, the policy, approvals of purges, and the receipts of finished ones. */

@@ -41,7 +41,7 @@ import { MemberServices, type MemberServicesDeps } from './membership/member-ser
 import { StaleAddresses } from './membership/stale-addresses.js';
 import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
-import { LostEntries, PAUSE_ALL_PURGES } from './monitoring/lost-entries.js';
+import { LostEntries } from './monitoring/lost-entries.js';
 import { MemberDisks } from './monitoring/member-disks.js';
 import { PeerReports } from './monitoring/peer-reports.js';
 import { CatchUps } from './snapshots/catch-ups.js';
@@ -283,7 +283,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     leadership: () => driver.leadership,
     isMember: (id) => membership.addressOf(id) !== undefined,
     purgesPaused: () => readSummary(storage.catalog).purgesPaused,
-    pausePurges: () => leadership.propose(PAUSE_ALL_PURGES),
+    propose: (command) => leadership.propose(command),
     doubtChanged,
   });
   const featureLevels: FeatureLevels = new FeatureLevels({

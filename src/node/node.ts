@@ -57,6 +57,10 @@ export interface NodeDeps {
   readonly processAlarms?: () => readonly ProcessAlarm[];
   /** For status: the alarms of what `startService` runs beside the purger. */
   readonly serviceAlarms?: () => readonly AlarmView[];
+  /** False: this leader may yet find that its catalog is outdated. Default: true. */
+  readonly isCatalogChecked?: () => boolean;
+  /** For the alarm of a recovery: what the scheduled backups show. */
+  readonly recoveryNote?: () => string | undefined;
   /** For status: why this member cannot read from the object store. */
   readonly storeProblem?: () => string | undefined;
   /** Path of the data directory, for messages. */

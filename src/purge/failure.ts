@@ -48,7 +48,7 @@ export class PossibleSuccessor extends StreamRecreated {
   constructor(createdMs: number, key: string) {
     super(createdMs, key);
     this.message =
-      `${JSON.stringify(key)} was written after the grace period, and this cluster was restored from an older backup: ` +
+      `${JSON.stringify(key)} was written after the grace period, and the catalog has lost some of its history: ` +
       'it may belong to a later incarnation';
   }
 }

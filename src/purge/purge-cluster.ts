@@ -18,7 +18,7 @@ export type NodesVerdict = 'awaited' | 'occupied' | 'forgotten';
 export interface PurgeCluster {
   readonly clusterId: string;
   readonly term: Term;
-  /** The stream as applied here. Undefined: the stream is forgotten. */
+  /** The stream as applied here, and paused if its delete is inherited (P10). Undefined: the stream is forgotten. */
   stream(incarnation: Incarnation): StreamRecord | undefined;
   /** While {@link inDoubt}, the summary reports purges as paused. */
   summary(): CatalogSummary;
@@ -51,7 +51,7 @@ export interface PurgeCluster {
   hasFeature(feature: Feature): boolean;
   /** Of a PURGED stream. Undefined: none is stored. */
   receiptOf(stream: StreamRecord): PurgeReceipt | undefined;
-  /** Empty unless the cluster was restored from a backup. */
+  /** Empty unless the catalog has been through a recovery. */
   lostRevisions(): readonly LostRevisions[];
   /** Called after each applied entry that changed a stream's lifecycle, its purge, or the pause switch. Returns unsubscribe. */
   onStreamChanged(listener: (stream: StreamRecord | undefined) => void): () => void;

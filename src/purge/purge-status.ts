@@ -76,6 +76,8 @@ export interface PurgeStatus {
   readonly stopKind: PurgeStopKind | undefined;
   /** The reason as text: 'paused', 'storage: ...'. Undefined while running. */
   readonly notReadyReason: string | undefined;
+  /** P10: the leader may yet find that its catalog is outdated. Clients see this as a pause of all purges. */
+  readonly isCatalogUnchecked?: true;
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];

@@ -5,6 +5,7 @@
  * The purger does not decide who leads and keeps no state between terms: everything that must survive is in the log.
  */
 import { setMaxListeners } from 'node:events';
+import { whyOutdated } from '../catalog/cluster/recovery.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
 import { Throttle } from '../objectstore/pacing/throttle.js';
 import { onAbort } from '../shared/abort.js';
@@ -189,23 +190,20 @@ interface Stop {
   readonly because: string;
 }
 
-const RESTORED =
-  'paused since the restore from a backup: a stream that was undeleted after the backup is DELETED again, and later holds, ' +
-  'pauses and changes of the policy are lost; check `sexton stream list --all`, repeat them, then run `sexton purge resume --all`';
-
 /** A reason that stops all purges. The order is the order in which an operator must resolve them. */
 function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefined {
   if (env.leading.aborted) return { kind: 'starting', because: 'leadership is over' };
   if (env.cluster.inDoubt()) {
     return { kind: 'stateInDoubt', because: 'members differ, and no majority shows whose state is right' };
   }
-  const { purgesPaused, pausedByRestore, outdatedBecause } = env.cluster.summary();
+  const summary = env.cluster.summary();
   const storeStop = storeStopOf(readiness);
-  // A new catalog is outdated because of the foreign marker, so the operator must look at the marker first.
-  if (outdatedBecause !== undefined && storeStop?.kind === 'foreignMarker')
-    return { ...storeStop, because: `${storeStop.because}. Writers wait too` };
-  if (pausedByRestore) return { kind: 'restored', because: outdatedBecause ?? RESTORED };
-  return purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
+  // A recovery needs the bucket, so the marker comes first. The outdated catalog has its own alarm.
+  if (summary.pausedByRestore)
+    return storeStop?.kind === 'foreignMarker'
+      ? storeStop
+      : { kind: 'restored', because: whyOutdated(summary) };
+  return summary.purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }
 
 function storeStopOf(readiness: StoreReadiness): Stop | undefined {

@@ -80,6 +80,7 @@ const METHODS = {
   RetryPurge: { permission: 'operate', limits: requireStream },
   PausePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true },
   ResumePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true },
+  FinishRecovery: { permission: 'administer', limits: wholeCluster('finish a recovery') },
 
   AuditStorage: { permission: 'operate', limits: requireAuditedKeys },
   AdoptStream: { permission: 'operate', limits: requirePrefix },

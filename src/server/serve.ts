@@ -278,6 +278,8 @@ class RunningNode {
       }),
       processAlarms: () => [...security.alarms(), ...(this.#accessLog?.alarms() ?? [])],
       serviceAlarms: () => [...(this.#backups?.alarms() ?? []), ...scans.alarms()],
+      isCatalogChecked: () => catalogCheck.isOver,
+      recoveryNote: () => this.#backups?.recoveryNote(),
       storeProblem: () => storeWatch.problem,
       storage,
       transport,
@@ -298,7 +300,7 @@ class RunningNode {
         const { purge: options } = settings;
         const backups = this.#backups?.whileLeading(
           { cluster: node.cluster, clock: this.#clusterClock, logger, backupMetrics: metrics.backups },
-          cluster,
+          { ...cluster, reader: () => storage.catalog },
           signal,
         );
         const purge = async (): Promise<void> => {
@@ -340,6 +342,7 @@ class RunningNode {
       storageSizeBytes: () => storage.approximateSizeBytes(),
       diskSpace: () => diskSpace(settings.dataDirectory),
     });
+    const scheduled = this.#backups;
     this.#grpc = createGrpcServer({
       node,
       logger,
@@ -349,6 +352,10 @@ class RunningNode {
       connectionsMax: shares.grpc,
       backupTo: this.#backups?.description ?? 'off',
       isCatalogUnchecked: () => catalogCheck.isPending,
+      backups: scheduled && {
+        areCompared: () => catalogCheck.isOver,
+        compare: (signal) => scheduled.compare(storage.catalog, systemClock, signal),
+      },
       audits: { store, budget, random: systemRandom, metrics: metrics.audit },
       scans: () => scans.current,
       extraServices: [{ definition: raftServiceDefinition, implementation: transport.service }],
@@ -392,6 +399,7 @@ class RunningNode {
     }
     if (this.#failed !== undefined) throw this.#failed;
     logger.info({ event: 'node.stopping' }, 'stopping');
+    await this.#backups?.saveBeforeStop();
     await node.handOver();
     return EXIT_STATUS.OK;
   }

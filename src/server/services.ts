@@ -15,7 +15,8 @@ import { MultiplexedCalls, multiplexedHandlers } from './grpc/multiplexed-calls.
 import { guardHandlers } from './guards/handlers.js';
 import { SERVED_METHODS, type ServedMethod } from './methods.js';
 import { purgeHandlers } from './purges/handlers.js';
-import { refusingWritersDuringRestore, type WriterDeps } from './sessions/during-restore.js';
+import { recoveryHandlers } from './recovery/finish.js';
+import { withRulesForWriters, type WriterDeps } from './recovery/writers.js';
 import { sessionHandlers } from './sessions/handlers.js';
 import { streamHandlers, type StreamHandlersDeps } from './streams/handlers.js';
 import { type CurrentScans, usageHandlers } from './usage/handlers.js';
@@ -31,20 +32,27 @@ export interface ServicesDeps extends StreamHandlersDeps, WriterDeps, Pick<NodeA
   readonly scans?: CurrentScans | undefined;
 }
 
-type BucketMethod = keyof ReturnType<typeof auditHandlers> | keyof ReturnType<typeof checkHandlers>;
+type BucketMethod =
+  | keyof ReturnType<typeof auditHandlers>
+  | keyof ReturnType<typeof checkHandlers>
+  | 'FinishRecovery';
 
 /** The methods of all public services, by name. */
 export function createServices(deps: ServicesDeps): UntypedServiceImplementation {
   const { calls, clock, limits, audits } = deps;
   // A method without a handler does not compile.
   const features: HandlersOf<Exclude<Method, BucketMethod | 'MultiplexCalls'>> = {
-    ...refusingWritersDuringRestore(deps, streamHandlers(deps)),
+    ...withRulesForWriters(deps, streamHandlers(deps)),
     ...sessionHandlers(deps),
     ...guardHandlers(deps),
     ...purgeHandlers(deps),
     ...usageHandlers(deps),
     ...clusterHandlers(deps),
-    ...(audits && { ...auditHandlers(deps.streams, audits), ...checkHandlers(audits, deps) }),
+    ...(audits && {
+      ...auditHandlers(deps.streams, audits),
+      ...checkHandlers(audits, deps),
+      ...recoveryHandlers(audits, deps),
+    }),
   };
   const services = Object.fromEntries(
     Object.entries(features).map(([method, handle]) => [

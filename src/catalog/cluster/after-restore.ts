@@ -3,9 +3,7 @@
  * the first start. Therefore no leader ever leads without these changes. A command proposed after the start could not guarantee
  * that.
  *
- * - P10: purges are paused until an operator has checked the catalog. A stream that was undeleted after the backup is DELETED in
- *   it, possibly with its grace period over. Without the pause the restored cluster would delete live data. The pause ends like
- *   every pause of the cluster, by `setPurgePaused`.
+ * - P10: the catalog is outdated, so purges are paused and writers wait (`recovery.ts`).
  * - Revisions continue far above those of the backup, because the old cluster has assigned more of them after it. Otherwise a new
  *   stream could get the incarnation, and with it the prefix, of a stream that the backup does not contain.
  * - An operator's decision to discard new writes is taken back. It was about the objects of that time, and a later stream may have
@@ -26,7 +24,7 @@ const REVISIONS_PER_RESTORE = 1e12;
 const RANGES_MAX = 64;
 const VERSION = 1;
 
-/** Revisions of the old cluster that the catalog does not know: after the backup, up to the restore. */
+/** Revisions of the old cluster that the catalog does not know: after the backup, up to the restore. Empty for a resume. */
 export interface LostRevisions {
   readonly after: Revision;
   readonly upTo: Revision;
@@ -50,15 +48,11 @@ export function writesAfterRestore(restored: CatalogReader, index: LogIndex): re
     pausedByRestore: true,
     outdatedBecause: undefined,
   });
-  const lost = [
-    ...readLostRevisions(restored),
-    { after: asRevision(meta.lastIndex), upTo: asRevision(index) },
-  ];
   return [
     // The digest of the applied entries is kept: all members start from here, and compare their digests (S7).
     { key: META_KEY, value: encodeMeta(body, meta.digest) },
     { key: CLUSTER_UID_KEY, value: undefined },
-    { key: LOST_REVISIONS_KEY, value: encodeLostRevisions(lost) },
+    lostRevisionsWrite(restored, { after: asRevision(meta.lastIndex), upTo: asRevision(index) }),
   ];
 }
 
@@ -78,7 +72,7 @@ export function valueAfterRestore(backup: CatalogReader, key: Uint8Array, value:
   return encodeStream({ ...stream, purge });
 }
 
-/** Ascending. Empty: the cluster was never restored from a backup. */
+/** Ascending. Empty: the catalog has never been through a recovery. */
 export function readLostRevisions(reader: CatalogReader): readonly LostRevisions[] {
   const bytes = reader.get(LOST_REVISIONS_KEY);
   return bytes === undefined ? [] : decodeLostRevisions(bytes);
@@ -93,6 +87,10 @@ export function decodeLostRevisions(bytes: Uint8Array): readonly LostRevisions[]
   return ranges;
 }
 
+export function lostRevisionsWrite(reader: CatalogReader, added: LostRevisions): CatalogWrite {
+  return { key: LOST_REVISIONS_KEY, value: encodeLostRevisions([...readLostRevisions(reader), added]) };
+}
+
 function encodeLostRevisions(ranges: readonly LostRevisions[]): Uint8Array {
   const [first, ...rest] = ranges;
   // A merged range also contains known revisions. That only makes an audit more careful.
@@ -105,9 +103,9 @@ function encodeLostRevisions(ranges: readonly LostRevisions[]): Uint8Array {
   return writer.finish();
 }
 
-// ------------------------------------------------------------------------ tombstones from a backup
+// ---------------------------------------------------------------------------- inherited tombstones
 
-// The backup does not contain what the old cluster did with these streams next.
+// The catalog does not contain what happened to these streams next. That stays true after the recovery is finished.
 
 /** The old cluster may have finished the purge and assigned the prefix again. A default prefix is never assigned again. */
 export function mayHaveLostSuccessor(stream: StreamRecord, lost: readonly LostRevisions[]): boolean {

@@ -1,6 +1,7 @@
 /** The commands that set and lift guards: hold, release, approve, the end of a grace period, and the policy. The server checks their roles. */
 import { assertNever } from '../../shared/assert.js';
 import { hasFeature } from '../cluster/feature-level.js';
+import { refusedUntilFinish } from '../cluster/recovery.js';
 import { HOLDS_MAX } from '../limits.js';
 import {
   annotated,
@@ -103,6 +104,8 @@ export function endGracePeriod(context: ExecutionContext, command: EndGracePerio
   if ((command.ifRevision ?? stream.revision) !== stream.revision) return refused(etagMismatch(stream));
   const underHold = refusedWhileHeld(stream);
   if (underHold !== undefined) return underHold;
+  const inherited = refusedUntilFinish(reader, stream);
+  if (inherited !== undefined) return inherited;
   if (nowMs >= tombstoneOf(stream).purgeAfterMs) return unchanged(stream);
   if (command.by !== undefined && stream.deletedBy === command.by)
     return refused(graceEndOfOwnDelete(stream, command.by));

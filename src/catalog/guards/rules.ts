@@ -6,6 +6,7 @@
  * check at the point of no return is the guarantee: deletes of different hours can become due together, because of their grace
  * periods or a pause.
  */
+import { hasFeature } from '../cluster/feature-level.js';
 import { annotated, refused, type ExecutionContext, type Outcome } from '../outcome.js';
 import { readMeta } from '../queries.js';
 import { NO_PROGRESS } from '../record-codec.js';
@@ -74,7 +75,11 @@ export function refusedWithoutAdmin(
   if (command.kind === 'retryPurge')
     return command.discardNewWrites ? refused(needsAdmin('discard_new_writes')) : undefined;
   const endsRestore = !command.paused && command.name === undefined && readMeta(reader).pausedByRestore;
-  return endsRestore ? refused(needsAdmin('ending the pause after a restore')) : undefined;
+  // The text is stored with the request, and must be the same on older members.
+  const what = hasFeature(reader, 'finishRecovery')
+    ? 'resuming an outdated catalog'
+    : 'ending the pause after a restore';
+  return endsRestore ? refused(needsAdmin(what)) : undefined;
 }
 
 function isSpent(policy: Policy | undefined, window: HourWindow, nowMs: number): boolean {

@@ -3,6 +3,7 @@
  * stream, and address an older incarnation of it by its number.
  */
 import { mayHaveLostUndelete, readLostRevisions } from '../cluster/after-restore.js';
+import { admitWriters, refusedUntilFinish } from '../cluster/recovery.js';
 import { signatureOf } from '../guards/commands.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedWhileHeld, stoppedByBudget } from '../guards/rules.js';
@@ -129,7 +130,7 @@ function refusedInGrace({ nowMs }: ExecutionContext, before: StreamRecord): Outc
 
 /** P10: an acknowledged pause also applies to a step that was proposed before the pause and committed after it. */
 function refusedWhilePaused({ reader }: ExecutionContext, before: StreamRecord): Outcome | undefined {
-  if (!before.purge.paused && !readMeta(reader).purgesPaused) return undefined;
+  if (!before.purge.paused && !readMeta(reader).purgesPaused) return refusedUntilFinish(reader, before);
   const refusal = refuseStream('PURGE_PENDING', before, 'is not purged: purges are paused');
   const metadata = { ...refusal.metadata, paused: before.purge.paused ? 'stream' : 'cluster' };
   return refused({ ...refusal, metadata });
@@ -289,6 +290,12 @@ export function pauseStream(context: ExecutionContext, command: SetPurgePaused, 
   if (!found.ok) return refused(found.refusal);
   const transition = transitionOf(found.stream, 'setPurgePaused');
   if (transition.kind !== 'update') return settled(transition, found.stream);
+  // A person's own pause may end. The stream then still waits for the finish.
+  const inherited =
+    command.paused || found.stream.purge.paused
+      ? undefined
+      : refusedUntilFinish(context.reader, found.stream);
+  if (inherited !== undefined) return inherited;
   return updated(found.stream, {
     ...found.stream.purge,
     paused: command.paused,
@@ -297,7 +304,7 @@ export function pauseStream(context: ExecutionContext, command: SetPurgePaused, 
   });
 }
 
-/** P10: an outdated catalog and a person's pause are separate causes. One resume ends one of them, the outdated state first. */
+/** P10: an outdated catalog and a person's pause are separate causes. The first resume admits the writers, and the second ends that pause. */
 export function pauseCluster(context: ExecutionContext, command: SetPurgePaused): Outcome {
   const kind = 'clusterPauseChanged';
   const { paused, isOutdated, reason } = command;
@@ -306,28 +313,12 @@ export function pauseCluster(context: ExecutionContext, command: SetPurgePaused)
   if (hasFeature(context.reader, 'outdatedCatalog')) {
     if (paused && isOutdated)
       return { kind, change: { purgesPaused: true, pausedByRestore: true, outdatedBecause: reason } };
-    if (meta.pausedByRestore && !paused) {
-      const purgesPaused = meta.pause !== undefined;
-      return { kind, change: { purgesPaused, pausedByRestore: false, outdatedBecause: undefined } };
-    }
+    if (meta.pausedByRestore && !paused) return admitWriters(context);
     if (meta.pausedByRestore && meta.pause === undefined) return { kind, change: { pause } };
   }
   return meta.purgesPaused === paused
     ? unchanged(undefined)
     : { kind, change: { purgesPaused: paused, pause, pausedByRestore: false } };
-}
-
-/** For a leader that has evidence. Below the level of `outdatedCatalog`, this is an ordinary pause of all purges. */
-export function markOutdated(reason: string): SetPurgePaused {
-  return {
-    kind: 'setPurgePaused',
-    tenant: '',
-    name: undefined,
-    incarnation: undefined,
-    paused: true,
-    reason,
-    isOutdated: true,
-  };
 }
 
 /** A second pause changes nothing. The first caller and reason therefore stay. */

@@ -8,6 +8,7 @@
  */
 import { laterOf } from '../../shared/absent.js';
 import { hasFeature } from '../cluster/feature-level.js';
+import { refusedUntilFinish } from '../cluster/recovery.js';
 import {
   changed,
   refused,
@@ -46,6 +47,8 @@ export function beginSweep(context: ExecutionContext, command: BeginSweep): Outc
     const metadata = { ...refusal.metadata, paused: before.purge.paused ? 'stream' : 'cluster' };
     return refused({ ...refusal, metadata });
   }
+  const inherited = refusedUntilFinish(reader, before);
+  if (inherited !== undefined) return inherited;
   if (!maySweepPrefix(reader, before)) {
     const because = `is not swept: its prefix '${before.prefix}' has been reassigned`;
     return refused(refuseStream('PREFIX_OVERLAP', before, because));

@@ -19,6 +19,7 @@ import { laterOf } from '../../shared/absent.js';
 import { assert, assertDefined } from '../../shared/assert.js';
 import { asRevision } from '../../shared/ids.js';
 import { type LostRevisions, readLostRevisions } from '../cluster/after-restore.js';
+import { recoveryPhaseOf } from '../cluster/recovery.js';
 import { type CatalogRange, prefixKey } from '../keys.js';
 import { TIME_MS_MAX } from '../limits.js';
 import { readMeta, readStreamByIncarnation } from '../queries.js';
@@ -249,9 +250,11 @@ export interface PrefixOwnership {
   readonly fencedUntilMs: number | undefined;
   /** Streams with these incarnations are unknown to the catalog, and may be alive. */
   readonly lostRevisions: readonly LostRevisions[];
+  /** The catalog is outdated, and no writer has used it yet. */
+  readonly areWritersWaiting?: boolean;
 }
 
-/** A catalog that was rolled back or lost, unlike a restored one, does not know which revisions it lacks. */
+/** Until a recovery is finished, every numbered folder without a record may be a stream. */
 const ANY_REVISION: LostRevisions = { after: asRevision(0), upTo: asRevision(Number.MAX_SAFE_INTEGER) };
 
 export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnership {
@@ -264,13 +267,16 @@ export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnersh
     const owner = ownerOf(reader, node.owner);
     if (owner !== undefined && (above === undefined || above.state === 'PURGED')) above = owner;
   }
+  const phase = recoveryPhaseOf(readMeta(reader));
+  // From the resume on, the stored ranges show whether an owner's delete is inherited.
+  const mayLackAny = phase === 'writersWait' || (phase === 'unfinished' && own.owner === undefined);
   return {
     owner: ownerOf(reader, own.owner),
     above,
     ownedBelow: own.ownedBelow,
     fencedUntilMs,
-    lostRevisions:
-      readMeta(reader).outdatedBecause === undefined ? readLostRevisions(reader) : [ANY_REVISION],
+    lostRevisions: mayLackAny ? [ANY_REVISION] : readLostRevisions(reader),
+    areWritersWaiting: phase === 'writersWait',
   };
 }
 

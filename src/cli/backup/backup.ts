@@ -27,6 +27,7 @@ import { bytes, count, counted, time } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
 import { withStepProgress } from '../terminal/steps.js';
 import { renderFields } from '../terminal/table.js';
+import { lastChangeText } from './last-change.js';
 import { withByteProgress } from './progress.js';
 
 const STDOUT = '-';
@@ -223,6 +224,7 @@ function described(summary: BackupSummary, output: OutputFormat): string {
   return renderFields([
     ['cluster', clusterId],
     ['created', time(createTimeMs)],
+    ['last change', lastChangeText(summary)],
     ['revision', String(revision)],
     ['streams', streams.join(', ') || 'unknown'],
     ['content', `${count(recordCount)} records, ${bytes(byteCount)}`],

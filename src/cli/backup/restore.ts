@@ -14,6 +14,7 @@ import type { CliIo } from '../io.js';
 import { MEMBER_FLAGS } from '../serve/flags.js';
 import { memberSettings } from '../serve/options.js';
 import { time } from '../terminal/format.js';
+import { lastChangeText } from './last-change.js';
 import { type ReportBytes, withByteProgress } from './progress.js';
 
 const HELP = `
@@ -76,25 +77,28 @@ async function restore(
   const old = printable(backup.clusterId);
   const list = members.map(({ id, address }) => `${id}=${address}`).join(',');
   return `Restored member ${memberId} of cluster '${clusterId}' from the backup of '${old}' of ${time(backup.createTimeMs)}.
-Revisions continue after ${revision}. Purges are paused, and ingest nodes wait, until step 6.
+last change  ${lastChangeText(backup)}
+Revisions continue after ${revision}. Writers wait until step 4, and earlier deletes until step 6.
 
 1. Run the same command with the same backup and the same --members for each other member.
-2. Give each directory to the user of its node, if that is not you. In the production guide, that user is sexton;
+   Give each directory to the user of its node, if that is not you. In the production guide, that user is sexton;
    the service of 'sexton parseable run' uses parseable-user instead, and the file /etc/sexton/run.env.
      chown -R sexton: ${quoted(directory)}
-3. Start all members with these settings, and with the others as before. In /etc/sexton/sexton.env, remove SEXTON_JOIN and set:
+2. Start all members with these settings, and with the others as before. In /etc/sexton/sexton.env, remove SEXTON_JOIN and set:
      SEXTON_CLUSTER_ID=${clusterId}
      SEXTON_MEMBER_ID=${memberId}
      SEXTON_MEMBERS=${list}
      SEXTON_TAKE_OVER_BUCKET_FROM=${old}
    Or with flags:
      sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
-4. Repeat what was done after the backup. Undeletes, holds, pauses and changes of the policy are lost, and so are deletes.
-   If the old nodes kept access logs, those list them; also read the rotated files, such as access.log.1.
-   Compare with 'sexton stream list --all' and 'sexton policy get'.
-5. Add the streams that were created after the backup. 'sexton adopt --all' shows them.
-6. Allow purges and ingest nodes again. These then discard their data for streams that are not ACTIVE.
-   The command shows what is due at once:
+   If an address has changed, update the endpoints of all clients. If 'sexton status' names a newer backup, restore that one instead.
+3. Adopt the streams that were created after the last change. This command shows them:
+     sexton adopt --all
+4. Admit the writers. This ends the outage, and destroys nothing:
      sexton purge resume --all
+5. Repeat the undeletes, holds, pauses, deletes and changes of the policy since the last change.
+   If the old nodes kept access logs, those list them; also read the rotated files, such as access.log.1.
+6. Read which deletes the end of the recovery releases. Then repeat the command with --yes:
+     sexton purge finish-recovery
 `;
 }

@@ -22,7 +22,14 @@ export function judgeBackups(
       : 'the place of the backups depends on which member leads';
     return [warning(`${effect} (${list})`, advice, CHECK_AGAIN)];
   }
-  if (place === 'off') return [notice('no scheduled backups are saved', advice, CHECK_AGAIN)];
+  if (place === 'off')
+    return [
+      notice(
+        'no scheduled backups are saved: a lost catalog cannot be restored, and a rollback of all disks goes unnoticed',
+        advice,
+        CHECK_AGAIN,
+      ),
+    ];
   if (places.size > 1 && !place.includes('://')) {
     const message = `each member saves backups to its own directory ${place}, and only while it leads`;
     return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];

@@ -199,7 +199,8 @@ async function progressOf(
 function guardsBefore(stream: Stream, { summary }: PurgePage): string[] {
   const { hold, purge } = stream;
   const target = `${qualifiedName(stream)} --incarnation ${stream.incarnation}`;
-  const pause = summary.pauseReason === 'RESTORED' ? 'the pause after a restore' : 'the pause of all purges';
+  const pause =
+    summary.pauseReason === 'RESTORED' ? 'the pause of the outdated catalog' : 'the pause of all purges';
   return [
     hold !== undefined && `the release of its hold: ${hold.reason}`,
     purge?.awaitsApproval === true &&

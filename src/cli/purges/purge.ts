@@ -24,10 +24,11 @@ import {
 import { pauseText, phaseName, qualifiedName, stateText } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
 import { jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
+import { finishRecoveryCommand } from './finish-recovery.js';
 import { historyCommand } from './history.js';
 import { hasPurge, purgesOf } from './named-purges.js';
 import { PURGE_COLUMNS, purgeDetails, purgeHeader, purgeRow, purgeTable } from './render.js';
-import { isResumeConfirmed, showDuePurges } from './resume-preview.js';
+import { isResumeConfirmed, mentionRecovery, showDuePurges } from './resume-preview.js';
 
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
@@ -143,6 +144,7 @@ const resumeCommand = clientCommand({
     const before = target === 'cluster' ? [] : await client.listIncarnations(target);
     const answer = await client.resumePurges(target, writeOptions(flags));
     await printPause(io, flags, client, answer);
+    if (target === 'cluster') await mentionRecovery(io, client);
     const { purge } = before.find(({ incarnation }) => incarnation === answer.stream?.incarnation) ?? {};
     if (purge?.pauseTimeMs !== undefined && answer.stream?.purge?.pauseTimeMs === undefined)
       io.stderr(`ended the pause of ${printable(pauseText(purge.pause, purge.pauseTimeMs))}\n`);
@@ -153,7 +155,16 @@ const resumeCommand = clientCommand({
 export const purgeCommands = commandGroup(
   'purge',
   'list, retry, pause, resume and approve purges, start them early, and show their receipts',
-  [listCommand, retryCommand, approveCommand, nowCommand, historyCommand, pauseCommand, resumeCommand],
+  [
+    listCommand,
+    retryCommand,
+    approveCommand,
+    nowCommand,
+    historyCommand,
+    pauseCommand,
+    resumeCommand,
+    finishRecoveryCommand,
+  ],
 );
 
 function requireTarget(command: Command, { all }: TargetFlags, name: string | undefined): void {

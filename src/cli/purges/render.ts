@@ -172,7 +172,7 @@ export function purgeSummaryText(purges: PurgeSummary): string {
   if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')) {
     const stored = since(purges.clusterPause);
     if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;
-    return `${counts}; ALL PAUSED after a restore${stored && `, and also${stored}`}`;
+    return `${counts}; ALL PAUSED because the catalog is outdated${stored && `, and also${stored}`}`;
   }
   return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
 }

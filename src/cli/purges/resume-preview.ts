@@ -11,9 +11,14 @@ const STREAMS_SHOWN = 50;
 const PAGE_PURGES = 500;
 const PAGES_MAX = 20;
 const LEVEL_THAT_KEEPS_PAUSE = 40;
+const LEVEL_WITH_FINISH = 42;
 
-const RESTORED =
-  'This cluster was restored from a backup. Undeletes, holds and pauses from after the backup are lost: repeat them first.\n';
+const ADMITS_WRITERS = 'a resume admits the writers, and leaves earlier deletes paused\n';
+const RELEASES_DELETES =
+  `warning: the catalog is outdated, and below feature level ${LEVEL_WITH_FINISH} a resume also releases earlier deletes, and lets ` +
+  'writers discard the data of unknown streams. First adopt the lost streams, and repeat the lost undeletes, holds and pauses\n';
+const UNFINISHED =
+  "The recovery is not finished. Repeat the lost undeletes, holds, pauses, deletes and changes of the policy, and then run 'sexton purge finish-recovery'.\n";
 
 interface Due {
   readonly streams: readonly Stream[];
@@ -34,11 +39,12 @@ export async function isResumeConfirmed(io: CliIo, client: SextonClient, yes: bo
 /** Also shows whose pause a resume ends. False: no purge is due. */
 export async function showDuePurges(io: CliIo, client: SextonClient): Promise<boolean> {
   const { streams, isComplete, isRestored, pause } = await dueAtOnce(client);
-  if (pause !== undefined && isRestored && (await keepsPause(client))) {
-    io.stderr(
-      `a resume finishes the restore and admits the writers. Only a second one ends the pause of ${printable(pauseText(pause))}\n`,
-    );
-    return false;
+  if (isRestored) {
+    const { featureLevel } = await client.leaderStatus();
+    const keepsPause = pause !== undefined && featureLevel >= LEVEL_THAT_KEEPS_PAUSE;
+    io.stderr(featureLevel >= LEVEL_WITH_FINISH ? ADMITS_WRITERS : RELEASES_DELETES);
+    if (keepsPause) io.stderr(`only a second resume ends the pause of ${printable(pauseText(pause))}\n`);
+    if (keepsPause || featureLevel >= LEVEL_WITH_FINISH) return false;
   }
   if (pause !== undefined) io.stderr(`a resume ends the pause of ${printable(pauseText(pause))}\n`);
   if (streams.length === 0) return false;
@@ -47,14 +53,15 @@ export async function showDuePurges(io: CliIo, client: SextonClient): Promise<bo
   io.stderr(
     `${isComplete ? '' : 'At least '}${counted(streams.length, 'purge is', 'purges are')} due at once, and cannot be undone:\n` +
       renderTable(STREAM_COLUMNS, rows, { columns: tableColumns(io) }) +
-      (more > 0 ? `and ${count(more)} more; 'sexton purge list' has them\n` : '') +
-      (isRestored ? RESTORED : ''),
+      (more > 0 ? `and ${count(more)} more; 'sexton purge list' has them\n` : ''),
   );
   return true;
 }
 
-async function keepsPause(client: SextonClient): Promise<boolean> {
-  return (await client.leaderStatus()).featureLevel >= LEVEL_THAT_KEEPS_PAUSE;
+/** After a resume. */
+export async function mentionRecovery(io: CliIo, client: SextonClient): Promise<void> {
+  const { alarms } = await client.leaderStatus();
+  if (alarms.some(({ kind }) => kind === 'RECOVERY_UNFINISHED')) io.stderr(UNFINISHED);
 }
 
 /** Empty unless the cluster is paused. */

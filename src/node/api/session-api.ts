@@ -1,6 +1,7 @@
 /**
  * Sessions of ingest nodes. Their leases and drained revisions exist only on the leader (`node/leader/session-service.ts`).
  */
+import type { Recovery } from '../../catalog/cluster/recovery.js';
 import type { StreamScope } from '../../catalog/sessions/scope.js';
 import type {
   CloseSession,
@@ -179,8 +180,8 @@ export interface SessionsApi {
   propose(command: Command, options: ProposeOptions): Promise<ProposeResult>;
   /** Undefined when this node does not lead, or has only begun to. */
   asLeader(): LeaderSessions | undefined;
-  /** The cluster was restored from a backup, and no operator has resumed purges since, as far as this node has applied. */
-  isRestoreUnfinished(): boolean;
+  /** As far as this node has applied. Undefined: it does not run as a member. */
+  recovery(): Recovery | undefined;
 }
 
 /** The order of lists. */

@@ -1,6 +1,6 @@
 /** The calls of a node about streams, purges and sessions. `status/cluster-calls.ts` has those about the cluster. */
+import { readRecovery, type Recovery } from '../../catalog/cluster/recovery.js';
 import { type Guards, readGuards } from '../../catalog/guards/state.js';
-import { readMeta } from '../../catalog/queries.js';
 import type { CatalogReader, Command } from '../../catalog/types.js';
 import type { CallContext, Consistency, CommandsApi, ProposeOptions, ProposeResult } from '../api/calls.js';
 import type {
@@ -105,8 +105,8 @@ export class SessionCalls implements SessionsApi {
     return this.#leadership()?.sessions;
   }
 
-  isRestoreUnfinished(): boolean {
+  recovery(): Recovery | undefined {
     const catalog = this.#catalog();
-    return catalog !== undefined && readMeta(catalog).pausedByRestore;
+    return catalog && readRecovery(catalog);
   }
 }

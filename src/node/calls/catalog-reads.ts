@@ -4,6 +4,7 @@
  * Each answer belongs to one revision. Point reads in one turn of the event loop agree with one another. Entries are applied
  * between two turns, so that a scan needs a view of the catalog.
  */
+import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import {
   type CatalogRange,
   decodePurgeQueueKey,
@@ -57,6 +58,8 @@ interface Scan {
   /** The stream of a key. Undefined: the key alone shows that the stream does not match. */
   readonly incarnationOf: (key: Uint8Array) => Incarnation | undefined;
   readonly matches: (record: StreamRecord) => boolean;
+  /** For the choice of a command's target, which must see what apply sees. */
+  readonly isAsStored?: true;
 }
 
 interface Scanned {
@@ -118,7 +121,7 @@ export class CatalogReads {
       throw new SextonError(found.refusal.reason, found.refusal.message, {
         metadata: found.refusal.metadata,
       });
-    const read = { stream: found.stream, revision: asRevision(appliedIndex) };
+    const read = { stream: withRecoveryPause(catalog, found.stream), revision: asRevision(appliedIndex) };
     if (reads.size < FOUND_STREAMS_MAX) reads.set(key, read);
     return read;
   }
@@ -143,7 +146,7 @@ export class CatalogReads {
         do {
           const pageSize = countMax - streams.length;
           const query = { tenant, namePrefix: name, isWholeName: true, states: [], pageSize, after, select };
-          const found = await this.#scan(view, streamScan(query));
+          const found = await this.#scan(view, { ...streamScan(query), isAsStored: true });
           streams.push(...found.streams);
           after = found.next;
         } while (after !== undefined && streams.length < countMax);
@@ -219,7 +222,7 @@ export class CatalogReads {
    */
   async #scan(
     view: CatalogView,
-    { range, pageSize, bytesMax = Infinity, incarnationOf, matches }: Scan,
+    { range, pageSize, bytesMax = Infinity, incarnationOf, matches, isAsStored }: Scan,
   ): Promise<Scanned> {
     const streams: StreamRecord[] = [];
     let bytes = 0;
@@ -239,7 +242,7 @@ export class CatalogReads {
       const records = await view.getMany(recordKeys);
       for (const [at, value] of records.entries()) {
         if (value === undefined) continue;
-        const record = decodeStream(value);
+        const record = isAsStored ? decodeStream(value) : withRecoveryPause(view, decodeStream(value));
         if (!matches(record)) continue;
         streams.push(record);
         bytes += value.length + MESSAGE_OVERHEAD_BYTES;

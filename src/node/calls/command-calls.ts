@@ -7,6 +7,7 @@ import {
   hasFeature,
   readFeatureLevel,
 } from '../../catalog/cluster/feature-level.js';
+import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { validateAgainst } from '../../catalog/execute.js';
 import { type Feature, levelOf } from '../../catalog/features.js';
@@ -87,6 +88,13 @@ export class CommandCalls implements CommandsApi {
         featureNotEnabled('a release with a reason', 'severalHolds'),
         options,
       );
+    // Below this level, the resume of a restored cluster would also release the inherited deletes.
+    if (
+      command.kind === 'setPurgePaused' &&
+      !command.paused &&
+      readMeta(this.running().catalogReads.current).pausedByRestore
+    )
+      await this.#awaitAccepted('finishRecovery', options);
     // A node that is behind must not leave out the role: the others may have a policy already.
     if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
     if (!needsChoice(command)) return this.#submit(command, options);
@@ -111,7 +119,8 @@ export class CommandCalls implements CommandsApi {
       metrics.proposal(result.ok ? 'committed' : 'refused');
       if (!result.ok) throw refusalError(result.refusal);
       refuseDroppedHold(command, result.stream, hadSeveralHolds);
-      return { stream: result.stream, session: result.session, changed: result.changed, index };
+      const stream = result.stream && withRecoveryPause(catalogReads.current, result.stream);
+      return { stream, session: result.session, changed: result.changed, index };
     } catch (error) {
       if (error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN') metrics.proposal('unknown');
       throw error;
@@ -164,16 +173,25 @@ export class CommandCalls implements CommandsApi {
 
   /** Throws FEATURE_NOT_ENABLED for a guard command if the level does not come. A session opens without its scope then. */
   async #awaitGuards(command: Command, context: CallContext): Promise<void> {
-    const { featureLevels, clusterClock } = this.running();
-    const waitMs = Math.min(LEVEL_WAIT_MS, callTimeoutMs(this.#deps.options, context) / 2);
-    const untilMs =
-      clusterClock.monotonicMs() + (featureLevels.acceptedLevel < levelOf('guards') ? 0 : waitMs);
-    while (!this.#hasGuards() && !context.signal.aborted && clusterClock.monotonicMs() < untilMs)
-      await delay(clusterClock, LEVEL_POLL_MS);
+    await this.#awaitAccepted('guards', context);
     if (this.#hasGuards() || !isGuardCommand(command)) return;
     // This node may be behind.
     await this.readable('linearizable', context);
     if (!this.#hasGuards()) throw refusalError(guardsNotEnabled());
+  }
+
+  /** Waits a moment for a level that this member has accepted. */
+  async #awaitAccepted(feature: Feature, context: CallContext): Promise<void> {
+    const { featureLevels, catalogReads, clusterClock } = this.running();
+    if (featureLevels.acceptedLevel < levelOf(feature)) return;
+    const waitMs = Math.min(LEVEL_WAIT_MS, callTimeoutMs(this.#deps.options, context) / 2);
+    const untilMs = clusterClock.monotonicMs() + waitMs;
+    while (
+      !hasFeature(catalogReads.current, feature) &&
+      !context.signal.aborted &&
+      clusterClock.monotonicMs() < untilMs
+    )
+      await delay(clusterClock, LEVEL_POLL_MS);
   }
 
   /** An older member stops at a command that it does not know. This node may be behind. */

@@ -5,6 +5,7 @@
  */
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
 import { forAgreedLevel, hasFeature } from '../../catalog/cluster/feature-level.js';
+import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import {
   decodePurgeQueueKey,
@@ -113,7 +114,17 @@ export class LeadershipServices {
   }
 
   #notify(streams: readonly (StreamRecord | undefined)[]): void {
-    for (const stream of streams) for (const listener of this.#listeners) listener(stream);
+    if (this.#listeners.size === 0) return;
+    for (const stream of streams) {
+      const shown = stream && withRecoveryPause(this.#deps.storage.catalog, stream);
+      for (const listener of this.#listeners) listener(shown);
+    }
+  }
+
+  #stream(incarnation: number): StreamRecord | undefined {
+    const { catalog } = this.#deps.storage;
+    const record = readStreamByIncarnation(catalog, incarnation);
+    return record && withRecoveryPause(catalog, record);
   }
 
   /** Rejects unless this node leads and it was committed. */
@@ -199,7 +210,7 @@ export class LeadershipServices {
     return {
       clusterId,
       term: tenure.term,
-      stream: (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
+      stream: (incarnation) => this.#stream(incarnation),
       summary: () => {
         const summary = readSummary(storage.catalog);
         return this.#deps.inDoubt() ? { ...summary, purgesPaused: true } : summary;
@@ -239,7 +250,7 @@ export class LeadershipServices {
       for await (const [key] of storage.iterateCatalog({ ...rangeAfter(after), limit: QUEUE_PAGE }))
         keys.push(key);
       for (const key of keys) {
-        const record = readStreamByIncarnation(storage.catalog, incarnationOf(key));
+        const record = this.#stream(incarnationOf(key));
         if (record !== undefined) yield record;
       }
       after = keys[keys.length - 1];

@@ -70,8 +70,13 @@ export async function judgePeer(
     return { refusal, message: tooOld };
   }
   if (knowledge.kind === 'joining') return undefined;
-  // Before the peer's directory is recorded: the operator can still replace it.
-  if (knowledge.kind === 'firstStart' && peer.restoredFrom !== storage.membership.restoredFrom) {
+  // Before the peer's directory is recorded: the operator can still replace it. A recorded one has passed, and its Hello names no backup.
+  const isRecorded = storage.membership.knownDirectories.get(peer.from) === peer.directoryId;
+  if (
+    knowledge.kind === 'firstStart' &&
+    !isRecorded &&
+    peer.restoredFrom !== storage.membership.restoredFrom
+  ) {
     return { refusal: 'BACKUP_MISMATCH', message: backupMismatch(storage, peer) };
   }
   if (knowledge.kind === 'member' && wasRemoved(knowledge, peer.from)) {

@@ -4,12 +4,12 @@
  *
  *   the member that still has them   stops serving at once, marks its directory durably, and ends with its own exit
  *                                    status (`node/departure.ts`)
- *   the leader, on its report        raises an alarm, and pauses all purges and sweeps through the log; an operator
- *                                    resumes them with `sexton purge resume --all`
+ *   the leader, on its report        raises an alarm, and marks the catalog as outdated (`catalog/cluster/recovery.ts`)
  *
- * The pause is durable and outlives the leader. The alarm that names the member does not: the next leader shows only
- * that purges are paused.
+ * The mark names the member, and outlives the leader and its alarm.
  */
+import { markOutdated } from '../../catalog/cluster/recovery.js';
+import type { Command } from '../../catalog/types.js';
 import type { Contradiction, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
@@ -17,7 +17,7 @@ import type { AlarmView } from '../api/alarm.js';
 import type { Leadership } from '../driver/driver.js';
 
 /** The document with the steps of the recovery. */
-export const RUNBOOK = 'docs/operating/troubleshooting.md, "A restored disk"';
+export const RUNBOOK = 'docs/operating/backup.md, "An outdated catalog"';
 
 /** The contradiction as the member saw it, for the mark in its directory. */
 export function describeContradiction(memberId: MemberId, contradiction: Contradiction): string {
@@ -37,16 +37,6 @@ export function describeContradiction(memberId: MemberId, contradiction: Contrad
   );
 }
 
-/** This has the same effect as `sexton purge pause --all`. */
-export const PAUSE_ALL_PURGES = {
-  kind: 'setPurgePaused',
-  tenant: '',
-  name: undefined,
-  incarnation: undefined,
-  paused: true,
-  reason: 'the leader found that members have lost committed entries',
-} as const;
-
 export interface LostEntriesDeps {
   readonly memberId: MemberId;
   readonly clock: Clock;
@@ -55,8 +45,8 @@ export interface LostEntriesDeps {
   readonly isMember: (id: MemberId) => boolean;
   /** Whether purges are paused in the state that this node has applied. */
   readonly purgesPaused: () => boolean;
-  /** Commits the pause of all purges. Rejects when the commit is not confirmed. */
-  readonly pausePurges: () => Promise<unknown>;
+  /** Rejects when the commit is not confirmed. */
+  readonly propose: (command: Command) => Promise<unknown>;
   /** `inDoubt` has changed. */
   readonly doubtChanged: () => void;
 }
@@ -100,9 +90,7 @@ export class LostEntries {
     if (!leadership().isLeader || !isMember(member) || this.#alarms.has(member)) return;
     const message =
       `member ${member} holds acknowledged entries that the others have lost: disks of other members were restored from ` +
-      `older copies. Keep the directory of member ${member}; all purges are paused until an operator ` +
-      `runs 'sexton purge resume --all'; ` +
-      `see ${RUNBOOK}`;
+      `older copies. Keep the directory of member ${member}; see ${RUNBOOK}`;
     logger.error({ event: 'entries.lost', member }, message);
     const raisedMs = clock.wallMs();
     this.#alarms.set(member, { kind: 'COMMITTED_ENTRIES_LOST', memberId: member, message, raisedMs });
@@ -130,7 +118,7 @@ export class LostEntries {
 
   /** One proposal at a time. It has its own timeout, and the next tick tries again. */
   #propose(): void {
-    const { pausePurges, leadership, logger, doubtChanged } = this.#deps;
+    const { propose, leadership, logger, doubtChanged } = this.#deps;
     const { term } = leadership();
     this.#pause = 'proposed';
     const settle = (to: 'wanted' | 'committed'): void => {
@@ -138,7 +126,12 @@ export class LostEntries {
       this.#pause = to;
       if (to === 'committed') doubtChanged();
     };
-    pausePurges().then(
+    const holders = [...this.#alarms.keys()].join(' and ');
+    propose(
+      markOutdated(
+        `the cluster has lost committed entries, which the directory of member ${holders} still has`,
+      ),
+    ).then(
       () => {
         settle('committed');
       },

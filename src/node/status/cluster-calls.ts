@@ -1,5 +1,6 @@
 /** Members, leadership and status, as calls. */
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
+import { delay } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { CatalogSnapshot } from '../../storage/node-storage.js';
 import type { AlarmView } from '../api/alarm.js';
@@ -21,11 +22,17 @@ import { atCurrentAddresses } from '../membership/addresses.js';
 import { memberOf } from '../membership/identity.js';
 import type { NodePhase } from '../node-phase.js';
 import { PendingPurgeReader } from './pending-purges.js';
+import { whileChecking } from './recovery-alarms.js';
 import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';
+
+/** A new leader's check of its catalog is usually shorter. */
+const CHECK_WAIT_MS = 1_000;
+const CHECK_POLL_MS = 20;
 
 export interface ClusterCallsDeps extends Omit<NodeViewSources, 'engine' | 'removed' | 'startedMs'> {
   readonly phase: NodePhase;
   readonly logger: Logger;
+  readonly isCatalogChecked?: () => boolean;
 }
 
 export class ClusterCalls implements ClusterApi {
@@ -72,13 +79,21 @@ export class ClusterCalls implements ClusterApi {
     const engine = this.#running();
     const { core, reads } = engine;
     if (core.role !== 'leader') return undefined;
+    for (let waitedMs = 0; this.#isChecking() && waitedMs < CHECK_WAIT_MS; waitedMs += CHECK_POLL_MS)
+      await delay(this.#deps.clock, CHECK_POLL_MS);
     // A majority must confirm the leader first: a deposed leader must never answer as the leader.
     const { term } = core;
     // The read also waits for this node's disk, and the status is needed most when that is slow.
     await reads.read(this.#deps.options.proposalTimeoutMs);
     const pending = await this.#pendingPurges.read(term);
     if (core.role !== 'leader' || core.term !== term) return undefined;
-    return leaderView({ ...this.#deps, engine }, pending);
+    const view = leaderView({ ...this.#deps, engine }, pending);
+    return this.#isChecking() ? whileChecking(view) : view;
+  }
+
+  /** Any other reason that stops the purges has its own alarm. */
+  #isChecking(): boolean {
+    return this.#deps.isCatalogChecked?.() === false && this.#deps.purgeStatus().stopKind === 'starting';
   }
 
   /** See {@link knownAlarms}. */

@@ -2,6 +2,7 @@
  * What the cluster is about to destroy, read from the purge queue. It is derived and not stored, so it needs no feature level and
  * also covers deletes that an older version applied.
  */
+import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
 import { type PrincipalCount, readGuards } from '../../catalog/guards/state.js';
 import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
@@ -98,7 +99,7 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
           shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
         shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
       }
-      if (purgeObstacleOf(stream) !== undefined) continue;
+      if (purgeObstacleOf(withRecoveryPause(view, stream)) !== undefined) continue;
       streamCount++;
       // A long purge must not hide the stream that can still be saved.
       if (next === undefined || (next.state === 'PURGING' && stream.state === 'DELETED')) next = stream;

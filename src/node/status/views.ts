@@ -21,6 +21,7 @@ import {
   type TimeView,
 } from './alarms.js';
 import type { PendingPurges } from './pending-purges.js';
+import { recoveryAlarms } from './recovery-alarms.js';
 import { refusalAlarms, sessionAlarms } from './session-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
@@ -36,6 +37,7 @@ export interface ViewSources {
   readonly objectStoreDescription: string;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly serviceAlarms?: () => readonly AlarmView[];
+  readonly recoveryNote?: () => string | undefined;
 }
 
 /** What this node can report without asking another. */
@@ -132,6 +134,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     alarms: [
       ...engine.lostEntries.alarms,
       ...engine.digests.alarms,
+      ...recoveryAlarms(summary, sources.recoveryNote?.()),
       ...timeAlarms(time, options.clockOffsetAlarmMs),
       ...guardAlarms(readGuards(storage.catalog), pending?.shortGrace),
       ...refusalAlarms(
@@ -211,11 +214,10 @@ function ownView(
 const STOP_ALARM = {
   storage: 'STORAGE_NOT_READY',
   foreignMarker: 'FOREIGN_MARKER',
-  restored: 'PURGES_PAUSED_AFTER_RESTORE',
   paused: 'PURGES_STOPPED',
   stateInDoubt: 'PURGES_STOPPED',
   starting: 'PURGES_STOPPED',
-} as const satisfies Record<PurgeStopKind, AlarmView['kind']>;
+} as const satisfies Record<Exclude<PurgeStopKind, 'restored'>, AlarmView['kind']>;
 
 /** So many streams that have failed their last look get an alarm of their own. The others are counted. */
 const HELD_BACK_ALARMS_MAX = 10;
@@ -244,7 +246,11 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     add('MEMBER_UNREACHABLE', id, `member ${id} at ${address} is unreachable`);
   }
   // Every leader passes through `starting`: it is an alarm only when it lasts.
-  if (purge.stopKind !== undefined && !(purge.stopKind === 'starting' && isNewLeader)) {
+  if (
+    purge.stopKind !== undefined &&
+    purge.stopKind !== 'restored' &&
+    !(purge.stopKind === 'starting' && isNewLeader)
+  ) {
     add(STOP_ALARM[purge.stopKind], undefined, `nothing is purged: ${purge.notReadyReason}`);
   }
   const heldBack = [...purge.heldBack.values()]

@@ -195,9 +195,16 @@ async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal:
 }
 
 /** A new catalog that has taken a bucket over counts as outdated. The adoption of all streams has done what an operator would do. */
-export async function finishTakeOver(client: SextonClient, signal: AbortSignal): Promise<void> {
+export async function finishTakeOver(
+  client: SextonClient,
+  { warn }: Voice,
+  signal: AbortSignal,
+): Promise<void> {
   const { purges } = await client.leaderStatus({ signal });
-  if (purges.pauseReason === 'RESTORED') await client.resumePurges('cluster', { signal });
+  if (purges.pauseReason !== 'RESTORED') return;
+  await client.resumePurges('cluster', { signal });
+  const { outdated } = await client.finishRecovery({ signal });
+  if (outdated) warn("the new catalog may lack something; 'sexton purge finish-recovery' says what");
 }
 
 /** `configuredMs`: the member's default grace period, if the operator has set one. The policy must not override it. */

@@ -138,7 +138,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     await setPolicyIfNone(client, settings.defaultGracePeriodMs, hooks, signal);
     say(`Looking for streams in ${store.description} ...`);
     await adoptStreams(client, hooks, signal);
-    if (isCatalogNew) await finishTakeOver(client, signal);
+    if (isCatalogNew) await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
     begin(keep('helper', clusterId));
   }

@@ -129,7 +129,7 @@ async function readSigns(
   // P10: a restore may have lost an undelete, and then any newer object is a sign of use.
   const isRestored = mayHaveLostUndelete(stream, env.cluster.lostRevisions());
   const restoredText = (key: string): string =>
-    `${shownKey(key)} was written after the delete, and the restore of this cluster may have lost an undelete`;
+    `${shownKey(key)} was written after the delete, and the catalog may have lost an undelete`;
   const signs: Signs = { strayCount: 0, strayKeys: [] };
   const isWriters = layoutOf(stream) === WRITER_LAYOUT;
   let lateObjects = 0;

@@ -156,19 +156,25 @@ const PLAIN_FIELDS = [
 
 type Request = Partial<Readonly<Record<(typeof PLAIN_FIELDS)[number], string | number | boolean>>> & {
   readonly target?: object | null;
+  readonly ignore?: readonly string[];
   readonly gracePeriod?: Duration__Output | null;
   readonly policy?: Policy__Output | null;
 };
 
 /** `response` undefined: the call failed. */
 export function accessSubject(request: unknown, response: unknown): AccessSubject {
-  const { target, gracePeriod, policy, ...asked } = (request ?? {}) as Request;
-  const { stream } = (response ?? {}) as { readonly stream?: Stream__Output | null };
+  const { target, gracePeriod, policy, ignore, ...asked } = (request ?? {}) as Request;
+  const { stream, finished } = (response ?? {}) as {
+    readonly stream?: Stream__Output | null;
+    readonly finished?: boolean;
+  };
   // A request may leave these to the catalog. The line says which incarnation and which data were meant.
   const found = stream ? { incarnation: stream.incarnation, prefix: stream.prefix } : {};
   const fields: Request = { ...asked, ...target, ...found };
   const all = {
     ...Object.fromEntries(PLAIN_FIELDS.map((field) => [field, fields[field] || undefined])),
+    ignore: ignore?.join(' ') || undefined,
+    finished,
     requestedGracePeriodMs: msOf(gracePeriod),
     gracePeriodMs: gracePeriodMsOf(stream),
     awaitsApproval: stream?.purge?.awaitsApproval === true || undefined,

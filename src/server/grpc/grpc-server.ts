@@ -29,6 +29,7 @@ import { SERVER_LIMITS, type ServerLimits } from '../limits.js';
 import { SERVED_METHODS, SERVICES } from '../methods.js';
 import { bindError } from '../process/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';
+import type { BackupEvidence } from '../recovery/writers.js';
 import { createServices } from '../services.js';
 import { DefaultPrefixes } from '../streams/default-prefixes.js';
 import { PrefixContents } from '../streams/prefix-contents.js';
@@ -65,6 +66,8 @@ export interface GrpcServerOptions {
   readonly backupTo?: string | undefined;
   /** Writers wait while this is true. Default: false. */
   readonly isCatalogUnchecked?: () => boolean;
+  /** Undefined: this node has no scheduled backups. */
+  readonly backups?: BackupEvidence | undefined;
   /** The maximum number of open connections, without those of members. Default: no limit. */
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may do everything. */
@@ -137,6 +140,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   const services = createServices({
     backupTo: options.backupTo,
     isCatalogUnchecked: options.isCatalogUnchecked,
+    backups: options.backups,
     streams,
     purges,
     sessions,

@@ -1,5 +1,5 @@
 /** Whether the leader has yet to look for evidence that the catalog is outdated: in the backups, and in the bucket's marker (P10). */
-import { markOutdated } from '../../catalog/purges/commands.js';
+import { markOutdated } from '../../catalog/cluster/recovery.js';
 import type { CatalogSummary } from '../../catalog/types.js';
 import type { PurgeCluster } from '../../purge/purge-cluster.js';
 import type { CatalogIdentity } from '../../purge/store/ownership-marker.js';
@@ -11,10 +11,7 @@ const BACKUPS_MS_MAX = 5_000;
 const IDENTITY_MS_MAX = 10_000;
 const POLL_MS = 10;
 
-const EARLIER_CATALOG =
-  'this catalog is new, and has found the marker of an earlier cluster on a bucket. If the data directories of that cluster were lost, ' +
-  'restore a backup (docs/operating/backup.md). To start afresh instead, adopt the folders that `sexton adopt --all` shows, ' +
-  'because a new stream would not own their objects. Then create the other streams, and run `sexton purge resume --all`';
+const EARLIER_CATALOG = 'this catalog is new, and has found the marker of an earlier cluster on its bucket';
 
 export interface CatalogCheckDeps {
   readonly clock: Clock;
@@ -45,6 +42,13 @@ export class CatalogCheck {
     if (!hasBackups || term === undefined) return false;
     if (this.#backups?.term !== term) this.#backups = { term, untilMs: clock.monotonicMs() + BACKUPS_MS_MAX };
     return clock.monotonicMs() < this.#backups.untilMs;
+  }
+
+  /** Whether the check is over, without the short time limit of {@link isPending}. With backups, only the leader knows that. */
+  get isOver(): boolean {
+    const { hasBackups, leadingTerm } = this.#deps;
+    if (this.isPending) return false;
+    return !hasBackups || (this.#backups?.untilMs === -Infinity && this.#backups.term === leadingTerm());
   }
 
   backupsChecked(term: number): void {

@@ -311,8 +311,8 @@ export function toPurgeSummary({
     blocked: summary.purges.BLOCKED + blockedChecks,
     draining: summary.purges.DRAINING,
     paused: summary.pausedStreams,
-    clusterPaused: summary.purgesPaused,
-    pauseReason: summary.purgesPaused ? pauseReason(purges) : 'PAUSE_REASON_UNSPECIFIED',
+    clusterPaused: summary.purgesPaused || purges.isCatalogUnchecked === true,
+    pauseReason: summary.purgesPaused ? pauseReason(summary) : 'PAUSE_REASON_UNSPECIFIED',
     clusterPause: toPause(summary.pause),
     oldestPendingAge: toPositiveDuration(purges.oldestPendingAgeMs),
     objectsDeletedTotal: summary.objectsDeletedTotal,
@@ -331,6 +331,8 @@ function toPause(pause: Pause | undefined): Pause__Output | null {
   return { reason: pause.reason, pausedBy: pause.by ?? '', pauseTime: toTimestamp(pause.timeMs) };
 }
 
-function pauseReason({ stopKind }: LivePurges): 'PAUSE_REASON_OPERATOR' | 'PAUSE_REASON_RESTORED' {
-  return stopKind === 'restored' ? 'PAUSE_REASON_RESTORED' : 'PAUSE_REASON_OPERATOR';
+function pauseReason({
+  pausedByRestore,
+}: LeaderView['summary']): 'PAUSE_REASON_OPERATOR' | 'PAUSE_REASON_RESTORED' {
+  return pausedByRestore ? 'PAUSE_REASON_RESTORED' : 'PAUSE_REASON_OPERATOR';
 }

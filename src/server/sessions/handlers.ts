@@ -16,7 +16,7 @@ import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { propose } from '../streams/write.js';
-import { admitWriter, type WriterDeps } from './during-restore.js';
+import { admitWriter, type WriterDeps } from '../recovery/writers.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import {
   fromListSessions,

@@ -1,3 +1,4 @@
+import type { Recovery } from '../../../src/catalog/cluster/recovery.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import type { ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
 import type { LeaderSessions, SessionsApi } from '../../../src/node/api/session-api.js';
@@ -8,7 +9,7 @@ import type { FakeNodeState } from './state.js';
 export class FakeSessions implements SessionsApi {
   readonly #node: FakeNodeState;
   #sessions: SessionService | undefined;
-  isRestored = false;
+  recoveryState: Recovery = { phase: 'none', inheritedUpTo: 0 };
 
   constructor(node: FakeNodeState) {
     this.#node = node;
@@ -23,8 +24,8 @@ export class FakeSessions implements SessionsApi {
     return this.#node.leader?.id === this.#node.memberId ? this.#sessions : undefined;
   }
 
-  isRestoreUnfinished(): boolean {
-    return this.isRestored;
+  recovery(): Recovery {
+    return this.recoveryState;
   }
 
   get clientsStillSending(): number {

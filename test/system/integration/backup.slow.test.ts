@@ -31,7 +31,7 @@ async function run(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-it('restores every write that was acknowledged before the backup, and purges nothing until an operator resumes purges', async () => {
+it('restores every write that was acknowledged before the backup, and purges nothing until the recovery is finished', async () => {
   const old = await started();
   old.cluster.start();
   const bucket = join(old.directory, 'bucket');
@@ -123,6 +123,14 @@ it('restores every write that was acknowledged before the backup, and purges not
     pauseReason: 'OPERATOR',
   });
   await run('purge', 'resume', '--all', `--endpoints=${cluster.endpoints.join(',')}`, '--timeout=60s');
+  expect((await client.getStream({ name: 'dead' })).stream.purge?.phase).toBe('PAUSED');
+  await run(
+    'purge',
+    'finish-recovery',
+    '--yes',
+    `--endpoints=${cluster.endpoints.join(',')}`,
+    '--timeout=60s',
+  );
   await expect.poll(async () => (await client.getStream({ name: 'dead' })).stream.state).toBe('PURGED');
   await expect(readdir(join(bucket, dead.prefix))).rejects.toMatchObject({ code: 'ENOENT' });
   expect(await readdir(join(bucket, alive.prefix))).toEqual(['object']);

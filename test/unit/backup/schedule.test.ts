@@ -4,11 +4,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { backupName, backupsOf } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { NewerBackups } from '../../../src/backup/newer-backups.js';
-import {
-  type BackupScheduleDeps,
-  runBackupSchedule,
-  runRecentBackups,
-} from '../../../src/backup/schedule.js';
+import { type BackupScheduleDeps, runBackupSchedule, RecentBackups } from '../../../src/backup/schedule.js';
 import { CAUTIOUS_KEYS } from '../../../src/bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../../src/bucket-layout/foreign-data.js';
 import { Duty } from '../../../src/shared/duty.js';
@@ -133,7 +129,7 @@ const after = async (durationMs: number): Promise<void> => {
 
 describe('backups of recent changes', () => {
   let revision: number;
-  const leadWithChanges = () => lead((deps, signal) => runRecentBackups(deps, () => revision, signal));
+  const leadWithChanges = () => lead((deps, signal) => new RecentBackups(deps, () => revision).run(signal));
   const agesMs = () => backupsOf('logs', names, '.recent.backup').map(({ atMs }) => clock.wallMs() - atMs);
   const agesSeconds = () => agesMs().map((ms) => Math.floor(ms / 1_000));
 
@@ -332,7 +328,7 @@ describe('a backup that is newer than the catalog', () => {
     const later = backupName('logs', clock.wallMs() + 30_000, '.recent.backup');
     names = [name, later];
     for (const each of names) others.set(each, content.newer);
-    lead((deps, signal) => runRecentBackups(deps, () => 1, signal), checkAt(1));
+    lead((deps, signal) => new RecentBackups(deps, () => 1).run(signal), checkAt(1));
     await after(30_000);
     expect(failures).toBe(1);
     expect(names.filter((each) => each === later)).toHaveLength(1);

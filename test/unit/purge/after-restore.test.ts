@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { isLostPrefix } from '../../../src/audit/judgement.js';
 import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
-import { markOutdated } from '../../../src/catalog/purges/commands.js';
+import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
 import { readPrefix } from '../../../src/catalog/streams/ownership.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';

@@ -133,6 +133,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
       silent: fc.array(count),
       troubled: fc.array(count),
     }),
+    fc.record({ kind: fc.constant('finishRecovery' as const), inheritedUpTo: count }),
     fc.record({ kind: fc.constant('forgetStream' as const), incarnation: count }),
     fc.record({ kind: fc.constant('retryPurge' as const), ...target, discardNewWrites: fc.boolean() }),
     fc.record({

@@ -298,6 +298,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
     return command;
   if (
     command.kind === 'recordAbsences' ||
+    command.kind === 'finishRecovery' ||
     command.kind === 'bindBucket' ||
     command.kind === 'assignClusterUid' ||
     command.kind === 'raiseFeatureLevel' ||

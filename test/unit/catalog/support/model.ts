@@ -121,6 +121,8 @@ export class ModelCatalog {
       return { changed, incarnation: undefined };
     }
     if (command.kind === 'recordAbsences') return { changed: true, incarnation: undefined };
+    // The model's catalog is never outdated.
+    if (command.kind === 'finishRecovery') return { changed: false, incarnation: undefined };
     if (command.kind === 'bindBucket') {
       const changed = command.replaces === this.#bucket && command.bucketId !== this.#bucket;
       if (changed) this.#bucket = command.bucketId;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { markOutdated } from '../../../../src/catalog/purges/commands.js';
+import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
 import { sessionAlarms } from '../../../../src/node/status/session-alarms.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';

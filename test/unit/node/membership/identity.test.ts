@@ -130,6 +130,8 @@ describe('a peer', () => {
     expect(await judged(peer(2, { restoredFrom: 'a'.repeat(32) }), firstStart)).toBe('BACKUP_MISMATCH');
     expect([...restored.known]).toEqual([]);
     expect(await judged(peer(2, { restoredFrom: 'a'.repeat(32) }), firstStart, restored)).toBe('let in');
+    // The Hello of a peer that has finished its first start names no backup.
+    expect(await judged(peer(2), firstStart, restored)).toBe('let in');
     // A member that was added later never had the backup.
     expect(await judged(peer(2), three, restored)).toBe('let in');
   });

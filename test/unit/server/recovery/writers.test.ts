@@ -5,7 +5,7 @@ import { reasonOf, securedCluster } from '../secured-cluster.js';
 
 async function restored() {
   const cluster = await securedCluster({ writer: { role: 'ingest' }, bob: { role: 'operator' } });
-  cluster.node.sessions.isRestored = true;
+  cluster.node.sessions.recoveryState = { phase: 'writersWait', inheritedUpTo: Infinity };
   return cluster;
 }
 
@@ -18,7 +18,7 @@ it.each([
   const { node, outcome } = await restored();
   expect(await outcome('writer', method, request)).toBe('SESSION_NOT_READY');
   expect(await outcome('bob', method, request)).toBe(answer);
-  node.sessions.isRestored = false;
+  node.sessions.recoveryState = { phase: 'none', inheritedUpTo: 0 };
   expect(await outcome('writer', method, request)).toBe(answer);
 });
 

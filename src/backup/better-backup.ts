@@ -1,0 +1,139 @@
+/**
+ * During a recovery: finds the scheduled backup that has changes which the catalog lacks. It is the last backup that any cluster on
+ * this bucket saved before history was lost. Neither its name nor its revision shows that: a restore changes the cluster's name, and
+ * a catalog that was rolled back, emptied or restored keeps saving backups, which can overtake the right one.
+ */
+import { readLostRevisions } from '../catalog/cluster/after-restore.js';
+import { readClusterUid } from '../catalog/cluster/identity.js';
+import { readRecovery } from '../catalog/cluster/recovery.js';
+import { readMeta } from '../catalog/queries.js';
+import type { CatalogMeta } from '../catalog/record-codec.js';
+import type { CatalogReader } from '../catalog/types.js';
+import { DecodeError } from '../shared/binary.js';
+import type { Clock } from '../shared/clock.js';
+import { errorText } from '../shared/error-text.js';
+import { isUnrecoverable } from '../shared/fatal.js';
+import { forEachParallel } from '../shared/parallel.js';
+import { withTimeLimit } from '../shared/time-limit.js';
+import { decodeBackup } from './backup-file.js';
+import { isScheduledBackup, KEEP_SUFFIX } from './backup-names.js';
+import type { BackupPlace } from './backup-place.js';
+import { BackupVerifier } from './backup-verifier.js';
+
+const READS_AT_ONCE = 8;
+const COMPARE_MS_MAX = 120_000;
+
+export interface BackupDoubt {
+  /** The better backup. Undefined: the comparison could not be finished. */
+  readonly name: string | undefined;
+  readonly message: string;
+}
+
+interface Candidate {
+  readonly name: string;
+  readonly meta: CatalogMeta;
+}
+
+/** Undefined: no backup is better than the catalog. */
+export async function compareWithBackups(
+  place: BackupPlace,
+  catalog: CatalogReader,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<BackupDoubt | undefined> {
+  if (readMeta(catalog).bucketId === undefined)
+    return notCompared(place, 'the cluster does not own its bucket yet');
+  try {
+    const better = await withTimeLimit(
+      { clock, limitMs: COMPARE_MS_MAX, error: tooSlow, signal },
+      (limited) => findBetter(place, catalog, limited),
+    );
+    if (better === undefined) return undefined;
+    const { name, meta } = better;
+    const lastChange = new Date(meta.committedTimeMs).toISOString();
+    return {
+      name,
+      message: `the backup ${name} is newer: it has changes up to ${lastChange} that this catalog lacks`,
+    };
+  } catch (error) {
+    if (isUnrecoverable(error)) throw error;
+    return notCompared(place, errorText(error));
+  }
+}
+
+export function notCompared({ description }: BackupPlace, cause: string): BackupDoubt {
+  return { name: undefined, message: `it is unknown whether ${description} has a newer backup: ${cause}` };
+}
+
+function tooSlow(): Error {
+  return new Error(`reading the backups took longer than ${COMPARE_MS_MAX / 1_000} s`);
+}
+
+async function findBetter(
+  place: BackupPlace,
+  catalog: CatalogReader,
+  signal: AbortSignal,
+): Promise<Candidate | undefined> {
+  const { bucketId } = readMeta(catalog);
+  const clusterUid = readClusterUid(catalog);
+  const lost = readLostRevisions(catalog);
+  const restoredRevision = lost.findLast(({ after, upTo }) => after < upTo)?.after ?? 0;
+  const names = await place.list();
+  for (const candidate of await latestFirst(place, names, signal)) {
+    const { name, meta } = candidate;
+    if (meta.bucketId !== bucketId || meta.pausedByRestore) continue;
+    const backup = await read(place, name, 'whole', signal);
+    if (backup === undefined) continue;
+    const { phase, inheritedUpTo } = readRecovery(backup);
+    if (readClusterUid(backup) === clusterUid) {
+      // `newer-backups.ts` has marked those that a rollback has left behind.
+      if (names.includes(name + KEEP_SUFFIX)) return candidate;
+      if (phase === 'none') return undefined;
+    } else if (
+      phase === 'none' ||
+      lost.some(({ upTo }) => upTo === inheritedUpTo && upTo <= restoredRevision)
+    ) {
+      // A backup from an unfinished recovery counts only if this catalog was restored from the same one.
+      return meta.revision > restoredRevision ? candidate : undefined;
+    }
+  }
+  return undefined;
+}
+
+async function latestFirst(
+  place: BackupPlace,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  const found: Candidate[] = [];
+  await forEachParallel<string>([names.filter(isScheduledBackup)], READS_AT_ONCE, async (name) => {
+    const backup = await read(place, name, 'meta', signal);
+    if (backup !== undefined) found.push({ name, meta: readMeta(backup) });
+  });
+  return found.sort(
+    (a, b) =>
+      b.meta.committedTimeMs - a.meta.committedTimeMs ||
+      b.meta.revision - a.meta.revision ||
+      (a.name < b.name ? 1 : -1),
+  );
+}
+
+/** The records that exist once. The meta record is the first of all. Undefined: the backup is damaged, or has just been removed. */
+async function read(
+  place: BackupPlace,
+  name: string,
+  extent: 'meta' | 'whole',
+  signal: AbortSignal,
+): Promise<CatalogReader | undefined> {
+  const verifier = new BackupVerifier();
+  try {
+    for await (const _records of decodeBackup(place.read(name), name, verifier)) {
+      signal.throwIfAborted();
+      if (extent === 'meta') break;
+    }
+    return verifier.catalog;
+  } catch (error) {
+    if (error instanceof DecodeError || !(await place.list()).includes(name)) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,87 @@
+/** `sexton purge finish-recovery`: the one step of a recovery that destroys data. */
+import type { RecoveryAnswer, Stream } from '../../client/index.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable, quoted } from '../../shared/text.js';
+import { clientCommand } from '../client-command.js';
+import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
+import { flag, switchFlag } from '../flags/flag.js';
+import { count, counted, qualifiedName, time } from '../terminal/format.js';
+import { printAnswer } from '../terminal/print.js';
+import { renderFields } from '../terminal/table.js';
+
+const HELP = `
+After a restore or a rollback, earlier deletes stay paused until this command. First repeat the undeletes, holds, pauses and
+changes of the policy that the catalog has lost: Sexton cannot find those. To keep a doubtful stream, hold it.
+The command audits the bucket, for up to an hour. It exits with 4 if it has an objection.
+
+Examples:
+  sexton purge finish-recovery       # changes nothing
+  sexton purge finish-recovery --yes --ignore photos/2024/`;
+
+export const finishRecoveryCommand = clientCommand({
+  name: 'finish-recovery',
+  description: 'end the recovery of an outdated catalog, and release its earlier deletes',
+  flags: [
+    switchFlag(
+      '-y, --yes',
+      'finish the recovery; without this flag, the command only shows what it would release',
+    ),
+    flag('--ignore <name>', 'override the objection with this name; repeat it for each', {
+      parse: (name, before: readonly string[]): readonly string[] => [...before, name],
+      default: [],
+      defaultText: 'none',
+    }),
+    REQUEST_ID,
+    VALIDATE_ONLY,
+  ],
+  help: HELP,
+  run: async (io, flags, client) => {
+    // The long call below would wait for an hour for a cluster that is down.
+    await client.leaderStatus();
+    const validateOnly = flags.validateOnly || !flags.yes;
+    const answer = await client.finishRecovery({
+      ...writeOptions(flags),
+      validateOnly,
+      ignore: flags.ignore,
+    });
+    printAnswer(io, flags, answer, () => answerText(answer));
+    return answer.objectionCount > 0 ? EXIT_STATUS.REFUSED : EXIT_STATUS.OK;
+  },
+});
+
+function answerText(answer: RecoveryAnswer): string {
+  if (!answer.outdated && !answer.finished) return 'no recovery is open; nothing was changed\n';
+  return `${inheritedText(answer)}\n${outcomeText(answer)}`;
+}
+
+function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
+  if (inheritedCount === 0) return 'No earlier delete waits for the end of the recovery.\n';
+  const more = inheritedCount - inherited.length;
+  return (
+    `The end of the recovery releases ${counted(inheritedCount, 'earlier delete', 'earlier deletes')}:\n` +
+    renderFields(inherited.map((stream) => [printable(qualifiedName(stream)), fateOf(stream)])) +
+    (more > 0 ? `and ${count(more)} more; 'sexton purge list --limit 100000' has them\n` : '')
+  );
+}
+
+function fateOf({ state, prefix, hold, deleteTimeMs, purgeAfterMs = 0 }: Stream): string {
+  const due =
+    state === 'PURGING' || purgeAfterMs <= Date.now() ? 'DUE AT ONCE' : `due at ${time(purgeAfterMs)}`;
+  return `${prefix}, deleted at ${time(deleteTimeMs)}: ${hold === undefined ? due : 'kept by its hold'}`;
+}
+
+function outcomeText({ finished, objections, objectionCount }: RecoveryAnswer): string {
+  if (finished) return 'The recovery is finished.\n';
+  if (objectionCount === 0)
+    return (
+      'Nothing was changed. Sexton cannot find a lost undelete or hold: repeat those first.\n' +
+      'With --yes, earlier purges and sweeps continue, and writers discard the data of every stream that is not ACTIVE.\n'
+    );
+  const lines = objections.map(({ name, message }) => `  ${printable(`${quoted(name)}: ${message}`)}\n`);
+  const more = objectionCount - objections.length;
+  return (
+    `Nothing was changed, because of ${counted(objectionCount, 'objection', 'objections')}:\n${lines.join('')}` +
+    (more > 0 ? `  and ${count(more)} more\n` : '') +
+    'Resolve each (docs/operating/backup.md), or override it with --ignore and the name at the start of its line.\n'
+  );
+}

@@ -1,0 +1,38 @@
+/** FinishRecovery. The node audits the bucket during the call, so one try may take the whole time limit. */
+import { toRecoveryAnswer } from '../../generated/to-plain.js';
+import type { ResponseOf } from '../../rpc/methods.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import type { AuditDeps } from '../audit/audit.js';
+import { CallRunner } from '../calls/call-runner.js';
+import type { ValidatedWriteOptions } from '../calls/options.js';
+import type { RecoveryAnswer } from '../types.js';
+
+const TIMEOUT_MS = 60 * MINUTE_MS;
+
+/** The options of `finishRecovery`. The default of `timeoutMs` is an hour. */
+export interface FinishRecoveryOptions extends ValidatedWriteOptions {
+  /** The names of the objections to override. */
+  readonly ignore?: readonly string[];
+}
+
+export async function finishRecovery(
+  deps: AuditDeps,
+  requestId: string,
+  options: FinishRecoveryOptions,
+): Promise<RecoveryAnswer> {
+  const { ignore = [], validateOnly = false, timeoutMs = TIMEOUT_MS } = options;
+  const request = { ignore: [...ignore], validateOnly, requestId };
+  const answer = await new CallRunner({ ...deps, perTryTimeoutMs: timeoutMs }).run<
+    ResponseOf<'FinishRecovery'>
+  >(
+    {
+      write: !validateOnly,
+      repeatable: true,
+      route: 'leader',
+      requestId,
+      attempt: (endpoint, settings) => deps.transport.unary(endpoint, 'FinishRecovery', request, settings),
+    },
+    { ...options, timeoutMs },
+  );
+  return toRecoveryAnswer(answer);
+}

@@ -1,0 +1,42 @@
+/** P10: the alarm of an outdated catalog. It follows from the catalog alone, so no state of the purger or the store can hide it. */
+import { recoveryPhaseOf, whyOutdated } from '../../catalog/cluster/recovery.js';
+import type { CatalogSummary } from '../../catalog/types.js';
+import type { AlarmView } from '../api/alarm.js';
+import type { LeaderView } from '../api/cluster-api.js';
+
+const ALARM_OF_PHASE = {
+  writersWait: { kind: 'PURGES_PAUSED_AFTER_RESTORE', effect: 'writers wait, and nothing is purged' },
+  unfinished: {
+    kind: 'RECOVERY_UNFINISHED',
+    effect: 'earlier deletes are paused, and writers keep the data of those streams and of unknown ones',
+  },
+} as const;
+
+/** `backupNote`: what the comparison with the scheduled backups has found. */
+export function recoveryAlarms(
+  summary: CatalogSummary,
+  backupNote: string | undefined,
+): readonly AlarmView[] {
+  const phase = recoveryPhaseOf(summary);
+  if (phase === 'none') return [];
+  const { kind, effect } = ALARM_OF_PHASE[phase];
+  const message = `${effect}: ${whyOutdated(summary)}${backupNote === undefined ? '' : `; ${backupNote}`}`;
+  return [{ kind, memberId: undefined, message, raisedMs: undefined }];
+}
+
+/** A leader that has not looked for evidence yet must neither say that all is well, nor let the helper empty a folder. */
+export function whileChecking(view: LeaderView): LeaderView {
+  const kind = 'PURGES_STOPPED';
+  const notReadyReason = 'the new leader is still comparing its catalog with the bucket and the backups';
+  const alarm = {
+    kind,
+    memberId: undefined,
+    message: `nothing is purged: ${notReadyReason}`,
+    raisedMs: undefined,
+  } as const;
+  return {
+    ...view,
+    purge: { ...view.purge, notReadyReason, isCatalogUnchecked: true },
+    alarms: [...view.alarms.filter((each) => each.kind !== kind), alarm],
+  };
+}

@@ -1,0 +1,113 @@
+/** FinishRecovery (P10): looks for what speaks against releasing the inherited deletes. It runs on the node that receives the call. */
+import { audit } from '../../audit/audit.js';
+import { internalNote } from '../../audit/judgement.js';
+import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
+import { isInherited, NOT_RESUMED, type Recovery } from '../../catalog/cluster/recovery.js';
+import { describeName } from '../../catalog/refusals.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import type { RecoveryObjection__Output as Objection } from '../../generated/sexton/v1/RecoveryObjection.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import { refusalError } from '../../node/driver/refusals.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
+import { SextonError } from '../../shared/errors.js';
+import { joinNotes } from '../../shared/text.js';
+import type { AuditRunner } from '../audit/audit-storage.js';
+import { toWrite } from '../convert/common-fields.js';
+import type { CallScope } from '../grpc/call-scope.js';
+import type { HandlersOf } from '../grpc/handlers.js';
+import { toStream } from '../streams/messages.js';
+import { propose } from '../streams/write.js';
+import type { WriterDeps } from './writers.js';
+
+/** An answer lists so many objections, and so many streams. */
+const LISTED_MAX = 100;
+/** Names of objections. Those of folders end in `/`, and those of backups in `.backup`. */
+const INCOMPLETE_AUDIT = 'incomplete-audit';
+const UNREAD_BACKUPS = 'unread-backups';
+
+const WHOLE_BUCKET = { prefix: '', minimumAgeMs: 0, includeUsage: false, resumeToken: undefined };
+
+type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups'>;
+
+export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): HandlersOf<'FinishRecovery'> {
+  return { FinishRecovery: (request, call) => finishRecovery(audits, deps, request, call) };
+}
+
+async function finishRecovery(
+  audits: AuditRunner,
+  { purges, sessions, cluster, backups }: FinishDeps,
+  request: RequestOf<'FinishRecovery'>,
+  call: CallScope,
+): Promise<ResponseOf<'FinishRecovery'>> {
+  await cluster.linearizableRead(call);
+  const recovery = sessions.recovery();
+  if (recovery === undefined) throw new SextonError('NODE_STOPPING', 'this node is stopping');
+  if (recovery.phase === 'writersWait') throw refusalError(NOT_RESUMED);
+  const finish = toWrite({ kind: 'finishRecovery', inheritedUpTo: recovery.inheritedUpTo }, request);
+  const answer: ResponseOf<'FinishRecovery'> = {
+    outdated: recovery.phase !== 'none',
+    finished: false,
+    objections: [],
+    objectionCount: 0,
+    inherited: [],
+    inheritedCount: 0,
+  };
+  if (!answer.outdated) return answer;
+
+  const ignored = new Set(request.ignore);
+  const object = (objection: Objection): void => {
+    if (!ignored.has(objection.name) && answer.objectionCount++ < LISTED_MAX)
+      answer.objections.push(objection);
+  };
+  const doubt = await backups?.compare(call.signal);
+  if (doubt !== undefined) object({ name: doubt.name ?? UNREAD_BACKUPS, message: doubt.message });
+  await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
+  for await (const stream of inheritedDeletes(audits, recovery, call.signal)) {
+    if (answer.inheritedCount++ < LISTED_MAX) answer.inherited.push(toStream(stream));
+    if (stream.purge.discardNewWrites && stream.hold === undefined) object(discardObjection(stream));
+  }
+  if (finish.validateOnly || answer.objectionCount > 0) return answer;
+  await propose(purges, finish, call);
+  return { ...answer, outdated: false, finished: true };
+}
+
+/** After the finish, writers discard the data of an unknown stream, and nothing owns its objects. */
+async function findUnknownStreams(
+  { deps }: AuditRunner,
+  object: (objection: Objection) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const incomplete = (cause: string): void =>
+    object({
+      name: INCOMPLETE_AUDIT,
+      message: `the bucket may have streams that the catalog lacks: ${cause}`,
+    });
+  try {
+    for await (const item of audit(deps, WHOLE_BUCKET, signal)) {
+      if (item.kind === 'summary' && !item.complete) incomplete(item.incompleteReason);
+      if (item.kind !== 'finding' || item.finding.kind !== 'UNKNOWN_STREAM') continue;
+      const { prefix, name, adoptable, note } = item.finding;
+      if (internalNote(name) !== undefined && !endsInIncarnation(prefix)) continue;
+      const advice = joinNotes([note, adoptable ? "'sexton adopt --all --yes' adopts it" : undefined]);
+      object({ name: prefix, message: `this folder may be a stream that the catalog lacks: ${advice}` });
+    }
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason !== 'STORAGE_NOT_READY') throw error;
+    incomplete(error.rawMessage);
+  }
+}
+
+async function* inheritedDeletes(
+  { deps }: AuditRunner,
+  recovery: Recovery,
+  signal: AbortSignal,
+): AsyncGenerator<StreamRecord> {
+  for await (const streams of deps.catalog.activeStreams(signal, { states: ['DELETED', 'PURGING'] }))
+    yield* streams.filter((stream) => isInherited(stream, recovery));
+}
+
+/** That decision switches off the last look, and may be about other objects than those that are there now. */
+function discardObjection(stream: StreamRecord): Objection {
+  const message = `the purge of ${describeName(stream)} has --discard-new-writes, and would also remove what was written since. To keep the stream, hold it`;
+  return { name: stream.prefix, message };
+}

@@ -1,0 +1,127 @@
+/**
+ * What writers hear from an outdated catalog (P10). A writer is whoever opens a session, reads `for_writer`, or has the role `ingest`.
+ *
+ * - Until the resume they wait. They would upload to an old incarnation, or take a name that the operator is about to adopt.
+ * - Until the finish they discard data only for a delete from after the resume. The catalog may have lost a create or an undelete.
+ */
+import type { BackupDoubt } from '../../backup/better-backup.js';
+import { isInherited } from '../../catalog/cluster/recovery.js';
+import { describeName } from '../../catalog/refusals.js';
+import type { SessionsApi } from '../../node/api/session-api.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
+import { type Clock, delay } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+import type { CallScope } from '../grpc/call-scope.js';
+import type { HandlersOf } from '../grpc/handlers.js';
+import type { LeaderRouter } from '../grpc/leader-router.js';
+import { SERVED_METHODS } from '../methods.js';
+
+const RETRY_AFTER_MS = 1_000;
+const WAIT_MS_MAX = 1_000;
+const POLL_MS = 20;
+const NOT_COMPARED = 'the leader has not yet compared its catalog with the bucket and the backups';
+
+type WriterHandlers = HandlersOf<
+  'CreateStream' | 'GetStream' | 'ListStreams' | 'WatchStreams' | 'MutateStreams'
+>;
+
+/** What the scheduled backups show about the catalog. */
+export interface BackupEvidence {
+  /** See `CatalogCheck.isOver`. */
+  readonly areCompared: () => boolean;
+  readonly compare: (signal: AbortSignal) => Promise<BackupDoubt | undefined>;
+}
+
+export interface WriterDeps {
+  readonly sessions: SessionsApi;
+  readonly clock: Clock;
+  /** See `process/catalog-check.ts`. Default: false. */
+  readonly isCatalogUnchecked?: (() => boolean) | undefined;
+  readonly leader: LeaderRouter;
+  /** Undefined: this node has no scheduled backups. */
+  readonly backups?: BackupEvidence | undefined;
+}
+
+/** Rejects with SESSION_NOT_READY. The leader's check is usually short, so the call waits for it a moment. */
+export async function admitWriter(
+  { sessions, clock, isCatalogUnchecked }: WriterDeps,
+  call: CallScope,
+): Promise<void> {
+  for (let waitedMs = 0; isCatalogUnchecked?.() === true; waitedMs += POLL_MS) {
+    if (waitedMs >= WAIT_MS_MAX) throw tryAgain(NOT_COMPARED);
+    await delay(clock, POLL_MS, call.signal);
+  }
+  if (sessions.recovery()?.phase === 'writersWait')
+    throw tryAgain(
+      'the catalog may be outdated, and writers wait until an operator admits them (docs/operating/backup.md)',
+    );
+}
+
+export function withRulesForWriters<Handlers extends WriterHandlers>(
+  deps: WriterDeps,
+  handlers: Handlers,
+): Handlers {
+  const admitted = <T>(call: CallScope, handle: () => Promise<T>): Promise<T> =>
+    call.principal.role === 'ingest' ? admitWriter(deps, call).then(handle) : handle();
+  // A read is judged when it has its answer, because it may have waited for the very leader that finds the evidence.
+  const read = <T>(call: CallScope, answer: Promise<T>): Promise<T> =>
+    call.principal.role === 'ingest' ? answer.finally(() => admitWriter(deps, call)) : answer;
+  const refusing: WriterHandlers = {
+    CreateStream: (request, call) => admitted(call, () => handlers.CreateStream(request, call)),
+    GetStream: (request, call) => {
+      const answer = handlers.GetStream(request, call);
+      return request.forWriter || call.principal.role === 'ingest'
+        ? answerWriter(deps, request, call, answer)
+        : answer;
+    },
+    ListStreams: (request, call) => read(call, handlers.ListStreams(request, call)),
+    WatchStreams: (request, scope) => admitted(scope.call, () => handlers.WatchStreams(request, scope)),
+    MutateStreams: (call, scope) => admitted(scope.call, () => handlers.MutateStreams(call, scope)),
+  };
+  return { ...handlers, ...refusing };
+}
+
+async function answerWriter(
+  deps: WriterDeps,
+  request: RequestOf<'GetStream'>,
+  call: CallScope,
+  answer: Promise<ResponseOf<'GetStream'>>,
+): Promise<ResponseOf<'GetStream'>> {
+  const { sessions, leader, backups } = deps;
+  const stream = (await answer.catch(unlessUnknown).finally(() => admitWriter(deps, call)))?.stream;
+  if (stream?.state === 'STREAM_STATE_ACTIVE') return answer;
+  const recovery = sessions.recovery();
+  if (recovery !== undefined && recovery.phase !== 'none' && (!stream || isInherited(stream, recovery)))
+    throw keepData(
+      request,
+      `the catalog may have lost its ${stream ? 'undelete' : 'create'}, and the recovery is not finished`,
+    );
+  // A local read never permits a discard.
+  if (backups === undefined || backups.areCompared() || request.consistency === 'CONSISTENCY_LOCAL')
+    return answer;
+  // A follower cannot know whether the leader is about to find a newer backup.
+  return leader.call<ResponseOf<'GetStream'>>(SERVED_METHODS.GetStream, request, call, () =>
+    leader.isLeader ? Promise.reject(keepData(request, NOT_COMPARED)) : Promise.resolve(undefined),
+  );
+}
+
+function unlessUnknown(error: unknown): undefined {
+  if (error instanceof SextonError && ['STREAM_NOT_FOUND', 'INCARNATION_MISMATCH'].includes(error.reason))
+    return undefined;
+  throw error;
+}
+
+/** It has no retry time. Released clients would wait for that in each look-up, and stall their healthy streams. */
+function keepData(request: RequestOf<'GetStream'>, because: string): SextonError {
+  const text = `keep the data of stream ${describeName(request)}: ${because}. 'sexton status' says more`;
+  return new SextonError('SESSION_NOT_READY', text);
+}
+
+/** Released clients know this reason as "keep the data and try again". */
+function tryAgain(because: string): SextonError {
+  return new SextonError(
+    'SESSION_NOT_READY',
+    `${because}; keep the data and try again. 'sexton status' says more`,
+    { retryAfterMs: RETRY_AFTER_MS },
+  );
+}

@@ -1,0 +1,62 @@
+/** A hasty operator and a member that was rolled back, with real processes and the command line (P10). */
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { runProgram, testCluster } from './processes.js';
+
+it('notices the rollback by the backup of the last stop, and destroys nothing before the finish', async () => {
+  const backups = await mkdtemp(join(tmpdir(), 'sexton-backups-'));
+  onTestFinished(() => rm(backups, { recursive: true }));
+  const running = await testCluster({ members: 1, serveArguments: [`--backup-to=${backups}`] });
+  onTestFinished(() => running.close());
+  const { cluster, client, directory } = running;
+  const { endpoint, options } = cluster.member(1);
+  const sexton = (...words: string[]) => runProgram([...words, `--endpoints=${endpoint}`, '--timeout=60s']);
+  const fill = async (prefix: string) => {
+    await mkdir(join(directory, 'bucket', prefix), { recursive: true });
+    await writeFile(join(directory, 'bucket', prefix, 'object'), 'data');
+    return prefix;
+  };
+  cluster.start();
+  await expect
+    .poll(() => client.leaderStatus())
+    .toMatchObject({ featureLevel: NEWEST_LEVEL, purges: { stopMessage: '' } });
+  await client.pausePurges('cluster');
+  const dead = await fill((await client.createStream({ name: 'dead' })).prefix);
+  await client.deleteStream({ name: 'dead', gracePeriodMs: 0 });
+  await cluster.stop();
+  await cp(options.dataDirectory, join(directory, 'snapshot'), { recursive: true });
+  cluster.start();
+  await expect.poll(() => client.leaderStatus()).toMatchObject({ purges: { stopReason: 'PAUSED' } });
+  const lost = await fill((await client.createStream({ name: 'lost' })).prefix);
+  await fill('photos/2024/');
+  await cluster.stop();
+  await rm(options.dataDirectory, { recursive: true });
+  await rename(join(directory, 'snapshot'), options.dataDirectory);
+
+  cluster.start();
+  await expect.poll(async () => (await sexton('status')).stdout).toContain('.recent.backup is newer');
+  await expect(client.finishRecovery()).rejects.toMatchObject({ reason: 'PURGE_PENDING' });
+  await client.resumePurges('cluster');
+  expect((await sexton('purge', 'resume', '--all')).stderr).toContain('finish-recovery');
+  const session = await client.openIngestSession({ nodeId: 'writer' });
+  for (const name of ['dead', 'lost'])
+    await expect(session.lookUp({ name })).rejects.toMatchObject({ reason: 'SESSION_NOT_READY' });
+  expect((await sexton('purge', 'finish-recovery', '--yes')).code).toBe(EXIT_STATUS.REFUSED);
+  const names = (await client.finishRecovery()).objections.map(({ name }) => name);
+  expect(names).toEqual([expect.stringContaining('.recent.backup'), lost, 'photos/2024/']);
+
+  await client.adoptStream({ name: 'lost', prefix: lost, as: 'ACTIVE', execute: true });
+  const finish = ['purge', 'finish-recovery', `--ignore=${names[0]}`, '--ignore=photos/2024/'];
+  expect((await sexton(...finish)).stdout).toMatch(/dead .*DUE AT ONCE/);
+  expect((await client.leaderStatus()).alarms.map(({ kind }) => kind)).toContain('RECOVERY_UNFINISHED');
+  expect(existsSync(join(directory, 'bucket', dead))).toBe(true);
+  expect((await sexton(...finish, '--yes')).stdout).toContain('The recovery is finished.');
+  expect(await session.lookUp({ name: 'dead' })).toBeUndefined();
+  await session.close();
+  await expect.poll(() => existsSync(join(directory, 'bucket', dead))).toBe(false);
+});

@@ -1,0 +1,74 @@
+/** Which backup a recovery names. */
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { openBackupPlace } from '../../../src/backup/backup-place.js';
+import { compareWithBackups } from '../../../src/backup/better-backup.js';
+import { writesAfterRestore } from '../../../src/catalog/cluster/after-restore.js';
+import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
+import type { Command } from '../../../src/catalog/types.js';
+import { VirtualClock } from '../../support/clocks.js';
+import { create, pause, RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
+import { type BackupFixture, backupFixture } from './support.js';
+
+const beginning = (bucketId: string): Command[] => [
+  RAISE_LEVEL,
+  { kind: 'assignClusterUid', clusterUid: bucketId.repeat(32) },
+  { kind: 'bindBucket', bucketId, replaces: undefined },
+];
+const OLD = beginning('a');
+const NEWER = [...OLD, create('web')];
+const ROLLED_BACK = [...OLD, markOutdated('rollback'), create('x')];
+const RESUMED = [...ROLLED_BACK, pause(undefined, false)];
+const nameAt = (at: number) => `logs-20261221T04150${at}Z`;
+
+let fixture: BackupFixture;
+beforeEach(async () => {
+  fixture = await backupFixture();
+});
+afterEach(() => fixture.remove());
+
+async function save(...backups: Command[][]) {
+  for (const [at, commands] of backups.entries()) await fixture.backup(nameAt(at), commands);
+}
+
+async function compare(commands: Command[], { isRestored = true, isReadable = true } = {}) {
+  const catalog = new TestCatalog();
+  for (const command of commands) catalog.apply(command);
+  if (isRestored) catalog.store.write(writesAfterRestore(catalog.store, 1e12));
+  const place = await openBackupPlace(fixture.path, {}, '--backup-to');
+  if (!isReadable)
+    place.read = () => {
+      throw new Error('access denied');
+    };
+  return compareWithBackups(place, catalog.store, new VirtualClock(), new AbortController().signal);
+}
+
+it('names the last healthy backup, although outdated catalogs and another bucket have overtaken it', async () => {
+  await save(OLD, NEWER, ROLLED_BACK, RESUMED, [...beginning('b'), create('x'), create('y')]);
+  await writeFile(join(fixture.path, `${nameAt(9)}.backup`), 'damaged');
+  expect(await compare(OLD)).toMatchObject({ name: `${nameAt(1)}.backup` });
+  expect(await compare(NEWER)).toBeUndefined();
+});
+
+it('names a later backup of the unfinished recovery that was restored', async () => {
+  await save([...RESUMED, create('later')]);
+  expect(await compare(RESUMED)).toMatchObject({ name: `${nameAt(0)}.backup` });
+});
+
+it('after a rollback, names the marked backup for as long as it exists', async () => {
+  await save(OLD, NEWER, RESUMED);
+  const name = `${nameAt(1)}.backup`;
+  await writeFile(join(fixture.path, `${name}.keep`), '');
+  expect(await compare(RESUMED, { isRestored: false })).toMatchObject({ name });
+  await rm(join(fixture.path, name));
+  expect(await compare(RESUMED, { isRestored: false })).toBeUndefined();
+});
+
+it('does not take an unreadable backup for an older one', async () => {
+  await save(OLD);
+  expect(await compare(OLD, { isReadable: false })).toEqual({
+    name: undefined,
+    message: expect.stringContaining('access denied'),
+  });
+});

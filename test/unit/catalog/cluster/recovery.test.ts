@@ -1,0 +1,88 @@
+/** The two steps out of an outdated catalog (P10). */
+import { expect, it } from 'vitest';
+import { mayHaveLostUndelete, readLostRevisions } from '../../../../src/catalog/cluster/after-restore.js';
+import { markOutdated, readRecovery, withRecoveryPause } from '../../../../src/catalog/cluster/recovery.js';
+import {
+  beginDrain,
+  beginPurge,
+  beginSweep,
+  endGrace,
+  markDeleted,
+  markPurged,
+  pause,
+  RAISE_LEVEL,
+  TestCatalog,
+  undelete,
+} from '../support/memory-catalog.js';
+
+const RESUME = pause(undefined, false);
+
+/** Returns the command that finishes this recovery. */
+function resumeOutdated(catalog: TestCatalog) {
+  catalog.apply(markOutdated('a backup is newer'));
+  catalog.apply(RESUME);
+  return { kind: 'finishRecovery', inheritedUpTo: catalog.index } as const;
+}
+
+it('refuses every step of an inherited delete until the finish, however often it is resumed', () => {
+  const catalog = TestCatalog.guarded();
+  const deleted = catalog.streamIn('DELETED', 'a');
+  const draining = catalog.streamIn('DRAINING', 'b');
+  const purged = catalog.stream(
+    markPurged(catalog.streamIn('PURGING', 'c').incarnation, { nextSweepTimeMs: 1 }),
+  );
+  const finish = resumeOutdated(catalog);
+  catalog.apply(RESUME);
+  const steps = [
+    endGrace('a'),
+    pause('a', false),
+    beginDrain(deleted.incarnation),
+    beginPurge(draining.incarnation, draining.drainRevision!),
+    beginSweep(purged.incarnation),
+  ];
+  const shownPaused = () =>
+    [deleted, draining, purged].filter((each) => withRecoveryPause(catalog.store, each).purge.paused);
+  for (const step of steps) expect(catalog.refusal(step).message).toContain('finish-recovery');
+  expect(shownPaused()).toHaveLength(3);
+  catalog.apply(finish);
+  expect(shownPaused()).toEqual([]);
+  expect(mayHaveLostUndelete(deleted, readLostRevisions(catalog.store))).toBe(true);
+  for (const step of steps) expect(catalog.apply(step).ok).toBe(true);
+});
+
+it('purges a stream that was deleted again after the resume', () => {
+  const catalog = TestCatalog.guarded();
+  catalog.streamIn('DELETED');
+  resumeOutdated(catalog);
+  catalog.apply(undelete('app'));
+  expect(catalog.purging(catalog.stream(markDeleted('app')).incarnation).state).toBe('PURGING');
+});
+
+it("keeps a person's pause of an inherited delete beyond the finish", () => {
+  const catalog = TestCatalog.guarded();
+  const { incarnation } = catalog.streamIn('DELETED');
+  const finish = resumeOutdated(catalog);
+  catalog.apply(pause('app', true));
+  catalog.apply(finish);
+  expect(catalog.refusal(beginDrain(incarnation)).message).toContain('purges are paused');
+});
+
+it('does not let a finish end a later recovery', () => {
+  const catalog = TestCatalog.guarded();
+  const finish = resumeOutdated(catalog);
+  catalog.apply(markOutdated('entries were lost'));
+  expect(catalog.refusal(finish).reason).toBe('ETAG_MISMATCH');
+  catalog.apply(RESUME);
+  expect(catalog.refusal(finish).reason).toBe('ETAG_MISMATCH');
+});
+
+it('does not reopen a recovery that a resume has ended below level 42', () => {
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'raiseFeatureLevel', level: 41, programVersion: '0.6.0' });
+  const { incarnation } = catalog.streamIn('DELETED');
+  resumeOutdated(catalog);
+  expect(readLostRevisions(catalog.store)).toEqual([]);
+  catalog.apply(RAISE_LEVEL);
+  expect(readRecovery(catalog.store).phase).toBe('none');
+  expect(catalog.purging(incarnation).state).toBe('PURGING');
+});
