@@ -33,14 +33,19 @@ export interface MemberDisksDeps {
 
 export class MemberDisks {
   readonly #deps: MemberDisksDeps;
+  #troubles: readonly DiskTrouble[] = [];
   #coreKnowsStalls = false;
 
   constructor(deps: MemberDisksDeps) {
     this.#deps = deps;
   }
 
-  /** The disks that are slow or stalled, including this member's. */
+  /** The disks that are slow or stalled, including this member's. As of the latest tick, so that the status and the core agree. */
   troubles(): readonly DiskTrouble[] {
+    return this.#troubles;
+  }
+
+  #judge(): readonly DiskTrouble[] {
     const { memberId: self, members, writer, reports } = this.#deps;
     const found: DiskTrouble[] = [];
     for (const memberId of members()) {
@@ -55,7 +60,8 @@ export class MemberDisks {
     const testAfterMs = writer.latestMs >= DISK_SLOW_MS ? RETEST_AFTER_MS : TEST_AFTER_MS;
     if (writer.idleMs >= testAfterMs) writer.requestTest();
 
-    const stalled = this.troubles().filter(({ isStalled }) => isStalled);
+    this.#troubles = this.#judge();
+    const stalled = this.#troubles.filter(({ isStalled }) => isStalled);
     if (stalled.length === 0 && !this.#coreKnowsStalls) return;
     const outcome = driver.feed({ kind: 'disksStalled', members: stalled.map(({ memberId }) => memberId) });
     if (outcome.kind === 'done') this.#coreKnowsStalls = stalled.length > 0;

@@ -3,6 +3,7 @@ import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
 import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
+import { quorumSize } from '../../raft/quorum.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
@@ -11,12 +12,14 @@ import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-a
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
+import type { DiskTrouble } from '../monitoring/member-disks.js';
 import {
   guardAlarms,
   clockAlarms,
   diskAlarms,
   followerStoreAlarms,
   linkAlarms,
+  slowDiskAlarm,
   timeAlarms,
   type TimeView,
 } from './alarms.js';
@@ -102,6 +105,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     voters: peers.filter(({ role }) => role === 'voter'),
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
+    disks: engine.disks.troubles(),
     isNewLeader: engine.clusterClock.wallMs() - leaderSinceMs < NEW_LEADER_MS,
     blockedPurges: summary.purges.BLOCKED + purge.blockedChecks,
     clientsStillSending,
@@ -175,6 +179,9 @@ function ownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefined): read
   return [
     ...(engine?.lostEntries.alarms ?? []),
     ...(engine?.digests.alarms ?? []),
+    ...(engine?.disks.troubles() ?? [])
+      .filter(({ memberId }) => memberId === options.memberId)
+      .map(slowDiskAlarm),
     ...diskAlarms(options.memberId, space),
     ...alarmsOfProcess(sources),
   ];
@@ -225,6 +232,7 @@ const HELD_BACK_ALARMS_MAX = 10;
 interface AlarmFacts {
   readonly voters: readonly PeerView[];
   readonly isAway: (peer: PeerView) => boolean;
+  readonly disks: readonly DiskTrouble[];
   readonly isNewLeader: boolean;
   readonly blockedPurges: number;
   readonly clientsStillSending: number;
@@ -233,15 +241,24 @@ interface AlarmFacts {
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, isAway, isNewLeader, clientsStillSending, purge } = facts;
+  const { voters, isAway, disks, isNewLeader, clientsStillSending, purge } = facts;
   const found: AlarmView[] = [];
   const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
   };
   const away = voters.filter(isAway);
-  if (away.length > 0 && voters.length - away.length <= Math.floor(voters.length / 2) + 1) {
-    add('NO_FAULT_TOLERANCE', undefined, 'no fault tolerance left: one more lost member stops all writes');
+  const canStore = ({ id }: PeerView): boolean =>
+    !disks.some((disk) => disk.memberId === id && disk.isStalled);
+  const working = voters.filter((voter) => !isAway(voter) && canStore(voter)).length;
+  const needed = quorumSize(voters.length);
+  if (working < voters.length && working <= needed) {
+    const effect =
+      working < needed
+        ? 'too few members can store, and writes fail'
+        : 'one more lost member stops all writes';
+    add('NO_FAULT_TOLERANCE', undefined, `no fault tolerance left: ${effect}`);
   }
+  found.push(...disks.map(slowDiskAlarm));
   for (const { id, address } of away) {
     add('MEMBER_UNREACHABLE', id, `member ${id} at ${address} is unreachable`);
   }
