@@ -202,7 +202,7 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   if (summary.pausedByRestore)
     return storeStop?.kind === 'foreignMarker'
       ? storeStop
-      : { kind: 'restored', because: whyOutdated(summary) };
+      : { kind: 'restored', because: `${whyOutdated(summary)}; see docs/operating/backup.md` };
   return summary.purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }
 

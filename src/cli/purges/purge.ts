@@ -28,7 +28,7 @@ import { finishRecoveryCommand } from './finish-recovery.js';
 import { historyCommand } from './history.js';
 import { hasPurge, purgesOf } from './named-purges.js';
 import { PURGE_COLUMNS, purgeDetails, purgeHeader, purgeRow, purgeTable } from './render.js';
-import { isResumeConfirmed, mentionRecovery, showDuePurges } from './resume-preview.js';
+import { isResumeConfirmed, showDuePurges } from './resume-preview.js';
 
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
@@ -144,7 +144,6 @@ const resumeCommand = clientCommand({
     const before = target === 'cluster' ? [] : await client.listIncarnations(target);
     const answer = await client.resumePurges(target, writeOptions(flags));
     await printPause(io, flags, client, answer);
-    if (target === 'cluster') await mentionRecovery(io, client);
     const { purge } = before.find(({ incarnation }) => incarnation === answer.stream?.incarnation) ?? {};
     if (purge?.pauseTimeMs !== undefined && answer.stream?.purge?.pauseTimeMs === undefined)
       io.stderr(`ended the pause of ${printable(pauseText(purge.pause, purge.pauseTimeMs))}\n`);

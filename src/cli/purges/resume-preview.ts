@@ -13,12 +13,12 @@ const PAGES_MAX = 20;
 const LEVEL_THAT_KEEPS_PAUSE = 40;
 const LEVEL_WITH_FINISH = 42;
 
-const ADMITS_WRITERS = 'a resume admits the writers, and leaves earlier deletes paused\n';
+const ADMITS_WRITERS =
+  'A resume admits the writers, and leaves earlier deletes paused. Afterwards, repeat the lost undeletes, holds, pauses, deletes\n' +
+  "and changes of the policy, and run 'sexton purge finish-recovery'.\n";
 const RELEASES_DELETES =
   `warning: the catalog is outdated, and below feature level ${LEVEL_WITH_FINISH} a resume also releases earlier deletes, and lets ` +
   'writers discard the data of unknown streams. First adopt the lost streams, and repeat the lost undeletes, holds and pauses\n';
-const UNFINISHED =
-  "The recovery is not finished. Repeat the lost undeletes, holds, pauses, deletes and changes of the policy, and then run 'sexton purge finish-recovery'.\n";
 
 interface Due {
   readonly streams: readonly Stream[];
@@ -56,12 +56,6 @@ export async function showDuePurges(io: CliIo, client: SextonClient): Promise<bo
       (more > 0 ? `and ${count(more)} more; 'sexton purge list' has them\n` : ''),
   );
   return true;
-}
-
-/** After a resume. */
-export async function mentionRecovery(io: CliIo, client: SextonClient): Promise<void> {
-  const { alarms } = await client.leaderStatus();
-  if (alarms.some(({ kind }) => kind === 'RECOVERY_UNFINISHED')) io.stderr(UNFINISHED);
 }
 
 /** Empty unless the cluster is paused. */

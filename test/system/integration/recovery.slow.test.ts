@@ -41,8 +41,8 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   cluster.start();
   await expect.poll(async () => (await sexton('status')).stdout).toContain('.recent.backup is newer');
   await expect(client.finishRecovery()).rejects.toMatchObject({ reason: 'PURGE_PENDING' });
-  await client.resumePurges('cluster');
   expect((await sexton('purge', 'resume', '--all')).stderr).toContain('finish-recovery');
+  await client.resumePurges('cluster');
   const session = await client.openIngestSession({ nodeId: 'writer' });
   for (const name of ['dead', 'lost'])
     await expect(session.lookUp({ name })).rejects.toMatchObject({ reason: 'SESSION_NOT_READY' });

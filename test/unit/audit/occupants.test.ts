@@ -56,7 +56,7 @@ describe('after a restore', () => {
     world.bucket.put('web/new.log', 5, deleteTimeMs! + 60_000);
     const { findings } = await world.audit({}, {}, { catalog: restored(world) });
     expect(findings).toMatchObject([
-      { kind: 'LATE_OBJECTS', note: expect.stringContaining('may have been undeleted') as string },
+      { kind: 'LATE_OBJECTS', note: expect.stringContaining('may have lost an undelete') as string },
     ]);
   });
 
@@ -76,7 +76,7 @@ describe('after a restore', () => {
       expect(findings).toMatchObject([
         { kind: 'UNKNOWN_STREAM', prefix, tenant, name, adoptable, objects: 1 },
       ]);
-      expect(findings[0]?.note).toContain('restored from an older backup');
+      expect(findings[0]?.note).toContain('lost some of its history');
       await expect(adopt(world, prefix, 'DELETED', false, catalog)).rejects.toMatchObject(REFUSED);
       await expect(adopt(world, prefix, 'DELETED', true, catalog)).resolves.toMatchObject({ objects: 1 });
       await expect(adopt(world, prefix, 'ACTIVE', false, catalog)).resolves.toMatchObject({ objects: 1 });

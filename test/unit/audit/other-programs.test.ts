@@ -17,7 +17,11 @@ const FOLDERS = [
 const LOST_UP_TO = 10 ** 12;
 const CATALOGS = {
   'a catalog that has passed their numbers': { revision: LOST_UP_TO, lostRevisions: [] },
-  'a restored catalog': { revision: LOST_UP_TO + 9, lostRevisions: [{ after: 3, upTo: LOST_UP_TO }] },
+  'a restored catalog': {
+    revision: LOST_UP_TO + 9,
+    areWritersWaiting: true,
+    lostRevisions: [{ after: 3, upTo: LOST_UP_TO }],
+  },
 };
 
 describe.each(Object.entries(CATALOGS))('with %s', (_, state) => {

@@ -19,7 +19,7 @@ describe('a cluster restored from a backup (P10)', () => {
       const { leader, purger } = world.lead();
       await world.clock.advance(600_000);
       expect(purger.status()).toMatchObject({ running: false, stopKind: 'restored' });
-      expect(purger.status().notReadyReason).toMatch(/restore.*undeleted after the backup.*purge resume/);
+      expect(purger.status().notReadyReason).toMatch(/restored from a backup.*backup\.md/);
       leader.depose();
     }
     expect(world.state(undeletedSince)).toBe('DELETED');
@@ -137,6 +137,7 @@ describe('a stream that is DELETED in the backup', () => {
     write(world, stream.prefix);
     world.catalog.restored();
     world.catalog.pause(undefined, false);
+    world.catalog.apply({ kind: 'finishRecovery', inheritedUpTo: world.catalog.summary().revision });
     await world.clock.advance(DAY_MS - HOUR_MS - MINUTE_MS);
     return { world, stream };
   }

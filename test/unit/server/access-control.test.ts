@@ -225,6 +225,7 @@ describe('the methods', () => {
         "StorageService/AuditStorage": "operator admin",
         "StorageService/CheckStreams": "operator admin",
         "StorageService/EndGracePeriod": "admin",
+        "StorageService/FinishRecovery": "admin",
         "StorageService/GetPolicy": "reader ingest operator admin",
         "StorageService/ListPurges": "reader ingest operator admin",
         "StorageService/ListReceipts": "reader ingest operator admin",

@@ -204,10 +204,11 @@ describe('purge', () => {
         purges,
         summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_RESTORED' },
       }))
+      .on('GetLeaderStatus', () => ({ leader: {}, featureLevel: 41 }))
       .on('ResumePurges', () => ({ summary: {} }));
     const ended = await ask([node], ['purge', 'resume', '--all', ...flags], { ask: answer });
     expect(ended.stderr).toMatch(
-      /^1 purge is due at once.*\nSTREAM .*\ndue .*\nThis cluster was restored .*holds/,
+      /^warning: .*below feature level 42.*holds.*\n1 purge is due at once.*\nSTREAM .*\ndue .*\n(?!guarded|later)/,
     );
     expect([ended.status, node.requests('ResumePurges').length]).toEqual([status, resumes]);
   });
@@ -257,9 +258,9 @@ describe('purge', () => {
   it('the summary after a restore also names a pause that the backup contained', () => {
     const restored = { ...NO_PURGES, clusterPaused: true, pauseReason: 'RESTORED' } as const;
     const clusterPause = { reason: 'case-9', pausedBy: 'bob', pauseTimeMs: 0 };
-    expect(purgeSummaryText(restored)).toMatch(/ALL PAUSED after a restore$/);
+    expect(purgeSummaryText(restored)).toMatch(/ALL PAUSED because the catalog is outdated$/);
     expect(purgeSummaryText({ ...restored, clusterPause })).toMatch(
-      /after a restore, and also since 1970-01-01T00:00:00Z by bob: case-9$/,
+      /is outdated, and also since 1970-01-01T00:00:00Z by bob: case-9$/,
     );
   });
 });
