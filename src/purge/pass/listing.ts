@@ -42,8 +42,9 @@ export async function* listKeys(
 ): Pages<ListedKey> {
   if (versions) {
     for await (const page of versionPages(deletion, options)) {
+      // A marker is nobody's data. A standalone node leaves new ones when it deletes the stream, and they show no successor.
       for (const { key, lastModifiedMs, isLatest, isDeleteMarker } of page.items)
-        deletion.occupants.saw(key, lastModifiedMs, isLatest && !isDeleteMarker);
+        if (!isDeleteMarker) deletion.occupants.saw(key, lastModifiedMs, isLatest);
       yield { ...page, items: page.items.map(listedVersion) };
     }
     return;

@@ -84,7 +84,7 @@ export class Occupants {
     return this.#isRestored && !this.#verifier.sawMetadata;
   }
 
-  /** For each listed object, version and upload. `isCurrent`: false for a delete marker, an older version and an upload. */
+  /** For each listed object, version and upload. `isCurrent`: false for an older version and an upload. */
   saw(key: string, writtenMs: number, isCurrent: boolean): void {
     const stream = this.#stream;
     const timeMs = writtenMs - this.#offsetMs;
