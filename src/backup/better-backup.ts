@@ -78,6 +78,9 @@ async function findBetter(
   const clusterUid = readClusterUid(catalog);
   const lost = readLostRevisions(catalog);
   const restoredRevision = lost.findLast(({ after, upTo }) => after < upTo)?.after ?? 0;
+  // One recovery may have several restores, and each may have lost changes.
+  const isLacking = (revision: number): boolean =>
+    revision > restoredRevision || lost.some(({ after, upTo }) => after < revision && revision < upTo);
   const names = await place.list();
   for (const candidate of await latestFirst(place, names, signal)) {
     const { name, meta } = candidate;
@@ -94,7 +97,8 @@ async function findBetter(
       lost.some(({ upTo }) => upTo === inheritedUpTo && upTo <= restoredRevision)
     ) {
       // A backup from an unfinished recovery counts only if this catalog was restored from the same one.
-      return meta.revision > restoredRevision ? candidate : undefined;
+      if (isLacking(meta.revision)) return candidate;
+      if (phase === 'none') return undefined;
     }
   }
   return undefined;
