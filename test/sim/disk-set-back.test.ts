@@ -1,8 +1,8 @@
 /**
  * Disks that are set back to an earlier state while the rest of the cluster continues. A quorum cannot prevent all harm of this
  * fault. Therefore the invariants of the random worlds do not apply, and these tests have their own rules: the member that
- * still has the lost entries serves no reads from them and reports the problem, and nothing is purged until an operator has
- * intervened.
+ * still has the lost entries serves no reads from them and reports the problem, and the catalog counts as outdated.
+ * The worlds in `recovery/` continue from there.
  */
 import { describe, expect, it } from 'vitest';
 import type { SextonNode } from '../../src/node/node.js';
@@ -67,7 +67,7 @@ describe.each([1, 2, 3, 4, 5])('disks that are set back (seed %i)', (seed) => {
       await trio.propose(lead, deleteWithoutGrace('base'));
       await trio.loop.advance(30_000);
       expect(trio.bucket.deletes.length).toBe(deletes);
-      expect(node.gauges().summary).toMatchObject({ purgesPaused: true });
+      expect(node.gauges().summary).toMatchObject({ purgesPaused: true, pausedByRestore: true });
       const [base] = (await trio.answer(node.streams.listStreams(ALL, 'local', CALL))).streams;
       expect(base).toMatchObject({ name: 'base', state: 'DELETED' });
       // A supervisor restarts it repeatedly.

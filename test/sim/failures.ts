@@ -10,7 +10,7 @@ const THREADS = Math.ceil(availableParallelism() / 2);
 export async function failuresIn(
   simulator: Simulator,
   seeds: Iterable<number>,
-  world: Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks'>,
+  world: Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery'>,
 ): Promise<string> {
   const failures: string[] = [];
   await simulator.run(seeds, {

@@ -5,6 +5,7 @@
 import { CallAccess } from '../../src/server/admission/call-access.js';
 import { MemberAuthenticator } from '../../src/transport/member-authenticator.js';
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import type { BackupPlace } from '../../src/backup/backup-place.js';
 import type { LeadingNode } from '../../src/backup/leader-backups.js';
 import { streamKey } from '../../src/catalog/keys.js';
 import { readDigest } from '../../src/catalog/queries.js';
@@ -16,6 +17,7 @@ import { ClusterClock } from '../../src/node/time/cluster-clock.js';
 import type { PurgeOptions } from '../../src/purge/options.js';
 import { IDLE_PURGES } from '../../src/purge/purge-status.js';
 import { startPurger, type Purger } from '../../src/purge/purger.js';
+import type { CatalogIdentity } from '../../src/purge/store/ownership-marker.js';
 import type { RaftCore } from '../../src/raft/core.js';
 import type { MemberId } from '../../src/raft/types.js';
 import { AuditRunner } from '../../src/server/audit/audit-storage.js';
@@ -25,12 +27,14 @@ import { LeaderRouter } from '../../src/server/grpc/leader-router.js';
 import { SERVER_LIMITS } from '../../src/server/limits.js';
 import { createServices } from '../../src/server/services.js';
 import { assertDefined } from '../../src/shared/assert.js';
+import type { Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { FatalError, asFatal } from '../../src/shared/fatal.js';
 import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
 import type { NodeStorage } from '../../src/storage/node-storage.js';
 import type { StorageSizes } from '../../src/storage/sizes.js';
 import type { PeerItem } from '../../src/transport/transport.js';
+import { watchCatalog } from './catalog-watch.js';
 import type { Listener } from './client-transport.js';
 import { drawSizes } from './disk-sizes.js';
 import type { SimulatedDisk } from './disk.js';
@@ -59,6 +63,8 @@ export interface MachineDeps {
   readonly takeOverBucketFrom?: string | undefined;
   /** Runs beside the purger while the node leads. */
   readonly whileLeading?: ((node: SimulatedLeader, signal: AbortSignal) => Promise<void>) | undefined;
+  /** In place of `whileLeading`: the process saves backups there, and checks whether its catalog is outdated. */
+  readonly backupPlace?: ((clock: Clock) => BackupPlace) | undefined;
   readonly scheduler: Scheduler;
   readonly network: Network;
   readonly peers: PeerDirectory;
@@ -89,7 +95,7 @@ interface Process {
   storage?: NodeStorage;
   node?: SextonNode;
   handlers?: UntypedServiceImplementation;
-  purger?: Purger;
+  purger?: Purger | undefined;
 }
 
 /** The reason why a process has ended by itself. */
@@ -310,7 +316,20 @@ export class Machine implements ObservedMachine {
     const clock = new ClusterClock(machineClock);
     const observed = new ObservedPurge(this, scope, deps.checks);
     const store = deps.bucket.store(scope, this.host, clock);
+    const watch =
+      deps.backupPlace &&
+      watchCatalog({
+        place: deps.backupPlace(machineClock),
+        storage,
+        node: () => node,
+        arePurgesRunning: () => process.purger?.status().running === true,
+        machineClock,
+        clock,
+        random,
+        logger,
+      });
     const node: SextonNode = new SextonNode({
+      ...watch?.forNode,
       options: resolveNodeOptions(deps.settings),
       storage,
       transport,
@@ -324,22 +343,29 @@ export class Machine implements ObservedMachine {
       logger,
       version: 'simulated',
       startService: (cluster, signal) => {
-        process.purger = startPurger({
-          cluster: observed.cluster(cluster),
-          store: observed.store(store),
-          clock,
-          committedAheadMs: () => clock.committedAheadMs,
-          random,
-          logger,
-          options: deps.purge,
-          takeOverBucketFrom: deps.takeOverBucketFrom,
-          ...(deps.sweepAfterMs === undefined ? {} : { sweepAfterMs: deps.sweepAfterMs }),
-          signal,
-        });
+        const purge = (identity?: CatalogIdentity): Purger => {
+          process.purger = startPurger({
+            cluster: observed.cluster(cluster),
+            store: observed.store(store),
+            clock,
+            committedAheadMs: () => clock.committedAheadMs,
+            random,
+            logger,
+            options: deps.purge,
+            takeOverBucketFrom: deps.takeOverBucketFrom,
+            ...(deps.sweepAfterMs === undefined ? {} : { sweepAfterMs: deps.sweepAfterMs }),
+            ...(identity && { identity }),
+            signal,
+          });
+          return process.purger;
+        };
+        process.purger = undefined;
+        if (watch !== undefined) return { done: watch.lead(cluster, signal, purge) };
+        const purger = purge();
         const caller = { scope, label: this.host };
         const other = deps.whileLeading?.({ cluster: node.cluster, clock, logger, caller }, signal);
-        if (other === undefined) return process.purger;
-        return { done: Promise.all([process.purger.done, other]).then(() => undefined) };
+        if (other === undefined) return purger;
+        return { done: Promise.all([purger.done, other]).then(() => undefined) };
       },
       purgeStatus: () => process.purger?.status() ?? IDLE_PURGES,
       objectStoreDescription: STORE_LOCATION,
@@ -363,6 +389,7 @@ export class Machine implements ObservedMachine {
     const seenBy = { auditFinished: () => undefined };
     const audits = new AuditRunner(node, clock, { store, random, metrics: seenBy }, GRACE_PERIOD_MS);
     process.handlers = createServices({
+      ...watch?.forHandlers,
       streams,
       purges,
       sessions,

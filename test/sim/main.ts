@@ -12,6 +12,7 @@
  *   npm run sim -- --seeds 1000 --scenes        each a short story about the last look before a purge
  *   npm run sim -- --seeds 1000 --absences      each a purge during which a helper, a node or the leader is away
  *   npm run sim -- --seeds 1000 --disks         each a story about disks that are slow or hang
+ *   npm run sim -- --seeds 1000 --recovery      each with a catalog that goes back in time
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { MUTANTS } from './mutants/index.js';
@@ -35,6 +36,7 @@ interface Flags {
   readonly scenes?: boolean;
   readonly absences?: boolean;
   readonly disks?: boolean;
+  readonly recovery?: boolean;
 }
 
 const program = new Command('sim')
@@ -57,6 +59,7 @@ const program = new Command('sim')
   .option('--scenes', 'run only short stories about the last look before a purge')
   .option('--absences', 'run only purges during which a helper, a node or the leader is away')
   .option('--disks', 'run only stories about disks that are slow or hang')
+  .option('--recovery', 'run only worlds whose catalog goes back in time')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -101,6 +104,7 @@ async function main(): Promise<number> {
     ...(flags.scenes === undefined ? {} : { scenes: flags.scenes }),
     ...(flags.absences === undefined ? {} : { absences: flags.absences }),
     ...(flags.disks === undefined ? {} : { disks: flags.disks }),
+    ...(flags.recovery === undefined ? {} : { recovery: flags.recovery }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

@@ -11,6 +11,7 @@ export function failureText(
     scenes,
     absences,
     disks,
+    recovery,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
@@ -19,10 +20,11 @@ export function failureText(
     readonly scenes?: boolean;
     readonly absences?: boolean;
     readonly disks?: boolean;
+    readonly recovery?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({ scenes, disks, absences, gateway, guarded }).find(
+  const special = Object.entries({ scenes, disks, recovery, absences, gateway, guarded }).find(
     ([, isChosen]) => isChosen === true,
   );
   const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;

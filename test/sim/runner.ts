@@ -28,6 +28,8 @@ export interface RunOptions {
   readonly absences?: boolean;
   /** Whether all worlds are stories about slow disks (`slow-disks/world.ts`). Default: none is. */
   readonly disks?: boolean;
+  /** Whether all worlds are recoveries (`recovery/world.ts`). Default: the seed decides, unless another kind is given. */
+  readonly recovery?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -63,6 +65,7 @@ export class Simulator {
       scenes,
       absences,
       disks,
+      recovery,
       switchedOn,
       ended,
     }: RunOptions,
@@ -74,7 +77,7 @@ export class Simulator {
       const { done, value } = left.next();
       return done === true
         ? undefined
-        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, disks, switchedOn };
+        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, disks, recovery, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

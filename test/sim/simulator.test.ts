@@ -19,6 +19,7 @@ describe('the simulator', () => {
     ['guards', { guarded: true }],
     ["Parseable's gateway", { gateway: true }],
     ['parts that are away', { absences: true }],
+    ['an outdated catalog', { recovery: true }],
   ])('finds nothing in two worlds with %s', async (_, world) => {
     expect(await failuresIn(simulator, seedsFrom(1, 2), world)).toBe('');
   });

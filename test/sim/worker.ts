@@ -9,6 +9,8 @@ import { guardedPlanOf, isGuardedSeed } from './guards/plan.js';
 import { GuardedWorld } from './guards/world.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
+import { isRecoverySeed } from './recovery/plan.js';
+import { RecoveryWorld } from './recovery/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
 import { simulate, type RunResult } from './world.js';
@@ -36,6 +38,8 @@ export interface WorkerRequest {
   readonly absences?: boolean | undefined;
   /** Whether it is a story about slow disks. */
   readonly disks?: boolean | undefined;
+  /** Whether its catalog goes back in time. Undefined: the seed decides, unless another kind is given. */
+  readonly recovery?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -72,12 +76,14 @@ function runWorld({
   scenes,
   absences,
   disks,
+  recovery,
 }: WorkerRequest): Promise<RunResult> {
   if (disks === true) return playSlowDisks(seed, { trace });
   if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();
-  if (absences ?? (parseable === undefined && guarded === undefined && isAbsenceSeed(seed)))
-    return new AbsenceWorld(seed, { trace }).run();
+  const isAnyKind = parseable === undefined && guarded === undefined && absences === undefined;
+  if (recovery ?? (isAnyKind && isRecoverySeed(seed))) return new RecoveryWorld(seed, { trace }).run();
+  if (absences ?? (isAnyKind && isAbsenceSeed(seed))) return new AbsenceWorld(seed, { trace }).run();
   if (guarded ?? (parseable === undefined && isGuardedSeed(seed)))
     return new GuardedWorld(guardedPlanOf(seed), { trace }).run();
   return simulate(planOf(seed, parseable), { trace });

@@ -20,6 +20,7 @@ it.each([
   [10, 'guards', { guarded: true }],
   [20, "Parseable's gateway", { gateway: true }],
   [20, 'parts that are away', { absences: true }],
+  [10, 'an outdated catalog', { recovery: true }],
   [11, 'a story about the last look', { scenes: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');

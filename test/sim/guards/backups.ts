@@ -61,7 +61,7 @@ export class SimulatedBackups {
     const { random, count } = this.#deps;
     const backupMetrics = { saved: () => count('backups saved'), failed: () => count('backups failed') };
     const place = this.#placeFor(node.caller, owner);
-    // The check for newer backups has unit tests. Without it, the purger's own rules must save a member that was rolled back.
+    // No disk goes back in these worlds. The recovery worlds run the check for newer backups.
     const newer = { check: () => Promise.resolve(), keeps: () => false };
     return backUpWhileLeading(
       { ...node, backupMetrics },
@@ -150,7 +150,7 @@ function backupOfEarlierCluster(clusterId: string): AsyncIterable<Uint8Array> {
   return encodeBackup(backupFrames(snapshot, { clusterId, createTimeMs: 0 }));
 }
 
-async function concat(content: AsyncIterable<Uint8Array>): Promise<Buffer> {
+export async function concat(content: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const parts: Uint8Array[] = [];
   for await (const part of content) parts.push(part);
   return Buffer.concat(parts);

@@ -1,21 +1,10 @@
 /** One cluster of a guarded world: three machines, their nemesis, and the oracle's view of their log. A restore begins another one. */
 import type { Principal } from '../../../src/access/roles.js';
-import {
-  firstIndexAfterRestore,
-  isKeptByRestore,
-  valueAfterRestore,
-  writesAfterRestore,
-} from '../../../src/catalog/cluster/after-restore.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
-import { silentLogger } from '../../../src/shared/logger.js';
-import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
-import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
-import { encodeChunk } from '../../../src/storage/snapshot/chunk.js';
 import { hostOf } from '../cast.js';
 import { SimulatedClientTransport } from '../client-transport.js';
 import { CommitWatch } from '../commit-watch.js';
 import { CommittedLog } from '../committed-log.js';
-import { drawSizes } from '../disk-sizes.js';
 import { healthyDisk, SimulatedDisk } from '../disk.js';
 import { dispatch } from '../dispatch.js';
 import { catalogIntegrity } from '../invariants/catalog-integrity.js';
@@ -31,6 +20,7 @@ import type { Checks, Invariant } from '../observer.js';
 import { Operator } from '../operator.js';
 import type { Prng } from '../prng.js';
 import { ProcessScope } from '../process-scope.js';
+import { restoreDisk, stateAfterRestore, type RestoredState } from '../restore.js';
 import type { RunLoop } from '../run-loop.js';
 import type { Scheduler } from '../scheduler.js';
 import { MachineClock, SimulatedClock } from '../simulated-clock.js';
@@ -53,16 +43,14 @@ export interface ClusterDeps {
   readonly backups: SimulatedBackups | undefined;
 }
 
-/** What a restore makes of a backup: where the new log begins, the catalog there, and the oracle's account. */
-export interface Backup {
-  readonly index: number;
+/** What a restore makes of a backup, with the oracle's account. */
+export interface Backup extends RestoredState {
   readonly log: CommittedLog;
   readonly ledger: Ledger;
 }
 
 const FIRST_ID = 'simulated';
 const RESTORED_ID = 'restored';
-const RESTORED_TERM = 1;
 
 export class GuardedCluster {
   readonly machines: Machine[] = [];
@@ -143,20 +131,16 @@ export class GuardedCluster {
   async start(): Promise<void> {
     const backup = this.#backup;
     await this.#deps.backups?.inherit(backup === undefined ? FIRST_ID : RESTORED_ID);
-    if (backup !== undefined) await Promise.all(this.machines.map((machine) => restore(machine, backup)));
+    if (backup !== undefined) await Promise.all(this.machines.map((machine) => restoreDisk(machine, backup)));
     for (const machine of this.machines) machine.start();
   }
 
   /** The catalog as it is committed now, changed by the production code of a restore. */
   backUp(): Backup {
     const { committed, ledger } = this;
-    const index = firstIndexAfterRestore(committed.lastIndex);
-    const kept = committed.entries().filter(([key]) => isKeptByRestore(key));
-    const writes = [
-      ...kept.map(([key, value]) => ({ key, value: valueAfterRestore(committed, key, value) })),
-      ...writesAfterRestore(committed, index),
-    ];
-    return { index, log: CommittedLog.beginningAfter(index, writes), ledger: ledger.restored() };
+    const { index, records } = stateAfterRestore(committed, committed.entries(), committed.lastIndex);
+    const writes = records.map(([key, value]) => ({ key, value }));
+    return { index, records, log: CommittedLog.beginningAfter(index, writes), ledger: ledger.restored() };
   }
 
   /** All machines die and never return. Their requests to the store may still arrive. */
@@ -193,38 +177,4 @@ export class GuardedCluster {
       violated: (violation) => loop.violated(violation),
     });
   }
-}
-
-/** The steps of `storage/directory/restore-directory.ts`, on a simulated disk. */
-async function restore(
-  { disk, deps, host, member: memberId }: Machine,
-  { index, log }: Backup,
-): Promise<void> {
-  const directory = `/${host}`;
-  const storage = await openNodeStorageIn(
-    disk.environment(new ProcessScope(`${host} restore`), { directory, memberId }),
-    {
-      directory,
-      clusterId: RESTORED_ID,
-      memberId,
-      logger: silentLogger,
-      makeDirectoryId: () => String(memberId).repeat(32),
-      restoredFrom: 'b'.repeat(32),
-      ...drawSizes(deps.random.fork('restore')),
-    },
-  );
-  const hardState = { term: RESTORED_TERM, votedFor: undefined, commitIndex: 0 };
-  await storage.appendLog({ hardState, truncateFrom: undefined, entries: [] });
-  const meta = { index, term: RESTORED_TERM, configuration: { voters: [], learners: [] } };
-  const install = await storage.beginSnapshotInstall({ meta, chain: CHAIN_ORIGIN });
-  const records = log.entries();
-  const contents = [
-    { kind: 'records', records },
-    { kind: 'end', recordCount: records.length },
-  ] as const;
-  for (const [sequence, content] of contents.entries())
-    await install.write(encodeChunk({ snapshotIndex: index, sequence, content }));
-  await install.commit();
-  await storage.completeRestore();
-  await storage.close();
 }

@@ -69,3 +69,11 @@ export class Replica {
     return removed;
   }
 }
+
+/** An admin finishes the recovery, and overrides every objection. The purger's own rules must then save what was lost. */
+export async function finishRegardless(admin: Actor): Promise<void> {
+  type Answer = { readonly objections: readonly { readonly name: string }[] } | undefined;
+  const ignore =
+    ((await admin.call('FinishRecovery', {})) as Answer)?.objections.map(({ name }) => name) ?? [];
+  if (ignore.length > 0) await admin.call('FinishRecovery', { ignore });
+}

@@ -4,6 +4,7 @@
  * `oracle.ts` judges every removal. In the end admins lift all guards, and every deleted stream must be purged.
  */
 import type { NamedPrincipal } from '../../../src/access/roles.js';
+import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { readMeta } from '../../../src/catalog/queries.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
@@ -24,7 +25,7 @@ import { judgeRemoval, obstacleAtSender, ORACLE, type Origin } from './oracle.js
 import type { GuardedPlan } from './plan.js';
 import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
 import { cleanUpAfterProbe } from './probe.js';
-import { decideHeldBack, listHeldBack, Replica, undeleteAfter } from './recovery.js';
+import { decideHeldBack, finishRegardless, listHeldBack, Replica, undeleteAfter } from './recovery.js';
 import { surroundingsOf } from './surroundings.js';
 
 const BODY = Uint8Array.of(1, 2, 3);
@@ -295,10 +296,12 @@ export class GuardedWorld {
           !leftAlone.has(stream.incarnation),
       );
     const isPaused = (): boolean => readMeta(this.#cluster.committed).purgesPaused;
+    const isOutdated = (): boolean => readRecovery(this.#cluster.committed).phase !== 'none';
     let isDone = false;
     const lifting = async (): Promise<void> => {
-      while (isPaused() || pending().length > 0) {
+      while (isPaused() || isOutdated() || pending().length > 0) {
         if (isPaused()) await root.call('ResumePurges', {});
+        if (isOutdated()) await finishRegardless(root);
         for (const {
           tenant,
           name,

@@ -113,13 +113,14 @@ async function cheapestCatch(
 const worldsOf = (
   mutant: Mutant,
 ): SimulatorOptions &
-  Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks'> => ({
+  Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery'> => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
   guarded: mutant.inGuardedWorlds ?? false,
   gateway: mutant.inGatewayWorlds ?? false,
   scenes: mutant.inScenes ?? false,
   disks: mutant.onSlowDisks ?? false,
+  recovery: mutant.inRecoveries ?? false,
   absences: mutant.inAbsences ?? false,
 });
 

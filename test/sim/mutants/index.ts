@@ -8,6 +8,7 @@ import { GUARD_MUTANTS } from './guard-mutants.js';
 import { LAST_LOOK_MUTANTS } from './last-look-mutants.js';
 import type { Mutant } from './mutant.js';
 import { NODE_MUTANTS } from './node-mutants.js';
+import { OUTDATED_MUTANTS } from './outdated-mutants.js';
 import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
 import { PURGE_MUTANTS } from './purge-mutants.js';
 import { RAFT_MUTANTS } from './raft-mutants.js';
@@ -23,6 +24,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GUARD_MUTANTS,
   ...GATE_MUTANTS,
   ...RECOVERY_MUTANTS,
+  ...OUTDATED_MUTANTS,
   ...LAST_LOOK_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,

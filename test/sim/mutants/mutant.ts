@@ -22,6 +22,8 @@ export interface Mutant {
   readonly inAbsences?: true;
   /** All worlds of the search are stories about slow disks (`slow-disks/world.ts`). Absent: none of them is. */
   readonly onSlowDisks?: true;
+  /** All worlds of the search are recoveries (`recovery/world.ts`). Absent: none of them is. */
+  readonly inRecoveries?: true;
 }
 
 export interface Edit {

@@ -2,6 +2,8 @@
  * The setting of a scene: a cluster, a bucket, and perhaps a Parseable with the helper. Nothing fails unless the
  * scene says so. The invariants of the random worlds do not run here, because a member that is rolled back breaks them.
  */
+import type { Principal } from '../../../src/access/roles.js';
+import { firstIndexAfterRestore } from '../../../src/catalog/cluster/after-restore.js';
 import { readFeatureLevel } from '../../../src/catalog/cluster/feature-level.js';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
@@ -14,7 +16,7 @@ import { CommitWatch } from '../commit-watch.js';
 import { CommittedLog, type Committed } from '../committed-log.js';
 import { healthyDisk, SimulatedDisk } from '../disk.js';
 import { dispatch } from '../dispatch.js';
-import { Machine } from '../machine.js';
+import { Machine, type MachineDeps } from '../machine.js';
 import { Network } from '../network.js';
 import { nodeSettingsOf, PURGE_OPTIONS } from '../node-settings.js';
 import { healthyBucket, SimulatedBucket } from '../object-store.js';
@@ -37,7 +39,7 @@ const WAIT_MS_MAX = 10 * 60_000;
 /** Longer than any story. */
 const STORY_MS_MAX = 4 * HOUR_MS;
 
-export interface StageOptions extends RunOptions {
+export interface StageOptions extends RunOptions, Pick<MachineDeps, 'backupPlace'> {
   /** Default: 1. */
   readonly members?: number;
   readonly sweepAfterMs?: number;
@@ -52,19 +54,29 @@ export class Stage {
   readonly loop: RunLoop;
   readonly network: Network;
   readonly bucket: SimulatedBucket;
-  readonly members: readonly Machine[];
+  members: readonly Machine[];
   /** The client of the people in the scene. */
   readonly client: SextonClient;
   readonly clock: SimulatedClock;
   readonly #turns = new Turns();
+  readonly #newMembers: (
+    clusterId: string,
+    takeOverBucketFrom: string | undefined,
+    random: Prng,
+  ) => readonly Machine[];
+  /** Called after every event. */
+  readonly #looks = new Set<() => void>();
 
   constructor(seed: number, options: StageOptions) {
-    const { members = 1, sweepAfterMs = SWEEP_AFTER_MS, onCommitted } = options;
+    const { members = 1, sweepAfterMs = SWEEP_AFTER_MS, onCommitted, backupPlace } = options;
     const plan = { ...planOf(seed, false), tickMs: 500, electionTicks: 10 };
     const random = new Prng(seed).fork('scene');
     const scheduler = new Scheduler(() => this.#turns.next());
     const trace = new Trace(scheduler, options.trace);
-    const loop = new RunLoop(scheduler, trace, () => watch?.look(this.members));
+    const loop = new RunLoop(scheduler, trace, () => {
+      watch?.look(this.members);
+      for (const look of this.#looks) look();
+    });
     const faults = { latencyMs: plan.networkLatencyMs, loss: 0, duplication: 0, reordering: 0 };
     const network = new Network({ scheduler, random: random.fork('network'), faults });
     const bucket = new SimulatedBucket({
@@ -92,31 +104,35 @@ export class Stage {
     this.loop = loop;
     this.network = network;
     this.bucket = bucket;
-    this.members = voters.map(
-      (member) =>
-        new Machine({
-          member,
-          settings: nodeSettingsOf(plan, member, voters),
-          purge: PURGE_OPTIONS,
-          sweepAfterMs: [sweepAfterMs],
-          scheduler,
-          network,
-          peers: { transportAt: (host) => this.#memberAt(host)?.transport, hostOf },
-          disk: new SimulatedDisk({
+    this.#newMembers = (clusterId, takeOverBucketFrom, source) =>
+      voters.map(
+        (member) =>
+          new Machine({
+            member,
+            settings: { ...nodeSettingsOf(plan, member, voters), clusterId },
+            takeOverBucketFrom,
+            backupPlace,
+            purge: PURGE_OPTIONS,
+            sweepAfterMs: [sweepAfterMs],
             scheduler,
-            random: random.fork(`disk ${member}`),
-            faults: healthyDisk(),
+            network,
+            peers: { transportAt: (host) => this.#memberAt(host)?.transport, hostOf },
+            disk: new SimulatedDisk({
+              scheduler,
+              random: source.fork(`disk ${member}`),
+              faults: healthyDisk(),
+            }),
+            bucket,
+            clock: new MachineClock(scheduler),
+            random: source.fork(`member ${member}`),
+            trace,
+            checks: watch?.checks ?? checks,
+            spoke: () => undefined,
+            died: () => undefined,
+            violated,
           }),
-          bucket,
-          clock: new MachineClock(scheduler),
-          random: random.fork(`member ${member}`),
-          trace,
-          checks: watch?.checks ?? checks,
-          spoke: () => undefined,
-          died: () => undefined,
-          violated,
-        }),
-    );
+      );
+    this.members = this.#newMembers('simulated', undefined, random);
     this.clock = new SimulatedClock(scheduler, new ProcessScope('people'));
     this.client = this.clientAt('people');
   }
@@ -150,16 +166,36 @@ export class Stage {
     }
     return {
       violation: loop.violation,
-      machines: members.map((each) => each.describe()),
+      machines: this.members.map((each) => each.describe()),
       trace: trace.lines,
       events: scheduler.executed,
       virtualMs: scheduler.nowMs,
-      committed: member.status?.commitIndex ?? 0,
+      // The log of a restored cluster begins at a multiple of that index.
+      committed: (this.member.status?.commitIndex ?? 0) % firstIndexAfterRestore(0),
       calls: 0,
       purged: 0,
       undecided: 0,
       faults,
     };
+  }
+
+  /** New machines with empty disks take the addresses of the members, which must be down. */
+  replaceMembers(clusterId: string, takeOverBucketFrom: string | undefined): void {
+    const random = this.random.fork(`members at ${this.scheduler.nowMs}`);
+    this.members = this.#newMembers(clusterId, takeOverBucketFrom, random);
+  }
+
+  /** Waits for a leader whose services run. */
+  async leader(): Promise<Machine> {
+    const find = () => this.members.find(({ node }) => node?.engine?.leadership.isServing === true);
+    await this.until(() => find() !== undefined, 'a leader');
+    return find()!;
+  }
+
+  async restartLeader(): Promise<void> {
+    const leader = await this.leader();
+    leader.crash('process');
+    leader.start();
   }
 
   /** The client of a process that never fails. */
@@ -175,10 +211,18 @@ export class Stage {
     });
   }
 
-  transport(host: string, scope: ProcessScope): SimulatedClientTransport {
+  transport(host: string, scope: ProcessScope, principal?: Principal): SimulatedClientTransport {
     const { scheduler, network } = this;
     const listenerAt = (endpoint: string) => this.#memberAt(hostOf(endpoint))?.listener;
-    return new SimulatedClientTransport({ host, scope, scheduler, network, listenerAt, hostOf });
+    return new SimulatedClientTransport({
+      host,
+      scope,
+      scheduler,
+      network,
+      listenerAt,
+      hostOf,
+      ...(principal && { principal }),
+    });
   }
 
   note(text: string): void {
@@ -202,6 +246,18 @@ export class Stage {
         this.loop.violated(new Violation('liveness', `waited in vain for ${what}`));
       await this.wait(LOOK_EVERY_MS);
     }
+  }
+
+  /** Resolves right after the event that makes the condition true. */
+  when(holds: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const look = (): void => {
+        if (!holds()) return;
+        this.#looks.delete(look);
+        resolve();
+      };
+      this.#looks.add(look);
+    });
   }
 
   demand(holds: boolean, invariant: string, facts: string): void {

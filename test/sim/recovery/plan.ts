@@ -1,0 +1,57 @@
+/** What the seed determines about a recovery world before it begins. */
+import { Prng } from '../prng.js';
+import { FATES, PARSEABLE_FATES, type Fate } from './fates.js';
+
+/** How the catalog goes back in time. */
+export type Cause = 'restore' | 'stale survivor' | 'rollback' | 'lost entries' | 'new catalog';
+
+export interface RecoveryPlan {
+  readonly members: 1 | 3;
+  readonly cause: Cause;
+  /** Happens before the first recovery is finished. */
+  readonly secondCause: Cause | undefined;
+  /** One stream for each. */
+  readonly fates: readonly Fate[];
+  /** Of the stream of a standalone Parseable. Undefined: the world has no Parseable. */
+  readonly parseableFate: Fate | undefined;
+  /** The operator resumes before repeating anything. */
+  readonly isHasty: boolean;
+  /** The probability that the leader restarts between two steps of the operator. */
+  readonly restartProbability: number;
+  /** How long the place of the backups takes for one request. */
+  readonly backupLatencyMs: number;
+}
+
+/** Share of the seeds that are recovery worlds. */
+const RECOVERY_SHARE = 1 / 10;
+
+const CAUSES: Readonly<Record<RecoveryPlan['members'], readonly Cause[]>> = {
+  1: ['restore', 'restore', 'rollback', 'rollback', 'new catalog'],
+  3: ['restore', 'stale survivor', 'rollback', 'rollback', 'lost entries', 'new catalog'],
+};
+
+export function isRecoverySeed(seed: number): boolean {
+  return new Prng(seed).fork('recovery').chance(RECOVERY_SHARE);
+}
+
+export function recoveryPlanOf(seed: number): RecoveryPlan {
+  const random = new Prng(seed).fork('recovery plan');
+  const members = random.chance(0.4) ? 1 : 3;
+  const cause = random.pick(CAUSES[members]);
+  // The member that has kept the lost entries never returns, so no later incident has a survivor.
+  const secondCause = random.chance(0.3)
+    ? random.pick(CAUSES[cause === 'lost entries' ? 1 : members])
+    : undefined;
+  // After two incidents, only a person could say which incarnation of a name has data worth keeping.
+  const fates = FATES.filter(({ name }) => secondCause === undefined || name !== 'created-again');
+  return {
+    members,
+    cause,
+    secondCause,
+    fates: random.shuffle(fates).slice(0, random.between(2, 6)),
+    parseableFate: random.chance(0.2) ? random.pick(PARSEABLE_FATES) : undefined,
+    isHasty: random.chance(0.8),
+    restartProbability: random.pick([0, 0, 0.3]),
+    backupLatencyMs: random.pick([5, 200, 600]),
+  };
+}

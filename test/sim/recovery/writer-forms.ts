@@ -1,0 +1,119 @@
+/** The ways in which a program may decide whether to upload, keep or discard a file. Every recovery world runs one writer of each. */
+import type { Principal } from '../../../src/access/roles.js';
+import { SextonClient } from '../../../src/client/sexton-client.js';
+import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { type Clock, delay } from '../../../src/shared/clock.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import type { SimulatedClientTransport } from '../client-transport.js';
+import type { Uploader } from '../object-store.js';
+import type { Prng } from '../prng.js';
+import { uuid } from '../workload.js';
+
+export interface SpooledFile {
+  readonly streamName: string;
+  /** Unique. The key is the stream's prefix and this name. */
+  readonly fileName: string;
+}
+
+interface WriterProcess {
+  readonly host: string;
+  readonly endpoints: readonly string[];
+  readonly transport: SimulatedClientTransport;
+  readonly clock: Clock;
+  readonly random: Prng;
+  readonly uploader: Uploader;
+  readonly spool: {
+    waiting(): readonly SpooledFile[];
+    stored(file: SpooledFile): void;
+    discard(file: SpooledFile): void;
+  };
+  readonly note: (text: string) => void;
+}
+
+interface WriterForm {
+  readonly host: string;
+  /** Default: anyone, as without access control. */
+  readonly principal?: Principal;
+  /** Runs until the process is killed. A rejection fails the world. */
+  readonly run: (process: WriterProcess) => Promise<never>;
+}
+
+export const WRITER_FORMS: readonly WriterForm[] = [
+  { host: 'session-writer', run: writeUnderSession },
+  { host: 'role-writer', principal: { name: 'shipper', role: 'ingest' }, run: writeByRole },
+];
+
+const BODY = Uint8Array.of(1, 2, 3);
+/** Long enough for a session to outlast a quick rollback. */
+const TTL_MS = 30_000;
+const UPLOAD_MS = 1_500;
+
+/** Like the example of the manual. */
+async function writeUnderSession(process: WriterProcess): Promise<never> {
+  const { host, uploader, spool } = process;
+  const client = clientOf(process);
+  const runSession = async (): Promise<void> => {
+    const session = await client.openIngestSession({
+      nodeId: host,
+      ttlMs: TTL_MS,
+      uploadDeadlineMs: UPLOAD_MS,
+    });
+    let isOver = false;
+    void session.ended.then(() => (isOver = true));
+    while (!isOver) {
+      await tryOneFile(process, async (file) => {
+        const stream = await session.lookUp({ name: file.streamName });
+        if (stream === undefined) return spool.discard(file);
+        await session.guard(stream, (signal, { expiresInMs }) =>
+          uploader.put(stream.prefix + file.fileName, BODY, { signal, expiresInMs: expiresInMs() }),
+        );
+        spool.stored(file);
+      });
+    }
+  };
+  for (;;) {
+    await runSession().catch((error: unknown) => noteFailure(process, 'no session', error));
+    await delay(process.clock, 1_000);
+  }
+}
+
+/** Has no session, so only its role shows that it is a writer. It asks any member, as through a load balancer. */
+async function writeByRole(process: WriterProcess): Promise<never> {
+  const { endpoints, random, uploader, spool } = process;
+  for (;;) {
+    await tryOneFile(process, async (file) => {
+      const client = clientOf({ ...process, endpoints: [random.pick(endpoints)] });
+      const answer = await client.getStream({ name: file.streamName }).catch((error: unknown) => {
+        if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
+        throw error;
+      });
+      if (answer?.stream.state !== 'ACTIVE') return spool.discard(file);
+      await uploader.put(answer.stream.prefix + file.fileName, BODY, { expiresInMs: UPLOAD_MS });
+      spool.stored(file);
+    });
+  }
+}
+
+/** After any failure the file stays in the spool. */
+async function tryOneFile(
+  process: WriterProcess,
+  ingest: (file: SpooledFile) => Promise<void>,
+): Promise<void> {
+  const { clock, random, spool } = process;
+  await delay(clock, random.between(100, 1_000));
+  if (spool.waiting().length === 0) return;
+  const file = random.pick(spool.waiting());
+  await ingest(file).catch((error: unknown) =>
+    noteFailure(process, `keeps a file for ${file.streamName}`, error),
+  );
+}
+
+function noteFailure({ note }: WriterProcess, what: string, error: unknown): void {
+  if (!(error instanceof SextonError) && !(error instanceof ObjectStoreError)) throw error;
+  note(`${what}: ${error.message}`);
+}
+
+function clientOf({ endpoints, transport, clock, random }: WriterProcess): SextonClient {
+  const newRequestId = (): string => uuid(random);
+  return new SextonClient({ endpoints, transport, clock, random, newRequestId, requestTimeoutMs: 4_000 });
+}
