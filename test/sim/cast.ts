@@ -67,7 +67,9 @@ export class Cast {
   uploading(course: string): readonly Uploading[] {
     const { plan } = this.#deps;
     return [
-      ...named('ingest', plan.uploaders).map((name) => this.#ingestNode(name, course)),
+      ...named('ingest', plan.uploaders).map((name, at) =>
+        this.#ingestNode(name, course, plan.simpleWriters && at % 2 === 0),
+      ),
       ...(plan.stragglers ? [this.#straggler('ingest-9', course)] : []),
     ];
   }
@@ -92,11 +94,12 @@ export class Cast {
     return new SimulatedClock(this.#deps.scheduler, scope);
   }
 
-  #ingestNode(name: string, course: string): Uploading {
+  #ingestNode(name: string, course: string, isSimple: boolean): Uploading {
     const { plan, scheduler, trace, bucket, admitted, sessionRefused, ingestFailed, random } = this.#deps;
     if (!plan.sessions) return new IngestNode(this.#withoutSession(name, course));
     return new SessionIngestNode({
       name,
+      isSimple,
       names: plan.names,
       scheduler,
       random: random.fork(`${name} uploads${course}`),

@@ -61,6 +61,8 @@ export interface Plan {
   readonly uploaders: number;
   /** Ingest nodes have sessions, and grace periods may be shorter than their uploads (P3). */
   readonly sessions: boolean;
+  /** With sessions, the first and third ingest node have the simple form of proto/INGEST_CLIENT.md. */
+  readonly simpleWriters: boolean;
   readonly networkLatencyMs: number;
   readonly diskSyncMs: number;
   readonly versioning: 'never' | 'enabled' | 'suspended';
@@ -151,6 +153,7 @@ function planOfCluster(seed: number): Plan {
     ...paceOf(random, safetyMs),
     uploaders: random.between(1, 3),
     sessions: random.chance(0.5),
+    simpleWriters: seed % 5 === 0,
     diskSyncMs: random.pick([0.5, 3, 30]),
     networkLatencyMs: random.pick([0.5, 2, 10]),
     versioning: random.pick(['never', 'never', 'enabled', 'suspended']),

@@ -2,7 +2,7 @@
  * Ingest nodes with a session. Every upload goes through the production `guard`, so grace periods do not have to cover it (P3).
  * The nodes crash, pause (SIGSTOP) and return as new processes, and their unfinished uploads may still land. Every upload that
  * `guard` allows is reported to the invariants. It must be deleted when its stream is PURGED, and not before the purge.
- * Every file that a node stores or discards by the manual's rules is reported too.
+ * Every file that a node stores or discards by the manual's rules is reported too. A node of the simple form has pins in place of `guard`.
  */
 import type { IngestSession } from '../../src/client/ingest/ingest-session.js';
 import { SextonClient } from '../../src/client/sexton-client.js';
@@ -10,18 +10,22 @@ import type { Stream } from '../../src/client/types.js';
 import { delay } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import type { Permit } from '../support/simple-session.js';
 import type { SimulatedClientTransport } from './client-transport.js';
 import type { Uploader } from './object-store.js';
 import type { AdmittedUpload, DoneFile, RefusedSession } from './observer.js';
 import type { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';
+import { writeInSimpleForm } from './simple-writer.js';
 import { SimulatedClock } from './simulated-clock.js';
 import type { Trace } from './trace.js';
 import { uuid } from './workload.js';
 
 export interface SessionIngestDeps {
   readonly name: string;
+  /** It reads before each upload, and uses neither a watch nor the library. */
+  readonly isSimple: boolean;
   readonly names: number;
   readonly scheduler: Scheduler;
   readonly random: Prng;
@@ -68,6 +72,10 @@ export class SessionIngestNode {
     while (!this.#stopped) await this.#live();
   }
 
+  get #uploadDeadlineMs(): number {
+    return UPLOAD_MS + 2 * this.#deps.clockErrorMs;
+  }
+
   /** Runs one process from its start until it crashes or ends normally. */
   async #live(): Promise<void> {
     const deps = this.#deps;
@@ -98,9 +106,20 @@ export class SessionIngestNode {
         });
       });
     }
-    const work = this.#work(client, clock, deps.uploader(scope), (listener) => {
-      transport.onKeepAliveRefused = listener;
-    });
+    const uploader = deps.uploader(scope);
+    const work = deps.isSimple
+      ? writeInSimpleForm({
+          ...deps,
+          transport,
+          clock,
+          ttlMs: TTL_MS,
+          uploadDeadlineMs: this.#uploadDeadlineMs,
+          isStopped: () => this.#stopped,
+          put: (sessionId, permit) => this.#putPinned(uploader, sessionId, permit),
+        })
+      : this.#work(client, clock, uploader, (listener) => {
+          transport.onKeepAliveRefused = listener;
+        });
     if ((await Promise.race([work, death])) !== 'dies') return;
     deps.failed();
     trace.write(name, 'dies');
@@ -124,7 +143,7 @@ export class SessionIngestNode {
         session = await client.openIngestSession({
           nodeId: name,
           ttlMs: TTL_MS,
-          uploadDeadlineMs: UPLOAD_MS + 2 * this.#deps.clockErrorMs,
+          uploadDeadlineMs: this.#uploadDeadlineMs,
           openTimeoutMs: 5_000,
         });
       } catch (error) {
@@ -186,10 +205,28 @@ export class SessionIngestNode {
     }
   }
 
+  #newKey(prefix: string): string {
+    const { name, random } = this.#deps;
+    return `${prefix}date=2026-02-0${random.between(1, 9)}/hour=00/${name}-${++this.#objects}.parquet`;
+  }
+
+  #putPinned(uploader: Uploader, sessionId: string, permit: Permit): Promise<void> {
+    const { name, random, trace, clockErrorMs, admitted } = this.#deps;
+    const {
+      stream: { prefix, incarnation },
+      readRevision: viewRevision,
+      signal,
+    } = permit;
+    const key = this.#newKey(prefix);
+    trace.write(name, () => `uploads ${key}`);
+    admitted({ key, sessionId: Number.parseInt(sessionId, 10), incarnation, viewRevision });
+    const takesMs = random.chance(0.3) ? random.between(20, UPLOAD_MS) : 0;
+    return uploader.put(key, BODY, { signal, expiresInMs: permit.expiresInMs() - 2 * clockErrorMs, takesMs });
+  }
+
   async #upload(session: IngestSession, uploader: Uploader, stream: Stream): Promise<void> {
     const { name, random, trace, clockErrorMs } = this.#deps;
-    const number = ++this.#objects;
-    const key = `${stream.prefix}date=2026-02-0${random.between(1, 9)}/hour=00/${name}-${number}.parquet`;
+    const key = this.#newKey(stream.prefix);
     await session.guard(stream, async (signal, { expiresInMs }) => {
       trace.write(name, () => `uploads ${key}`);
       const { viewRevision } = session.status();

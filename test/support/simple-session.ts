@@ -18,7 +18,7 @@ import { deferred } from '../../src/shared/deferred.js';
 import { SextonError } from '../../src/shared/errors.js';
 
 export interface SimpleSessionDeps {
-  readonly transport: ClientTransport;
+  readonly transport: Pick<ClientTransport, 'unary' | 'openKeepAlive'>;
   readonly endpoints: readonly string[];
   readonly clock: Clock;
 }

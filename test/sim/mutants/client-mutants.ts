@@ -1,3 +1,4 @@
+import { MISTAKES } from '../../support/simple-session-mistakes.js';
 import type { Mutant } from './mutant.js';
 
 /** The first two need worlds in which calls share streams. */
@@ -38,5 +39,19 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
       },
     ],
     withinSeeds: 100,
+  },
+  {
+    name: 'simple-writer-pins-after-the-read',
+    about:
+      'A report overtakes a late read, and the upload follows the purge (proto/INGEST_CLIENT.md, rule 4).',
+    edits: MISTAKES.pinAfterTheRead,
+    withinSeeds: 1_000,
+  },
+  {
+    name: 'simple-writer-reads-locally',
+    about:
+      'A writer uploads or discards by the state of a node that is behind (proto/INGEST_CLIENT.md, rule 3).',
+    edits: MISTAKES.localRead,
+    withinSeeds: 1_000,
   },
 ];

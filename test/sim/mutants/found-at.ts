@@ -3,6 +3,8 @@
  * night only. Written by `npm run sim -- --mutants --record`.
  */
 export const FOUND_AT: Readonly<Record<string, number>> = {
+  'simple-writer-pins-after-the-read': 150,
+  'simple-writer-reads-locally': 130,
   'vote-before-the-disk': 22701,
   'commit-of-an-old-term': 16,
   'vote-for-a-shorter-log': 3,

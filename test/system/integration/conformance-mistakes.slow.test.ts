@@ -83,6 +83,7 @@ it.concurrent.for([
     MISTAKES.readAcrossALapse,
     /before its lease ran out/,
   ],
+  ['unknown-outcome', 'unpins at an error', SIMPLE, MISTAKES.unpinAtAnError, /could still apply/],
   ['local-read', 'reads locally', SIMPLE, MISTAKES.localRead, /discarded data of late|rule 11/],
   ['recovery', 'omits for_writer', SIMPLE, MISTAKES.noForWriter, /for_writer/],
   ['recovery', 'watches and omits for_writer', WATCHING, [NO_FOR_WRITER], /for_writer/],
