@@ -14,6 +14,7 @@ imagePullSecrets: []
 # The variables of `sexton serve`, the same for all members; sexton.env.example explains each of them. The chart sets
 # those that name a member: SEXTON_MEMBER_ID, SEXTON_MEMBERS, SEXTON_ADVERTISE and SEXTON_JOIN. Use strings.
 # A change restarts the members one at a time. After a change in the Secret credentialsSecret, use `kubectl rollout restart`.
+# For pods with IPv6 addresses, set SEXTON_LISTEN: '[::]:7401' and SEXTON_HTTP_LISTEN: '[::]:7411'.
 settings:
   # Required. Can never be changed.
   SEXTON_CLUSTER_ID: ''
@@ -94,6 +95,7 @@ parseable:
   gateway:
     replicas: 2
     # More variables of `sexton parseable gateway`. Use strings.
+    # For pods with IPv6 addresses, set SEXTON_LISTEN: '[::]:8080'. The port is always 8080.
     settings: {}
     resources:
       requests:

@@ -212,6 +212,15 @@ describe('helm', () => {
     });
   });
 
+  it.each(['[::]:8080', '[::]:9000'])(
+    'lets the gateway listen on IPv6, at the port of its Service: %s',
+    (listen) => {
+      const parseable = { ...distributed, gateway: { settings: { SEXTON_LISTEN: listen } } };
+      const { spec } = podOf(rendered({ settings, parseable })['Deployment/sexton-gateway']);
+      expect(spec.containers[0].args).toContain('--listen=[::]:8080');
+    },
+  );
+
   it.each([
     ['set either parseable.standaloneNode', { parseable: { ...distributed, queryNode: '' } }],
     ['set either parseable.standaloneNode', { parseable: { ...distributed, ...STANDALONE } }],

@@ -151,7 +151,9 @@ spec:
             - parseable
             - gateway
             - --output=json
-            - --listen=0.0.0.0:8080
+            {{- /* A flag overrides its variable. The Service and the probes need the port 8080. */}}
+            {{- $listen := ($parseable.gateway.settings).SEXTON_LISTEN | default "" | toString }}
+            - --listen={{ regexReplaceAll ":[0-9]+$" $listen "" | default "0.0.0.0" }}:8080
             {{- if $isStandalone }}
             - --node={{ $parseable.standaloneNode }}
             {{- else }}
