@@ -4,9 +4,10 @@
  */
 import type { Credentials } from '../../parseable/parseable-node.js';
 import { systemClock } from '../../shared/clock.js';
+import { parseVariables } from '../../shared/env-file.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import { decodeText, requireUnicode } from '../../shared/user-file.js';
+import { decodeText } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -28,7 +29,8 @@ export class ParseableCredentials implements Credentials {
       clock: systemClock,
       logger,
       accept: ([content = Buffer.alloc(0)]) => {
-        this.#current = credentialsOf(parseLines(decodeText(content)), `in ${path}`);
+        const login = parseVariables(decodeText(content), (name) => /^P_(USERNAME|PASSWORD)$/.test(name));
+        this.#current = credentialsOf(login, `in ${path}`);
       },
     });
   }
@@ -59,19 +61,4 @@ function credentialsOf(from: Variables, where: string): Credentials {
     return value;
   };
   return { username: take('P_USERNAME'), password: take('P_PASSWORD') };
-}
-
-/**
- * Parses the two variables from `NAME=value` lines, and ignores all other lines. As for a shell, systemd and Compose, a
- * line may begin with `export`, and one pair of quotes around the value is not a part of it.
- */
-function parseLines(text: string): Variables {
-  const found: Record<string, string> = {};
-  for (const [at, line] of text.split('\n').entries()) {
-    const [, name, value = ''] = /^\s*(?:export\s+)?(P_USERNAME|P_PASSWORD)=(.*)$/.exec(line) ?? [];
-    if (name === undefined) continue;
-    requireUnicode(value, at + 1);
-    found[name] = value.replace(/^(["'])(.*)\1\s*$/, '$2');
-  }
-  return found;
 }

@@ -22,7 +22,7 @@ it('takes the credentials of a file that was replaced, and keeps the last valid 
     },
   );
   expect(credentials.password).toBe('before');
-  writeFileSync(path, 'P_USERNAME=admin\nP_PASSWORD=after\n');
+  writeFileSync(path, 'P_ADDR=x # unused\nP_USERNAME = admin \nP_PASSWORD="after" # since May\n');
   await credentials.refresh();
   expect(credentials.password).toBe('after');
   writeFileSync(path, 'P_USERNAME=admin\n');

@@ -1,5 +1,5 @@
 /** What `sexton parseable run` takes from Parseable's settings, and what each part gets of them. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -24,8 +24,25 @@ describe('the env file', () => {
     ['P_PASSWORD=a\\\nb\\\\', 'ab\\'],
     ['P_PASSWORD=old\nP_PASSWORD=new\n#P_PASSWORD=x\n;P_PASSWORD=y', 'new'],
     ['P_PASSWORD=abc\nPATH=/bin # other\nKEY="first\nP_PASSWORD=inner"', 'abc'],
+    ['P_STAGING_DIR=/a # fast\nP_S3_CHECKSUM="a"b\nP_OIDC_ISSUER=\ufffd\nP_PASSWORD=abc', 'abc'],
+    ['P_STAGING_DIR="/a\nP_PASSWORD="abc"', 'abc'],
   ])('%j', (text, password) => {
     expect(parse(text)).toEqual({ P_PASSWORD: password });
+  });
+
+  it("passes on each of Parseable's variables that the program reads", () => {
+    const source = join(import.meta.dirname, '../../../../src');
+    const names = ['objectstore', 'parseable/run', 'cli'].flatMap((folder) =>
+      readdirSync(join(source, folder), { recursive: true, encoding: 'utf8' })
+        .filter((file) => file.endsWith('.ts'))
+        .flatMap((file) => readFileSync(join(source, folder, file), 'utf8').match(/(?<=')P_\w+(?=')/g) ?? []),
+    );
+    expect(Object.keys(parse(names.map((name) => `${name}=x\n`).join('')))).toEqual([...new Set(names)]);
+  });
+
+  it('may have only settings that Sexton does not use, or only keys', () => {
+    expect(parse('P_STAGING_DIR=/a')).toEqual({});
+    expect(parse('AWS_ACCESS_KEY_ID=a')).toEqual({ AWS_ACCESS_KEY_ID: 'a' });
   });
 
   it.each([
