@@ -1,30 +1,27 @@
-/** A real nginx as a load balancer on loopback, in one process. It keeps connections to its servers, and streams bodies. */
+/** A real nginx as a load balancer on loopback, in one process. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export function hasNginx(): boolean {
   return spawnSync('nginx', ['-v']).error === undefined;
 }
 
-/**
- * Returns before nginx listens. Its settings and `nginx.log` are written to `directory`. As by default, nginx passes a POST to
- * the next server only if it has sent nothing to the first one. It tries a server that has failed again after one second.
- */
-export function startNginx(directory: string, port: number, serverPorts: readonly number[]): ChildProcess {
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (kind) => `${kind}_temp_path ${kind};`,
-  );
-  const settings = `
-    daemon off;
-    master_process off;
-    pid nginx.pid;
-    events {}
-    http {
-      access_log off;
-      ${temporary.join(' ')}
+/** The manual's configuration for two gateways. */
+export function siteOfManual(port: number, gatewayPorts: readonly number[]): string {
+  const manual = readFileSync(new URL('../../docs/parseable/gateway.md', import.meta.url), 'utf8');
+  const site = /```nginx\n([^`]+)```/.exec(manual)?.[1];
+  if (site === undefined) throw new Error('the manual has no configuration for nginx');
+  return site
+    .replace('listen 80;', `listen 127.0.0.1:${port};`)
+    .replaceAll(/gateway-(\d):8080/g, (_, number: string) => `127.0.0.1:${gatewayPorts[Number(number) - 1]}`);
+}
+
+/** Keeps its connections to the server and streams bodies, as the gateway does. */
+export function streamingSite(port: number, serverPort: number): string {
+  return `
       upstream servers {
-        ${serverPorts.map((each) => `server 127.0.0.1:${each} fail_timeout=1s;`).join(' ')}
+        server 127.0.0.1:${serverPort};
         keepalive 64;
       }
       server {
@@ -37,7 +34,23 @@ export function startNginx(directory: string, port: number, serverPorts: readonl
           proxy_set_header Connection "";
           proxy_request_buffering off;
         }
-      }
+      }`;
+}
+
+/** Returns before nginx listens. Its settings and `nginx.log` are written to `directory`. */
+export function startNginx(directory: string, site: string): ChildProcess {
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (kind) => `${kind}_temp_path ${kind};`,
+  );
+  const settings = `
+    daemon off;
+    master_process off;
+    pid nginx.pid;
+    events {}
+    http {
+      access_log off;
+      ${temporary.join(' ')}
+      ${site}
     }`;
   writeFileSync(join(directory, 'nginx.conf'), settings);
   return spawn('nginx', ['-p', directory, '-c', 'nginx.conf', '-e', 'nginx.log'], { stdio: 'inherit' });

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
-import { hasNginx, startNginx } from '../../support/nginx.js';
+import { hasNginx, startNginx, streamingSite } from '../../support/nginx.js';
 import { buildGoProgram } from '../load/go-load.js';
 import type { Bench, Contestant, Context, Measure } from '../suite/bench.js';
 import { cpuSecondsDuring, peakMiBDuring } from '../suite/processes.js';
@@ -92,7 +92,7 @@ async function startProxies({ directory, cleanup, say }: Context, serverPort: nu
   await add('bare proxy', (port) =>
     node(join(import.meta.dirname, 'bare-proxy.js'), `${port}`, `${serverPort}`),
   );
-  if (hasNginx()) await add('nginx', (port) => startNginx(directory, port, [serverPort]));
+  if (hasNginx()) await add('nginx', (port) => startNginx(directory, streamingSite(port, serverPort)));
   else say("gateway: 'nginx' is not on PATH, and is left out");
   return proxies;
 }

@@ -6,7 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../../../src/demo/local-cluster.js';
-import { startNginx } from '../../../../support/nginx.js';
+import { siteOfManual, startNginx } from '../../../../support/nginx.js';
 import { ParseableNode } from '../../parseable-node.js';
 import type { Background } from '../../program.js';
 import type { Deployment } from '../../settings.js';
@@ -15,7 +15,7 @@ import { gatewayProcess, helperOf, isReady, type ControlVerb, type World } from 
 
 const HOST = '127.0.0.1';
 const READY_WITHIN_MS = 120_000;
-/** nginx and the gateways notice within a second that a server is back. An operator waits as well before the next restart. */
+/** The gateways notice within a second that a node is back. An operator waits as well before the next restart. */
 const NOTICED_MS = 3_000;
 
 export class Site {
@@ -52,7 +52,7 @@ export class Site {
     await this.#world.gateway.process.stop();
     await Promise.all(this.gatewayUrls.map((_url, at) => this.restartGateway(at)));
     const [port = 0, ...gatewayPorts] = this.#ports;
-    this.#nginx = startNginx(this.#directory, port, gatewayPorts);
+    this.#nginx = startNginx(this.#directory, siteOfManual(port, gatewayPorts));
     await untilTrue('nginx listens', READY_WITHIN_MS, () => isReady(this.balancerUrl));
   }
 
