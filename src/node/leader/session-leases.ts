@@ -9,6 +9,10 @@
  *            deadline. A session that was closed before its lease ended still has such a rest. Committed time alone is not
  *            enough: it follows wall clocks, and one that jumps ahead would end the wait at once.
  *
+ * One exception: if a gateway's session expired before this leader took over, committed time alone ends the wait. Measuring again would
+ * add minutes to all purges at each restart. A gateway writes only to Parseable's nodes, and their own sessions guard the store. If clocks
+ * jump ahead, a late write therefore counts like one from a client that bypasses the gateway.
+ *
  * The leader waits a little longer than it promised, because the holder's clock may run slower.
  * `takeDue` returns each session once, and again only after `retry`.
  *
@@ -43,13 +47,16 @@ export class SessionLeases {
   }
 
   /** Records a session that was opened or has expired in applied state. Repeating the call changes nothing. */
-  learn(record: SessionRecord, nowMs: number): void {
+  learn(record: SessionRecord, nowMs: number, wallMs: number): void {
     const known = this.#leases.get(record.id);
     if (known?.record.state === record.state) return;
-    const endMs =
+    const measuredEndMs =
       record.state === 'OPEN'
         ? nowMs + record.ttlMs
         : Math.max(nowMs, leaseOverMs(record, known, nowMs)) + record.uploadDeadlineMs;
+    const { nodeKind, settledAfterMs } = record;
+    const isInherited = known === undefined && nodeKind === 'GATEWAY' && settledAfterMs !== undefined;
+    const endMs = isInherited ? Math.min(measuredEndMs, nowMs + settledAfterMs - wallMs) : measuredEndMs;
     this.#leases.set(record.id, { record, endMs, isEnding: false });
   }
 

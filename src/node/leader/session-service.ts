@@ -356,7 +356,7 @@ export class SessionService implements LeaderSessions {
       this.#libraryLevels.delete(id);
       return;
     }
-    this.#leases.learn(record, this.#nowMs());
+    this.#leases.learn(record, this.#nowMs(), this.#deps.clock.wallMs());
     this.#updateBarrier(record);
   }
 

@@ -128,7 +128,7 @@ function abandonedText(endsInMs: number): string {
   const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
   return (
     'that program has left a session open, after a crash or a lost connection, and its last writes may still arrive. ' +
-    `This wait ends by itself in about ${minutes} min, but begins again under a new leader`
+    `This wait ends by itself in about ${minutes} min`
   );
 }
 
