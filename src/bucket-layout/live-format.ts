@@ -55,6 +55,12 @@ export interface ManifestFile extends NamedPath {
   readonly sizeBytes: number;
 }
 
+/** A column of a schema, or a part of a nested column. Two schemas conflict if they have different types for one path. */
+export interface Column {
+  readonly path: string;
+  readonly type: string;
+}
+
 /** Thrown by a {@link FileParser}. The message completes the sentence "The file …". */
 export class UnreadableFile extends Error {
   override readonly name = 'UnreadableFile';
@@ -78,6 +84,7 @@ export interface FileParser<T> {
  * the operator's will. NOTICE: worth knowing.
  */
 export const SEVERITIES = {
+  CONFLICTING_SCHEMAS: 'DAMAGE',
   MISSING_DATA: 'DAMAGE',
   MISSING_SNAPSHOT: 'DAMAGE',
   PATH_OUTSIDE_STREAM: 'DAMAGE',
@@ -175,6 +182,7 @@ export interface LiveFormat {
   foldersWithoutSnapshot(deployment: Uint8Array | undefined): readonly string[] | undefined;
   snapshotParser(): FileParser<Snapshot>;
   manifestParser(): FileParser<readonly ManifestFile[]>;
+  schemaParser(): FileParser<readonly Column[]>;
   /** From this time on, a retention run deletes the day. */
   expiryMs(day: Day, retentionDays: number): number;
   /** A working deployment begins and finishes a retention run in every period of this length. */

@@ -4,6 +4,7 @@ import { ListingFailed, type Listed } from '../audit/lister.js';
 import { layoutOf } from '../bucket-layout/layouts.js';
 import type { LiveFormat } from '../bucket-layout/live-format.js';
 import { addCounts } from '../objectstore/store-numbers.js';
+import { harmsOtherStreams } from '../shared/verdict.js';
 import { readAcknowledged } from './acknowledged.js';
 import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';
@@ -70,7 +71,9 @@ export async function checkStream(
     ...emptyResult(stream, isGone ? new Reasons() : report.incomplete),
     scope: isGone ? 'GONE' : comparison?.hasSnapshots === true ? 'COMPARED' : 'USAGE_ONLY',
     // A hold also stops a purge that has begun, and retention must not finish it.
-    findings: isGone ? findings.filter(({ kind }) => kind === 'RETENTION_ON_HOLD') : findings,
+    findings: isGone
+      ? findings.filter((one) => one.kind === 'RETENTION_ON_HOLD' || harmsOtherStreams(one))
+      : findings,
     damageIds: isGone ? [] : damageIds,
     usage,
     leftOut: report.leftOut,

@@ -149,7 +149,7 @@ class CheckRun {
       previous && { ...previous, days: {} },
     );
     this.#counts.streamsDone++;
-    if (this.#named.length > 0 || isKept(stream)) this.#count(result);
+    if (this.#named.length > 0 || isKept(stream, result.findings)) this.#count(result);
     else if (result.failure !== undefined) this.#reasons.add(`${name}: ${result.failure}`);
     await put({ kind: 'stream', result });
   }

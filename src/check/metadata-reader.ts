@@ -1,4 +1,4 @@
-/** Reads snapshots and manifests within the budget. A file that cannot be used makes the check incomplete. */
+/** Reads snapshots, manifests and schemas within the budget. A file that cannot be used makes the check incomplete. */
 import { ListingFailed, type Listed, type Lister } from '../audit/lister.js';
 import type { KeyOwner } from '../bucket-layout/bucket-layout.js';
 import { UnreadableFile, type LiveFormat } from '../bucket-layout/live-format.js';
@@ -49,7 +49,11 @@ export async function readMetadata<Kind extends keyof ParsedFiles>(
       const reason = `${JSON.stringify(key)} ${read.message}`;
       if (isFinal) {
         const finding = read.fault === 'corrupt' ? 'CORRUPT_METADATA' : 'OVERSIZED_METADATA';
-        report.add({ kind: finding, file: { key, sizeBytes, note: read.message } });
+        report.add({
+          kind: finding,
+          file: { key, sizeBytes, note: read.message },
+          circumstance: kind === 'schema' ? kind : undefined,
+        });
         report.incomplete.addLasting(reason);
       } else report.incomplete.add(`${reason}, and may be changing`);
       return 'unusable';

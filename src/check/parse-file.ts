@@ -1,17 +1,23 @@
 /**
- * Turns the bytes of a snapshot or a manifest into the few fields that a check needs. A node runs this in another process
+ * Turns the bytes of a snapshot, a manifest or a schema into the few fields that a check needs. A node runs this in another process
  * (`parser-process.ts`). The result is therefore serialised, in parts that the node can read in a few milliseconds each.
  */
 import { deserialize, serialize } from 'node:v8';
 import type { KeyOwner } from '../bucket-layout/bucket-layout.js';
 import { layoutOf } from '../bucket-layout/layouts.js';
-import { UnreadableFile, type ManifestFile, type Snapshot } from '../bucket-layout/live-format.js';
+import {
+  UnreadableFile,
+  type Column,
+  type ManifestFile,
+  type Snapshot,
+} from '../bucket-layout/live-format.js';
 import { assertDefined } from '../shared/assert.js';
 import { decodedPieces } from './zstd.js';
 
 export interface ParsedFiles {
   readonly snapshot: Snapshot;
   readonly manifest: readonly ManifestFile[];
+  readonly schema: readonly Column[];
 }
 
 export interface ParseRequest {
@@ -44,7 +50,7 @@ const ITEMS_PER_PART = 1_000;
 
 export function parseFile(request: ParseRequest, bytes: Uint8Array): ParseAnswer {
   const format = assertDefined(layoutOf(request.stream).liveFormat, 'the layout has no metadata');
-  const parser = request.kind === 'snapshot' ? format.snapshotParser() : format.manifestParser();
+  const parser = format[`${request.kind}Parser`]();
   try {
     for (const piece of decodedPieces(bytes, request.decodedBytesMax)) parser.push(piece);
     const parts: Uint8Array[] = [];

@@ -1,6 +1,9 @@
-/** Judges the schemas of a stream by their keys and sizes. */
+/** Judges the schemas of a stream: whether they exist, and whether they agree. */
 import type { Listed } from '../audit/lister.js';
-import type { CheckContext } from './metadata-reader.js';
+import { type CheckContext, readMetadata } from './metadata-reader.js';
+
+/** Names and types come from the bucket, and may have any length. */
+const NOTE_LENGTH_MAX = 500;
 
 /** What a listing has shown. */
 export class Schemas {
@@ -8,6 +11,7 @@ export class Schemas {
   hasSettledData = false;
   readonly #context: CheckContext;
   readonly #empty: Listed[] = [];
+  readonly #withColumns: Listed[] = [];
   /** -1: the stream has no schema. */
   #largestBytes = -1;
 
@@ -19,6 +23,37 @@ export class Schemas {
     this.#largestBytes = Math.max(this.#largestBytes, schema.sizeBytes);
     if (schema.sizeBytes === 0 && this.#empty.length < this.#context.limits.snapshotsMax)
       this.#empty.push(schema);
+    const { format, limits } = this.#context;
+    // Each node has one snapshot and one schema, so a stream beyond this limit is reported for its snapshots.
+    if (schema.sizeBytes > format.schema.blankBytes && this.#withColumns.length < limits.snapshotsMax)
+      this.#withColumns.push(schema);
+  }
+
+  /** Reports each schema that contradicts an earlier one. A node never changes the type of a column, so young files count too. */
+  async findConflicts(): Promise<void> {
+    if (this.#withColumns.length < 2) return;
+    const { report, share } = this.#context;
+    const merged = new Map<string, { readonly type: string; readonly key: string }>();
+    for (const schema of this.#withColumns) {
+      const { key, sizeBytes } = schema;
+      const columns = await readMetadata(this.#context, schema, 'schema');
+      if (typeof columns === 'string') continue;
+      const sizeBefore = merged.size;
+      let note = '';
+      for (const { path, type } of columns) {
+        const first = merged.get(path);
+        if (first === undefined) merged.set(path, { type, key });
+        else if (first.type !== type && note.length < NOTE_LENGTH_MAX)
+          note += `${note && '; '}the column ${path} is ${type}, but ${first.type} in ${first.key}`;
+      }
+      // Only a schema that has added columns still takes room in the budget.
+      if (merged.size === sizeBefore) share.holdResult(key, 0);
+      if (note !== '')
+        report.add({
+          kind: 'CONFLICTING_SCHEMAS',
+          file: { key, sizeBytes, note: note.slice(0, NOTE_LENGTH_MAX) },
+        });
+    }
   }
 
   /** Reports only what a second listing confirms. `isNeeded`: the stream has rows to query. Throws ListingFailed. */

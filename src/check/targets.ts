@@ -17,9 +17,9 @@ export const INTERNAL_INCARNATION = 0;
 
 const STATES_WITH_DATA = ['ACTIVE', 'DELETED', 'PURGING'] as const;
 
-/** Whether somebody may still want the data of the stream. */
-export function isWorthChecking(stream: Pick<StreamRecord, 'state' | 'hold'>): boolean {
-  return isKept(stream) || stream.state === 'DELETED';
+/** Whether somebody may still want the data of the stream, or its purge may wait for a node that the stream keeps from starting. */
+export function isWorthChecking(stream: Pick<StreamRecord, 'state' | 'hold' | 'purge'>): boolean {
+  return isKept(stream) || stream.state === 'DELETED' || stream.purge.phase === 'DRAINING';
 }
 
 export async function* allTargets(

@@ -12,7 +12,7 @@ export interface ScanAlarm {
 
 export interface AlarmFacts {
   readonly state: ScanState;
-  /** Those that are ACTIVE or held now. */
+  /** Those that count now: see `isKept`. */
   readonly damaged: readonly ScannedStream[];
   readonly everyMs: number | undefined;
   readonly nowMs: number;

@@ -77,7 +77,7 @@ export class ReportView {
     const followed = record && this.#streams.get(keyOf(record));
     if (record === undefined || followed === undefined) return;
     followed.state = record.state;
-    followed.isKept = isKept(record);
+    followed.isKept = isKept(record, followed.entry.findings);
     followed.purged = purgedOf(record);
   }
 }

@@ -118,7 +118,7 @@ export interface Scans {
   stream(id: StreamId): ScannedStream | undefined;
   /** The state in the catalog now, for an entry in the report. A forgotten stream is PURGED. */
   stateOf(stream: ScannedStream): StreamRecord['state'];
-  /** The entries with one of these verdicts whose streams are ACTIVE or held now. The alarm and all totals count these. */
+  /** The entries with one of these verdicts whose streams pass `isKept` now. The alarm and all totals count these. */
   keptStreams(...verdicts: Verdict[]): readonly ScannedStream[];
   /** What the purge of this stream has yet to delete, by the last scan. Undefined: the stream has no entry. */
   willFree(id: StreamId): Amount | undefined;

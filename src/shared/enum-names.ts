@@ -115,6 +115,7 @@ export const CHECK_FINDING_KINDS = [
   'MISSING_DATA',
   'MISSING_SNAPSHOT',
   'PATH_OUTSIDE_STREAM',
+  'CONFLICTING_SCHEMAS',
 ] as const;
 
 /** The values of `CheckSeverity`. */

@@ -1,5 +1,6 @@
-/** These findings of a check do more damage until somebody corrects them, which takes one step. They cannot be acknowledged. */
+/** These findings of a check do more damage until somebody corrects them. They cannot be acknowledged. */
 export const ONGOING_DAMAGE: ReadonlySet<string> = new Set([
+  'CONFLICTING_SCHEMAS',
   'RETENTION_BLOCKED',
   'RETENTION_LOST',
   'RETENTION_ON_HOLD',

@@ -44,9 +44,19 @@ export function judge(
   return { verdict, leftOut: joinNotes(Object.values(why)) ?? '' };
 }
 
-/** Whether the verdict counts in totals, alarms and exit statuses. A deleted stream is on its way out, unless it is held. */
-export function isKept({ state, hold }: { readonly state: string; readonly hold?: unknown }): boolean {
-  return state === 'ACTIVE' || (hold !== undefined && state !== 'PURGED');
+/** It keeps Parseable's nodes from starting, until the objects of the stream are gone. */
+export function harmsOtherStreams({ kind }: { readonly kind: string }): boolean {
+  return kind === 'CONFLICTING_SCHEMAS';
+}
+
+/** Whether the verdict counts in totals, alarms and exit statuses. A deleted stream counts only if it is held, or harms others. */
+export function isKept(
+  { state, hold }: { readonly state: string; readonly hold?: unknown },
+  findings: readonly { readonly kind: string }[] = [],
+): boolean {
+  return (
+    state === 'ACTIVE' || (state !== 'PURGED' && (hold !== undefined || findings.some(harmsOtherStreams)))
+  );
 }
 
 /** The end of the note of a top-level folder without metadata, in the directory of a `local-store`. */

@@ -9,6 +9,7 @@ import { PARSEABLE_KEYS } from './keys.js';
 import { explainEdit, explainFinding } from './live-explanations.js';
 import { manifestParser, snapshotParser } from './live-files.js';
 import { classifyLiveKey, folderOfDay, idOf, POLICY_FILE, streamOfStatistics } from './live-keys.js';
+import { schemaParser } from './live-schema.js';
 import { prefixOfParseableStream, streamNameOf } from './prefix.js';
 import { isStreamJson, METADATA_KEYS_PREFIX } from './stream-metadata.js';
 
@@ -64,6 +65,7 @@ const PARSEABLE_LIVE_FORMAT: LiveFormat = {
       : undefined,
   snapshotParser,
   manifestParser,
+  schemaParser,
   // A run keeps the current day in UTC, and as many days before it as the policy says.
   expiryMs: (day, retentionDays) => Date.parse(day) + (retentionDays + 1) * DAY_MS,
   // Runs begin at local midnight. The longest day has 25 hours, and a run gets two more.

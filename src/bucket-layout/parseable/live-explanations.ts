@@ -27,6 +27,12 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
   `The bucket still holds ${count(dayCount, 'day')} that the retention of ${count(retentionDays ?? 0, 'day')} should delete.`;
 
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
+  CONFLICTING_SCHEMAS: () => ({
+    effect:
+      'Queries of the stream fail, and no node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
+    cause: 'Two ingest nodes received a new field with different types.',
+    remedy: `Make the clients send one type, and stop all nodes of Parseable. Download each .stream/*.schema of the stream as old.json, keep that copy, and replace the object with the output of: jq -c '(.fields[] | select(.name == "COLUMN")).data_type = "Utf8"' old.json. Then start the nodes. Queries return the values of that column as text.`,
+  }),
   MISSING_SNAPSHOT: () => ({
     effect:
       'Parseable no longer knows the stream, or forgets it at its next start. On a local disk, it can neither list its streams nor start. Queries return none of the stored rows. The files are still there.',

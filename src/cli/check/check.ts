@@ -15,7 +15,7 @@ import { CheckPrinter } from './printer.js';
 import { repairStreams } from './repair.js';
 
 const HELP = `  6  'check' found damage; notices alone give 0, and an incomplete check without damage gives 1
-     A deleted stream changes the status only if it is held, or if you name it.
+     A deleted stream changes the status only if it is held or has CONFLICTING_SCHEMAS, or if you name it.
 
 Examples:
   sexton check
@@ -48,7 +48,7 @@ type CheckFlags = ClientFlags<typeof CHECK_FLAGS>;
 export const checkCommand = clientCommand({
   name: 'check [streams...]',
   description:
-    'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED or held',
+    'find hidden, repeated and missing data in streams; default: all that are ACTIVE, DELETED, draining or held',
   effect: 'reads',
   flags: CHECK_FLAGS,
   help: HELP,

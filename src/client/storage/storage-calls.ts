@@ -20,7 +20,7 @@ import { fromOneNode } from '../streaming/from-one-node.js';
 
 /** Which streams to check, and how. */
 export interface CheckInput {
-  /** At most 1,000. A name means each of its incarnations with data. Default: all that are ACTIVE, DELETED or held. */
+  /** At most 1,000. A name means each of its incarnations with data. Default: all that are ACTIVE, DELETED, draining or held. */
   readonly streams?: readonly StreamName[];
   /** Files that are younger than this are never reported as hidden. Default 15 minutes, at most 7 days. */
   readonly settleTimeMs?: number;
