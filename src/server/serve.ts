@@ -9,12 +9,17 @@ import { levelOf } from '../catalog/features.js';
 import { readSummary } from '../catalog/queries.js';
 import { CheckBudget } from '../check/budget.js';
 import { ParserProcess } from '../check/parser-process.js';
+import type { ProcessAlarm } from '../node/api/alarm.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
 import { type NodeSettings, resolveNodeOptions } from '../node/api/options.js';
 import { SextonNode } from '../node/node.js';
 import { hasSessionAlarm } from '../node/status/session-alarms.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
-import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../objectstore/object-store-url.js';
+import {
+  type ObjectStoreConfig,
+  parseObjectStoreUrl,
+  resolveObjectStoreConfig,
+} from '../objectstore/object-store-url.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
 import { openObjectStore } from '../objectstore/open-object-store.js';
 import { type PurgeOptions, resolvePurgeOptions } from '../purge/options.js';
@@ -29,7 +34,7 @@ import { systemClock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { asFatal, EXIT_STATUS, FatalError } from '../shared/fatal.js';
 import { reachableAt } from '../shared/host-port.js';
-import type { Logger } from '../shared/logger.js';
+import { type Logger, silentLogger } from '../shared/logger.js';
 import { packageVersion } from '../shared/package-path.js';
 import { systemRandom } from '../shared/random.js';
 import { printable } from '../shared/text.js';
@@ -108,18 +113,7 @@ const STOP_GRACE_MS = 5_000;
 
 /** Resolves to the exit status. Rejects with SextonError INVALID_ARGUMENT for a wrong setting, before the data directory is opened. */
 export async function runServe(settings: ServeSettings, hooks: ServeHooks): Promise<number> {
-  resolvePurgeOptions(settings.purge);
-  resolveSweepAfter(settings.sweepAfterMs);
-  const config = resolveObjectStoreConfig(
-    settings.objectStore === undefined ? undefined : parseObjectStoreUrl(settings.objectStore),
-    hooks.env,
-  );
-  if (config === undefined) {
-    throw new SextonError(
-      'INVALID_ARGUMENT',
-      '--object-store: is required (or P_S3_BUCKET in the environment)',
-    );
-  }
+  const config = resolveStoreSettings(settings, hooks.env);
   const { clusterId, memberId } = settings.node;
   const logger = createProcessLogger({
     level: settings.logLevel,
@@ -151,6 +145,61 @@ export async function runServe(settings: ServeSettings, hooks: ServeHooks): Prom
     }
   };
   return withinStopLimit(serve(), hooks.stop, systemClock, logger).finally(() => clearInterval(alive));
+}
+
+/** Throws INVALID_ARGUMENT as a start would, but opens neither the data directory nor a port. Returns the alarms that would follow. */
+export function checkServeSettings(settings: ServeSettings, env: NodeJS.ProcessEnv): readonly ProcessAlarm[] {
+  resolveStoreSettings(settings, env);
+  const { security } = openProtection(settings, silentLogger, () => []);
+  const alarms = security.alarms();
+  security.close();
+  return alarms;
+}
+
+/** Also validates the settings of purges and sweeps. */
+function resolveStoreSettings(settings: ServeSettings, env: NodeJS.ProcessEnv): ObjectStoreConfig {
+  resolvePurgeOptions(settings.purge);
+  resolveSweepAfter(settings.sweepAfterMs);
+  const config = resolveObjectStoreConfig(
+    settings.objectStore === undefined ? undefined : parseObjectStoreUrl(settings.objectStore),
+    env,
+  );
+  if (config === undefined) {
+    throw new SextonError(
+      'INVALID_ARGUMENT',
+      '--object-store: is required (or P_S3_BUCKET in the environment)',
+    );
+  }
+  return config;
+}
+
+/** Chooses the listeners, and reads the files that protect them. */
+function openProtection(
+  settings: ServeSettings,
+  logger: Logger,
+  currentAddresses: () => Iterable<string>,
+): Listeners & { readonly security: Security; readonly exempt: boolean } {
+  const { dataDirectory, node } = settings;
+  const initial = node.initialMembers.map(({ address }) => address);
+  const exempt = isExempt(dataDirectory);
+  const insecure = settings.security.insecure || exempt;
+  const { listen, httpListen } =
+    insecure || isProtected(settings.security)
+      ? settings
+      : onLoopback(settings, settings.defaultListeners, node.address, initial);
+  const mismatch = portMismatch(listen, settings.defaultListeners, node.address);
+  if (mismatch !== undefined) logger.warn({ listen, address: node.address }, mismatch);
+  const security = openSecurity(
+    { ...settings.security, insecure },
+    {
+      clock: systemClock,
+      logger,
+      listeners: httpListen === undefined ? [listen] : [listen, httpListen],
+      address: node.address,
+      memberAddresses: () => [...initial, ...currentAddresses()],
+    },
+  );
+  return { security, listen, httpListen, exempt };
 }
 
 /** Everything that is open, so that it is closed in reverse order whichever step fails. */
@@ -431,25 +480,12 @@ class RunningNode {
   /** Opens what decides about callers, and chooses the addresses to listen on. */
   async #openAdmission(): Promise<Listeners & { readonly security: Security }> {
     const settings = this.#settings;
-    const { dataDirectory, accessLog: path, node } = settings;
+    const { dataDirectory, accessLog: path } = settings;
     const deps = { clock: systemClock, logger: this.#logger };
-    const initial = node.initialMembers.map(({ address }) => address);
-    const exempt = isExempt(dataDirectory);
-    const insecure = settings.security.insecure || exempt;
-    const { listen, httpListen } =
-      insecure || isProtected(settings.security)
-        ? settings
-        : onLoopback(settings, settings.defaultListeners, node.address, initial);
-    const mismatch = portMismatch(listen, settings.defaultListeners, node.address);
-    if (mismatch !== undefined) this.#logger.warn({ listen, address: node.address }, mismatch);
-    const security = openSecurity(
-      { ...settings.security, insecure },
-      {
-        ...deps,
-        listeners: httpListen === undefined ? [listen] : [listen, httpListen],
-        address: node.address,
-        memberAddresses: () => [...initial, ...(this.#node?.handshakeInfo(0).addresses?.values() ?? [])],
-      },
+    const { security, listen, httpListen, exempt } = openProtection(
+      settings,
+      this.#logger,
+      () => this.#node?.handshakeInfo(0).addresses?.values() ?? [],
     );
     this.#security = security;
     if (exempt) await recordExemption(dataDirectory, settings.security);

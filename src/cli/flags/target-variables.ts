@@ -79,8 +79,9 @@ function swallowedDryRun(command: Command): string | undefined {
  * Somebody who has set one of the two variables expects that no command changes anything. `isExempt`: earlier releases ran this
  * command with SEXTON_VALIDATE_ONLY, so it must still run.
  */
-function dryRunProblem({ options }: Command, isExempt: boolean, io: CliIo): string | undefined {
-  if (options.some(({ long }) => long === '--validate-only')) return undefined;
+function dryRunProblem(command: Command, isExempt: boolean, io: CliIo): string | undefined {
+  const hasBothNames = command.options.some(({ long }) => long === '--validate-only');
+  if (hasBothNames || command.getOptionValue('dryRun') === true) return undefined;
   const variable = ['SEXTON_DRY_RUN', 'SEXTON_VALIDATE_ONLY'].find((name) => !isSwitchedOff(io.env[name]));
   if (variable === undefined) return undefined;
   if (variable === 'SEXTON_DRY_RUN' || !isExempt)

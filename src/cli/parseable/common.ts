@@ -3,7 +3,7 @@ import { parseCertificates } from '../../shared/pem-file.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { readUserFile } from '../../shared/user-file.js';
 import type { ClientFlags } from '../client-command.js';
-import { flag, type Flag } from '../flags/flag.js';
+import { flag, type Flag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { LiveView } from '../terminal/live.js';
 import { jsonLine, tableLook } from '../terminal/print.js';
@@ -18,6 +18,14 @@ export const SAME_STORE = nodesFlag(
   '--same-store <pairs>',
   "PARSEABLE=SEXTON: two locations that are one store, such as a container's path and the host's; 'sexton status' shows the pair",
 );
+
+/** It lacks the second name --validate-only, because released services run despite SEXTON_VALIDATE_ONLY. */
+export const CHECK_SETTINGS = switchFlag(
+  '--dry-run',
+  'check the settings and their files, and exit; it works while the service runs',
+);
+
+export const SETTINGS_VALID = 'The settings are valid. Nothing was started, and no login was tried.\n';
 
 /** A flag for a list of nodes: separated by commas, or with the flag repeated. */
 export function nodesFlag<Syntax extends string>(

@@ -9,7 +9,16 @@ import { localCommand } from '../command.js';
 import { gracePeriodFlag } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { CA_FILE, logger, nodesFlag, readCertificates, withStatus } from './common.js';
+import { printAnswer } from '../terminal/print.js';
+import {
+  CA_FILE,
+  CHECK_SETTINGS,
+  logger,
+  nodesFlag,
+  readCertificates,
+  SETTINGS_VALID,
+  withStatus,
+} from './common.js';
 import { gatewayView } from './gateway-status.js';
 
 const HELP = `
@@ -28,7 +37,7 @@ Examples:
   sexton parseable gateway --node 127.0.0.1:8000
   sexton parseable gateway --listen 0.0.0.0:8080 --ingest ingest-1:8000,ingest-2:8000 --query query-1:8000`;
 
-const GATEWAY_FLAGS = [
+export const GATEWAY_FLAGS = [
   ...CLIENT_FLAGS,
   flag('--listen <address>', 'host:port to listen on', { default: '127.0.0.1:8080' }),
   nodesFlag('--ingest <urls>', 'ingest nodes, separated by commas; may be repeated'),
@@ -85,6 +94,7 @@ const GATEWAY_FLAGS = [
     0,
     10 * MINUTE_MS,
   ),
+  CHECK_SETTINGS,
 ];
 type GatewayFlags = FlagValues<typeof GATEWAY_FLAGS>;
 
@@ -94,13 +104,25 @@ export const gatewayCommand = localCommand({
   effect: 'serves',
   flags: GATEWAY_FLAGS,
   help: clientHelp(HELP),
-  run: (io, flags, _argument, command) => {
+  run: async (io, flags, _argument, command) => {
+    if (flags.dryRun) {
+      await checkGateway(io, flags);
+      printAnswer(io, flags, { valid: true }, () => SETTINGS_VALID);
+      return EXIT_STATUS.OK;
+    }
     const isChosen = (name: keyof GatewayFlags): boolean => command.getOptionValueSource(name) !== 'default';
     return acrossRestores(io, flags, isChosen).catch((error: unknown) =>
       reportError(io, error, flags.output),
     );
   },
 });
+
+/** Throws INVALID_ARGUMENT as a start would. */
+export async function checkGateway(io: CliIo, flags: GatewayFlags): Promise<void> {
+  await gateway(io, { ...flags, dryRun: true }, () => false, { opensAtOnce: false });
+  const { requireOwnHost } = await import('../../parseable/run/ports.js');
+  await requireOwnHost('--listen', flags.listen);
+}
 
 type IsChosen = (name: keyof GatewayFlags) => boolean;
 
@@ -163,6 +185,7 @@ async function gateway(
       },
       log,
     );
+    if (flags.dryRun) return EXIT_STATUS.OK;
     const onListening = (port: number): void =>
       log('info', { listen: flags.listen, port }, 'gateway is listening');
     const view = gatewayView(() => made.status());

@@ -1,11 +1,13 @@
 /** `sexton parseable run`: a member, the helper and the gateway beside one Parseable, from Parseable's own settings. */
 import { resolve } from 'node:path';
-import { InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { SextonClientOptions } from '../../client/index.js';
 import type { Store } from '../../parseable/run/first-start.js';
+import type { RunSettings } from '../../parseable/run/run.js';
 import type { FoundStore } from '../../parseable/run/settings.js';
 import { systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -20,7 +22,15 @@ import { hostPort } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { parseMembers } from '../serve/flags.js';
 import { renderFields } from '../terminal/table.js';
-import { CA_FILE, nodesFlag, readCertificates, SAME_STORE } from './common.js';
+import { checkParts } from './check-parts.js';
+import {
+  CA_FILE,
+  CHECK_SETTINGS,
+  nodesFlag,
+  readCertificates,
+  SAME_STORE,
+  SETTINGS_VALID,
+} from './common.js';
 
 const HELP = `
 Runs a member, the helper and the gateway, and restarts a part that ends. The store, the login and the address come from
@@ -84,6 +94,7 @@ const RUN_FLAGS = [
     parse: (text) => (text === 'off' ? text : fixedPort(text)),
     default: '127.0.0.1:7411',
   }),
+  CHECK_SETTINGS,
 ];
 type RunFlags = FlagValues<typeof RUN_FLAGS>;
 
@@ -93,11 +104,11 @@ export const runCommand = localCommand({
   effect: 'serves',
   flags: RUN_FLAGS,
   help: HELP,
-  run: (io, flags, _argument, command) =>
-    run(io, flags, command.getOptionValueSource('dataDir') === 'default'),
+  run: (io, flags, _argument, command) => run(io, flags, command),
 });
 
-async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Promise<number> {
+async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number> {
+  const isDirectoryDefault = command.getOptionValueSource('dataDir') === 'default';
   // Loaded here, so that help and other commands load neither the client nor the stores.
   const [
     { SextonClient },
@@ -164,35 +175,38 @@ async function run(io: CliIo, flags: RunFlags, isDirectoryDefault: boolean): Pro
   const warn = (text: string): void => io.stderr(lines(`warning: ${text}`));
   const aboutOidc = oidcWarning(env, deployment, gateway);
   if (aboutOidc !== undefined) warn(aboutOidc);
-  return runBesideParseable(
-    {
-      deployment,
-      store,
-      directory,
-      backupDirectory: backups === 'off' || backups.includes('://') ? undefined : localPath(backups),
-      isDirectoryDefault,
-      clusterId: flags.clusterId,
-      member: { id: memberId, address: own },
-      otherMembers: members.filter(({ id }) => id !== memberId),
-      listeners: {
-        '--listen': flags.listen ?? own,
-        '--http-listen': flags.httpListen,
-        '--gateway-listen': flags.gatewayListen,
-      },
-      ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
-      env,
-      defaultGracePeriodMs: configuredGraceMs(env),
-      hasLogFiles: io.isTerminal,
+  const settings: RunSettings = {
+    deployment,
+    store,
+    directory,
+    backupDirectory: backups === 'off' || backups.includes('://') ? undefined : localPath(backups),
+    isDirectoryDefault,
+    clusterId: flags.clusterId,
+    member: { id: memberId, address: own },
+    otherMembers: members.filter(({ id }) => id !== memberId),
+    listeners: {
+      '--listen': flags.listen ?? own,
+      '--http-listen': flags.httpListen,
+      '--gateway-listen': flags.gatewayListen,
     },
-    {
-      openClient: () => new SextonClient(clientOptionsOf(endpoints, env)),
-      say: (text) => io.stdout(lines(text)),
-      warn,
-      onStarted: (isReady) =>
-        io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
-      stop: io.interrupt,
-    },
-  );
+    ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
+    env,
+    defaultGracePeriodMs: configuredGraceMs(env),
+    hasLogFiles: io.isTerminal,
+  };
+  if (flags.dryRun) {
+    for (const warning of await checkParts(io, command, settings)) warn(warning);
+    io.stdout(SETTINGS_VALID);
+    return EXIT_STATUS.OK;
+  }
+  return runBesideParseable(settings, {
+    openClient: () => new SextonClient(clientOptionsOf(endpoints, env)),
+    say: (text) => io.stdout(lines(text)),
+    warn,
+    onStarted: (isReady) =>
+      io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
+    stop: io.interrupt,
+  });
 }
 
 function configuredGraceMs({ SEXTON_DEFAULT_GRACE_PERIOD: text }: NodeJS.ProcessEnv): number | undefined {

@@ -34,6 +34,11 @@ export async function requireFree(flag: string, address: string): Promise<void> 
   );
 }
 
+/** Like {@link requireFree}, but leaves the port alone, because the running service has it. */
+export function requireOwnHost(flag: string, address: string): Promise<void> {
+  return requireFree(flag, address.replace(/:\d+$/, ':0'));
+}
+
 export async function awaitFree(address: string, signal: AbortSignal): Promise<void> {
   while ((await listenError(address)) !== undefined) await delay(systemClock, SECOND_MS, signal);
 }

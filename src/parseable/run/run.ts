@@ -228,7 +228,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   return supervisor.status;
 }
 
-function folderInStore({ store, directory, backupDirectory }: RunSettings): SextonError | undefined {
+export function folderInStore({ store, directory, backupDirectory }: RunSettings): SextonError | undefined {
   const folders = { '--data-dir': directory, '--backup-to': backupDirectory };
   for (const [flag, path] of Object.entries(folders)) {
     if (path === undefined || store.directory === undefined || !isInStore(path, store.directory)) continue;

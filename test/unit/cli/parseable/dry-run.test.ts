@@ -1,0 +1,77 @@
+/** --dry-run of the services beside Parseable. Every address is taken, as it is while they run. */
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { type CliRun, run } from '../run.js';
+
+const root = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));
+const missing = join(root, 'missing');
+let connections = 0;
+const servers = [0, 1, 2].map(() =>
+  createServer((socket) => {
+    connections++;
+    socket.destroy();
+  }).listen(0, '127.0.0.1'),
+);
+await Promise.all(servers.map((server) => once(server, 'listening')));
+const [node, member, gateway] = servers.map(
+  (server) => `127.0.0.1:${(server.address() as AddressInfo).port}`,
+);
+afterAll(() => {
+  for (const server of servers) server.close();
+  rmSync(root, { recursive: true });
+});
+
+const SETTINGS = {
+  run: {
+    P_ADDR: node,
+    P_FS_DIR: join(root, 'store'),
+    SEXTON_DATA_DIR: join(root, 'data'),
+    SEXTON_LISTEN: member,
+    SEXTON_GATEWAY_LISTEN: gateway,
+  },
+  gateway: { SEXTON_NODE: node, SEXTON_ENDPOINTS: member, SEXTON_LISTEN: gateway },
+};
+
+function dryRun(
+  command: keyof typeof SETTINGS,
+  env: NodeJS.ProcessEnv,
+  flags = ['--dry-run'],
+): Promise<CliRun> {
+  return run(['parseable', command, ...flags], { env: { ...SETTINGS[command], ...env } });
+}
+
+it.each(['run', 'gateway'] as const)(
+  '%s accepts good settings, and neither writes nor connects',
+  async (command) => {
+    for (const { status, stdout, stderr } of [
+      await dryRun(command, {}),
+      await dryRun(command, { SEXTON_DRY_RUN: '1' }, []),
+    ]) {
+      expect([status, stdout], stderr).toEqual([0, expect.stringContaining('The settings are valid')]);
+      expect(stderr.includes('has no catalog')).toBe(command === 'run');
+    }
+    expect([readdirSync(root), connections]).toEqual([[], 0]);
+  },
+);
+
+it.each([
+  ['gateway', '--ca-file', { SEXTON_CA_FILE: missing }],
+  ['gateway', 'to itself', { SEXTON_LISTEN: node }],
+  ['run', 'SEXTON_GRACE_PERIOD', { SEXTON_GRACE_PERIOD: '1month' }],
+  ['run', 'SEXTON_UPLOAD_DEADLINE', { SEXTON_UPLOAD_DEADLINE: 'soon' }],
+  ['run', 'SEXTON_SCAN_EVERY', { SEXTON_SCAN_EVERY: 'daily' }],
+  ['run', 'cannot be read', { SEXTON_TOKEN_FILE: missing }],
+  ['run', '--credentials-file', { SEXTON_CREDENTIALS_FILE: missing }],
+  ['run', '--cluster-secret-file', { SEXTON_CLUSTER_SECRET_FILE: missing }],
+  ['run', '--insecure', { SEXTON_HTTP_LISTEN: '0.0.0.0:7411' }],
+  ['run', '--backup-to', { SEXTON_BACKUP_TO: 'ftp://backups' }],
+  ['run', 'both P_S3_BUCKET and P_FS_DIR', { P_S3_BUCKET: 'logs' }],
+  ['run', "inside Parseable's store", { P_FS_DIR: root }],
+] as const)('%s refuses a bad setting: %s', async (command, cause, env) => {
+  const { status, stdout, stderr } = await dryRun(command, env);
+  expect([status, stdout, stderr]).toEqual([3, '', expect.stringContaining(cause)]);
+});
