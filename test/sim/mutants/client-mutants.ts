@@ -54,4 +54,12 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: MISTAKES.localRead,
     withinSeeds: 1_000,
   },
+  {
+    name: 'simple-writer-omits-for-writer',
+    about:
+      'During a recovery, a writer discards the data of a lost stream (proto/INGEST_CLIENT.md, rule 16).',
+    edits: MISTAKES.noForWriter,
+    withinSeeds: 100,
+    inRecoveries: true,
+  },
 ];

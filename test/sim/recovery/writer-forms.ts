@@ -2,11 +2,14 @@
 import type { Principal } from '../../../src/access/roles.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { type Clock, delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
+import { SimpleSession } from '../../support/simple-session.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { Uploader } from '../object-store.js';
 import type { Prng } from '../prng.js';
+import { withLateReads } from '../simple-writer.js';
 import { uuid } from '../workload.js';
 
 export interface SpooledFile {
@@ -41,6 +44,7 @@ interface WriterForm {
 export const WRITER_FORMS: readonly WriterForm[] = [
   { host: 'session-writer', run: writeUnderSession },
   { host: 'role-writer', principal: { name: 'shipper', role: 'ingest' }, run: writeByRole },
+  { host: 'simple-writer', run: writeWithoutWatch },
 ];
 
 const BODY = Uint8Array.of(1, 2, 3);
@@ -74,6 +78,26 @@ async function writeUnderSession(process: WriterProcess): Promise<never> {
   for (;;) {
     await runSession().catch((error: unknown) => noteFailure(process, 'no session', error));
     await delay(process.clock, 1_000);
+  }
+}
+
+/** The simple form of proto/INGEST_CLIENT.md. */
+async function writeWithoutWatch(process: WriterProcess): Promise<never> {
+  const { host, clock, random, uploader, spool } = process;
+  const times = { ttl: wireDuration(TTL_MS), uploadDeadline: wireDuration(UPLOAD_MS) };
+  for (;;) {
+    const session = new SimpleSession({ ...process, transport: withLateReads(process, random) });
+    const request = { nodeId: host, requestId: uuid(random), ...times };
+    while (!session.isOver && !(await session.open(request))) await delay(clock, 1_000);
+    while (!session.isOver) {
+      await tryOneFile(process, async (file) => {
+        const fate = await session.upload(file.streamName, ({ stream, signal, expiresInMs }) =>
+          uploader.put(stream.prefix + file.fileName, BODY, { signal, expiresInMs: expiresInMs() }),
+        );
+        if (fate === 'stored') spool.stored(file);
+        if (fate === 'discard') spool.discard(file);
+      });
+    }
   }
 }
 
