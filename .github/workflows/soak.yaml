@@ -19,6 +19,7 @@ jobs:
       - run: npm ci --no-audit --no-fund
       # Each night has seeds of its own. A failure prints the seed and the command that repeats it.
       - run: npm run sim -- --seeds 20000 --from $((GITHUB_RUN_NUMBER * 20000)) --keep-going
+      - run: npm run sim -- --disks --seeds 600 --from $((GITHUB_RUN_NUMBER * 600)) --keep-going
       - run: npm run sim -- --mutants
   properties:
     runs-on: ubuntu-latest

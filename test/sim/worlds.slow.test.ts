@@ -21,6 +21,7 @@ it.each([
   [20, "Parseable's gateway", { gateway: true }],
   [20, 'parts that are away', { absences: true }],
   [10, 'an outdated catalog', { recovery: true }],
+  [12, 'disks that are slow or hang', { disks: true }],
   [11, 'a story about the last look', { scenes: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');

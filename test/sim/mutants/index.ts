@@ -2,6 +2,7 @@
 import { AGREEMENT_MUTANTS } from './agreement-mutants.js';
 import { CATALOG_MUTANTS } from './catalog-mutants.js';
 import { CLIENT_MUTANTS } from './client-mutants.js';
+import { DISK_MUTANTS } from './disk-mutants.js';
 import { GATE_MUTANTS } from './gate-mutants.js';
 import { GATEWAY_MUTANTS } from './gateway-mutants.js';
 import { GUARD_MUTANTS } from './guard-mutants.js';
@@ -19,6 +20,7 @@ import { STORAGE_MUTANTS } from './storage-mutants.js';
 export const MUTANTS: readonly Mutant[] = [
   ...RAFT_MUTANTS,
   ...NODE_MUTANTS,
+  ...DISK_MUTANTS,
   ...STORAGE_MUTANTS,
   ...CATALOG_MUTANTS,
   ...GUARD_MUTANTS,

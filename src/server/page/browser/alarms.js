@@ -82,10 +82,6 @@ function detailsOf({ kind, memberId, message }) {
     case 'NO_LEADER':
       // The leader may be at work on the other side of a broken link.
       return `${message.replace(/^no leader is known: /, '')}. While the cluster has no leader, no stream is created, deleted or purged`;
-    case 'NO_FAULT_TOLERANCE':
-      return message.includes('too few members')
-        ? message
-        : 'One more failure stops all creates, deletes and purges';
     case 'DISK_NEARLY_FULL':
       return `On member ${memberId}, ${message}`;
     case 'STREAMS_DAMAGED':
