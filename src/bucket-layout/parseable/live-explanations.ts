@@ -29,7 +29,7 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
   CONFLICTING_SCHEMAS: () => ({
     effect:
-      'Queries of the stream fail, and no node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
+      'Queries of the stream fail or return no rows. No node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
     cause: 'Two ingest nodes received a new field with different types.',
     remedy: `Make the clients send one type, and stop all nodes of Parseable. Download each .stream/*.schema of the stream as old.json, keep that copy, and replace the object with the output of: jq -c '(.fields[] | select(.name == "COLUMN")).data_type = "Utf8"' old.json. Then start the nodes. Queries return the values of that column as text.`,
   }),
