@@ -1,5 +1,6 @@
 /** Compares what the nodes of a deployment say about themselves and each other. Pure: `examine.ts` asks the nodes. */
 import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../client/index.js';
+import type { AlarmKind } from '../../node/api/alarm.js';
 import { describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
 import { adviceFor, withNodeAlarms } from '../cluster/alarm-advice.js';
@@ -36,6 +37,19 @@ const REFUSALS: ReadonlySet<Reason> = new Set([
   'PERMISSION_DENIED',
   'CREDENTIALS_EXPIRED',
 ]);
+
+/** Scripts rely on the exit statuses and the JSON of version 0.6.0, which rated these conditions differently. */
+const RELEASED_SEVERITIES: ReadonlyMap<string, 'error' | 'warning'> = new Map<AlarmKind, 'error' | 'warning'>(
+  [
+    ['GRACE_PERIOD_SHORT', 'warning'],
+    ['EVENTS_REFUSED', 'warning'],
+    ['GATEWAY_GONE', 'warning'],
+    ['MEMBER_UNREACHABLE', 'error'],
+    ['FILE_REFUSED', 'error'],
+    ['ACCESS_LOG_FAILED', 'error'],
+    ['PURGE_BLOCKED', 'error'],
+  ],
+);
 
 const STATUS = 'sexton status';
 const HEALTH = 'sexton health';
@@ -226,7 +240,10 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
   return worstFirst(alarms).map((alarm) => {
     // No alarm is a mere notice: scripts rely on an exit status other than 0.
     const finding = describeAlarm(alarm.kind).severity === 'critical' ? error : warning;
-    return finding(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm));
+    return {
+      ...finding(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm)),
+      releasedSeverity: RELEASED_SEVERITIES.get(alarm.kind),
+    };
   });
 }
 

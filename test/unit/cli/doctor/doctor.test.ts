@@ -30,8 +30,8 @@ const wrong = (findings: readonly Finding[]): string[] =>
     .filter(({ severity }) => severity !== 'ok')
     .map(({ severity, message }) => `${severity}: ${message}`);
 
-/** One node that leads a cluster of its own, and a bucket. */
-async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]): Promise<CliRun> {
+/** One node that leads a cluster of its own. Returns its address. */
+async function startLeader(alarms: readonly object[] = []): Promise<string> {
   const node = await ScriptedNode.start();
   ended.push(() => node.stop());
   const member = { memberId: 1, address: node.address, role: 'MEMBER_ROLE_VOTER' };
@@ -45,11 +45,33 @@ async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]):
       version: packageVersion(),
       members: [member],
     }))
-    .on('GetLeaderStatus', () => ({ clusterId: 'logs', leader: member, term: 3, members: [{ member }] }))
+    .on('GetLeaderStatus', () => ({
+      clusterId: 'logs',
+      leader: member,
+      term: 3,
+      members: [{ member }],
+      alarms,
+    }))
     .on('GetPolicy', () => ({ policy: { etag: 'a' } }))
     .on('ListStreams', () => ({}));
-  return run(['doctor', `--endpoints=${node.address}`, `--object-store=${url}`, ...flags], { env });
+  return node.address;
 }
+
+async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]): Promise<CliRun> {
+  return run(['doctor', `--endpoints=${await startLeader()}`, `--object-store=${url}`, ...flags], { env });
+}
+
+it.each([
+  ['GATEWAY_GONE', 'ERROR', 1, 'warning'],
+  ['PURGE_BLOCKED', 'WARNING', 2, 'error'],
+  ['TIME_UNKNOWN', 'ERROR', 2, 'error'],
+  ['INSECURE', 'WARNING', 1, 'warning'],
+])('%s is shown as %s, and keeps its released exit status and JSON', async (kind, label, status, worst) => {
+  const args = ['doctor', `--endpoints=${await startLeader([{ kind: `ALARM_KIND_${kind}` }])}`];
+  const text = await run(args);
+  expect([text.status, text.stdout]).toEqual([status, expect.stringMatching(`${label} +${kind}`)]);
+  expect(JSON.parse((await run([...args, '--output=json'])).stdout)).toMatchObject({ worst });
+});
 
 describe('a bucket', () => {
   async function endpoint(): Promise<S3Endpoint> {
