@@ -24,7 +24,10 @@ export async function checkNodes(pools: Pools, deps: NodeCheckDeps, signal: Abor
   const loops = [...new Set([pools.ingest, pools.query])].flatMap(({ upstreams }) =>
     upstreams.map(async (upstream) => {
       while (!signal.aborted) {
-        await check(upstream, deps, signal);
+        // A served request is a recent answer too. A check then helps only to move requests away from a node that shuts down.
+        const isServing =
+          !upstream.isDown && upstream.hasServedSince(deps.clock.monotonicMs() - CHECK_EVERY_MS);
+        if (upstreams.length > 1 || !isServing) await check(upstream, deps, signal);
         await sleep(deps.clock, CHECK_EVERY_MS, signal);
       }
     }),

@@ -81,6 +81,10 @@ export class Upstream {
     return this.#hasAnswered;
   }
 
+  hasServedSince(sinceMs: number): boolean {
+    return this.#servedAtMs > sinceMs;
+  }
+
   /** Why the node has been down for several checks in a row. Undefined: it has not, or it is only slow and still serves requests. */
   outage(nowMs: number): string | undefined {
     const { sinceMs, problem } = this.#outage;

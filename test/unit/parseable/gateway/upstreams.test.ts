@@ -113,10 +113,10 @@ describe('an outage', () => {
 
 describe('the liveness checks', () => {
   it.each<Fault>([{ kind: 'status', status: 502 }, { kind: 'hang' }, { kind: 'reset-after-effect' }])(
-    'decide the readiness beside a single idle node with the fault $kind',
+    'decide the readiness beside a single node with the fault $kind',
     async (fault) => {
       const node = await fakeNode();
-      const { pool } = poolOf(node.url);
+      const { pool, a } = poolOf(node.url);
       const clock = new VirtualClock();
       const ending = new AbortController();
       const after = async (waitMs: number) => {
@@ -131,7 +131,10 @@ describe('the liveness checks', () => {
         return checking;
       });
       expect(await after(100)).toBeUndefined();
+      a.requestPassed(clock.monotonicMs(), clock.monotonicMs());
       node.aboutFault = fault;
+      await clock.advance(1_000);
+      expect(node.calls()).toHaveLength(1);
       expect(await after(6_000)).toBe(NO_INGEST_NODE);
       node.aboutFault = NONE;
       expect(await after(3_000)).toBeUndefined();
