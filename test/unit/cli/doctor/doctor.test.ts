@@ -164,7 +164,7 @@ describe('a deployment', () => {
     );
 
   it('advises a transfer first if a node cannot follow a leader that is being moved', () => {
-    const moved = [{ ...members[0], address: 'new:1' }, members[1]] as NodeStatus['members'];
+    const moved = [{ ...members[0], address: 'new:1' }, members[1]] as unknown as NodeStatus['members'];
     const firstProblem = (reachable: boolean): Finding | undefined => {
       const progress = [1, 2, 3].map((memberId) => ({
         member: { memberId, role: 'VOTER' },

@@ -1,0 +1,71 @@
+/**
+ * `npm run test:runbooks -- [--seed N] [--only NAME,...] [--previous DIRECTORY]`: see "Runbooks" in docs/internals/testing.md.
+ * This file prepares the run, and starts it in namespaces of its own, which end all its processes and mounts with it.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { assertDefined } from '../../../src/shared/assert.js';
+import { buildRelease, isInHistory, REPOSITORY } from '../../released/build.js';
+import { RELEASES } from '../../released/releases.js';
+import type { RunOptions } from './run.js';
+
+const TOOLS = ['bash', 'chroot', 'curl', 'ip', 'nsenter', 'openssl', 'setpriv', 'unshare', 'useradd'];
+const NAMESPACES = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc'];
+const RELEASE = assertDefined(RELEASES.at(-1), 'the last release');
+
+const { values: flags } = parseArgs({
+  options: { seed: { type: 'string', default: '1' }, only: { type: 'string' }, previous: { type: 'string' } },
+});
+if (!/^\d{1,9}$/.test(flags.seed)) throw new Error('--seed must be a whole number of at most nine digits');
+
+function whatIsMissing(): string | undefined {
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'root on Linux';
+  const tools = TOOLS.filter((tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0);
+  if (tools.length > 0) return tools.join(', ');
+  const probe = 'ip link add type bridge && ip link add type veth';
+  if (spawnSync('unshare', [...NAMESPACES, 'sh', '-c', probe]).status !== 0)
+    return 'namespaces with virtual links';
+  return flags.previous !== undefined || isInHistory(RELEASE) ? undefined : 'the git history';
+}
+
+async function runInNamespaces(): Promise<boolean> {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'sexton-runbooks-')));
+  const builds = join(directory, 'builds');
+  mkdirSync(builds);
+  const current = realpathSync(REPOSITORY);
+  const previous = realpathSync(flags.previous ?? (await buildRelease(RELEASE, builds)));
+  const options: RunOptions = {
+    seed: Number(flags.seed),
+    only: flags.only?.split(','),
+    directory,
+    programs: { current, previous, builds },
+  };
+  const run = [
+    process.execPath,
+    '--import=tsx',
+    join(import.meta.dirname, 'run.ts'),
+    JSON.stringify(options),
+  ];
+  // The shell stays as the first process, because it reaps orphans.
+  const { status } = spawnSync('unshare', [...NAMESPACES, 'bash', '-c', '"$@"; exit', 'init', ...run], {
+    stdio: 'inherit',
+  });
+  if (status === 0) rmSync(directory, { recursive: true });
+  else
+    process.stderr.write(
+      `\nFAILED with --seed ${flags.seed}. The machines and the transcript are in ${directory}\n`,
+    );
+  return status === 0;
+}
+
+const missing = whatIsMissing();
+if (missing === undefined) {
+  process.exitCode = (await runInNamespaces()) ? 0 : 1;
+} else {
+  process.stderr.write(`\nSKIPPED, NOTHING WAS TESTED: the runbooks need ${missing}.\n\n`);
+  // Nobody reads the output of a workflow that has passed.
+  process.exitCode = process.env['CI'] === undefined ? 0 : 1;
+}

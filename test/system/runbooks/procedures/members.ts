@@ -1,0 +1,96 @@
+/** The procedures of docs/operating/members.md. */
+import assert from 'node:assert/strict';
+import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
+import { EXAMPLE_MEMBERS, listed } from '../cluster.js';
+import { eventually } from '../eventually.js';
+import { adapt, section, steps } from '../page.js';
+import { LOSE_DISK, onEach, REVERT_TO_SNAPSHOT, type Stage, takeSnapshots } from './stage.js';
+
+const PAGE = 'docs/operating/members.md';
+const ADD = steps(section(PAGE, 'Add and remove members'), 'add', 'start', 'promote', 'remove', 'stop');
+const REPLACE = steps(section(PAGE, 'Replace a member\n'), 'remove', 'add', 'start', 'promote');
+const MOVE = steps(section(PAGE, 'Change an address'), 'transfer', 'restart', 'move', 'repeat', 'clients');
+const FIRST_TWO = '1=sexton-1:7401,2=sexton-2:7401';
+
+function printedId(output: string): number {
+  const id = /^member (\d+) is a learner/.exec(output)?.[1];
+  assert(id !== undefined, output);
+  return Number(id);
+}
+
+export async function addAndRemove({ cluster, workload, cast }: Stage): Promise<void> {
+  const { desk } = cluster;
+  const retired = cast[2];
+  const machine = await cluster.addMachine();
+  const id = printedId(await desk.run(adapt(ADD.add, { 'sexton-4': machine.host })));
+  await machine.run(
+    adapt(ADD.start, {
+      'ID=4': `ID=${id}`,
+      [EXAMPLE_MEMBERS]: listed(...cast),
+      '4=sexton-4:7401': listed({ id, machine }),
+    }),
+  );
+  await desk.run(adapt(ADD.promote, { 4: String(id) }));
+  await desk.run(adapt(ADD.remove, { 3: String(retired.id) }));
+  await retired.machine.run(ADD.stop);
+  Object.assign(retired, { id, machine });
+  await workload.connect();
+}
+
+export async function replaceLostDisk(stage: Stage): Promise<void> {
+  await stage.cast[2].machine.run(LOSE_DISK);
+  await replace(stage, EXIT_STATUS.MEMBER_WIPED);
+}
+
+export async function replaceRevertedDisk(stage: Stage): Promise<void> {
+  const [one, , { machine }] = stage.cast;
+  // The leader remembers what a follower has acknowledged.
+  await stage.cluster.desk.run(`sexton leader transfer --to ${one.id}`);
+  await takeSnapshots([machine]);
+  await stage.workload.create('busy');
+  await machine.run(REVERT_TO_SNAPSHOT);
+  await replace(stage, EXIT_STATUS.DISK_SET_BACK);
+}
+
+async function replace({ cluster: { desk }, cast: [one, two, lost] }: Stage, refusal: number): Promise<void> {
+  const { machine } = lost;
+  await machine.run('systemctl start sexton');
+  await eventually(() => assert.equal(Number(machine.read('/run/sexton.status')), refusal));
+  await desk.run(adapt(REPLACE.remove, { 3: String(lost.id) }));
+  lost.id = printedId(await desk.run(adapt(REPLACE.add, { 'sexton-3': machine.host })));
+  await machine.run(
+    adapt(REPLACE.start, {
+      'ID=4': `ID=${lost.id}`,
+      [FIRST_TWO]: listed(one, two),
+      '4=sexton-3:7401': listed(lost),
+    }),
+  );
+  await desk.run(adapt(REPLACE.promote, { 4: String(lost.id) }));
+}
+
+export async function moveOne({ cluster, workload, cast: [one, two, moved] }: Stage): Promise<void> {
+  const host = cluster.site.newHost();
+  const restart = adapt(MOVE.restart, { [FIRST_TWO]: listed(one, two), '3=sexton-4': `${moved.id}=${host}` });
+  await cluster.desk.run(adapt(MOVE.transfer, { 1: String(one.id) }));
+  await two.machine.run(restart);
+  await cluster.ready(two.machine);
+  await moved.machine.run('systemctl stop sexton');
+  // The page promises a majority throughout.
+  await workload.create('idle');
+  await cluster.site.move(moved.machine, host);
+  await cluster.certify(moved.machine);
+  await moved.machine.run(restart);
+  await one.machine.run(restart);
+  await cluster.ready(one.machine);
+  await workload.connect();
+}
+
+export async function moveAll({ cluster, workload, cast }: Stage): Promise<void> {
+  await onEach(cluster.machines, 'systemctl stop sexton');
+  for (const { machine } of cast) {
+    await cluster.site.move(machine, cluster.site.newHost());
+    await cluster.certify(machine);
+  }
+  await onEach(cluster.machines, adapt(MOVE.restart, { [`${FIRST_TWO},3=sexton-4:7401`]: listed(...cast) }));
+  await workload.connect();
+}

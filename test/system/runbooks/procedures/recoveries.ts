@@ -1,0 +1,167 @@
+/** Accidents that lose history, each followed by the runbook of docs/operating/backup.md. */
+import assert from 'node:assert/strict';
+import type { Cluster } from '../cluster.js';
+import { eventually } from '../eventually.js';
+import {
+  admitWriters,
+  adoptLost,
+  backupInAlarm,
+  fetchFromMember,
+  fetchScheduled,
+  field,
+  finish,
+  newestBackup,
+  refusedFinish,
+  repeatLost,
+  restoreChosen,
+  stopAndSave,
+  stopEmpty,
+} from './recovery-steps.js';
+import { LOSE_DISK, onEach, REVERT_TO_SNAPSHOT, type Stage, takeSnapshots } from './stage.js';
+
+/** Ends during the recovery, so that an outdated catalog finds the purge due. */
+const SHORT_GRACE = '25s';
+/** Outlasts the wait for a scheduled backup. */
+const LONG_GRACE = '90s';
+
+interface Change {
+  readonly name: string;
+  readonly revision: number;
+}
+
+async function deleteByMistake({ cluster, workload }: Stage, grace: string): Promise<Change> {
+  const name = await workload.create('idle');
+  const output = await cluster.desk.run(`sexton stream delete ${name} --grace-period ${grace} -o json`);
+  return JSON.parse(output) as Change;
+}
+
+/** The changes that an accident can lose: an undelete, a new stream and a hold. */
+async function rescue({ cluster: { desk }, workload }: Stage, { name }: Change): Promise<Change> {
+  await desk.run(`sexton stream undelete ${name}`);
+  await workload.create('busy');
+  return JSON.parse(await desk.run(`sexton stream hold ${name} --reason evidence -o json`)) as Change;
+}
+
+async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<void> {
+  let checked = '';
+  await eventually(async () => {
+    const name = await newestBackup(cluster);
+    assert.notEqual(name, checked, `no backup has revision ${revision}`);
+    const description = await fetchScheduled(cluster, name);
+    checked = name;
+    assert(Number(field(description, 'revision').replaceAll(',', '')) >= revision, description);
+  });
+}
+
+async function stepsThreeToSix(stage: Stage, rescued: Change): Promise<void> {
+  await adoptLost(stage.cluster);
+  await admitWriters(stage.cluster);
+  await repeatLost(stage, rescued.name);
+  await finish(stage.cluster);
+}
+
+/** The chosen backup had the changes, so nothing needs to be repeated. */
+async function expectRescued(cluster: Cluster, { name }: Change): Promise<void> {
+  const stream = (await cluster.activeStreams()).find((each) => each.name === name);
+  assert(stream?.hold !== undefined, `the restored catalog lacks the undelete or the hold of ${name}`);
+}
+
+async function loseAllDisks(stage: Stage): Promise<Change> {
+  const mistake = await deleteByMistake(stage, LONG_GRACE);
+  await awaitBackupOf(stage.cluster, mistake);
+  const rescued = await rescue(stage, mistake);
+  await onEach(stage.cluster.machines, LOSE_DISK);
+  return rescued;
+}
+
+export async function restoreInPlace(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const rescued = await loseAllDisks(stage);
+  await Promise.all(cluster.machines.map(stopEmpty));
+  await fetchScheduled(cluster, await newestBackup(cluster));
+  await restoreChosen(stage);
+  await stepsThreeToSix(stage, rescued);
+}
+
+export async function restoreOnNewMachines(stage: Stage): Promise<void> {
+  const { cluster, workload } = stage;
+  const rescued = await loseAllDisks(stage);
+  for (const member of cluster.members) member.machine = await cluster.addMachine();
+  await fetchScheduled(cluster, await newestBackup(cluster));
+  await restoreChosen(stage);
+  await workload.connect();
+  await stepsThreeToSix(stage, rescued);
+}
+
+/** Only the third member keeps its disk. Does step 1, and returns whether that member has the latest `last change`. */
+async function loseTwoDisks({ cluster, cast: [one, two, survivor] }: Stage): Promise<boolean> {
+  const lost = [one.machine, two.machine];
+  await onEach(lost, LOSE_DISK);
+  const [own] = await Promise.all([stopAndSave(survivor.machine), ...lost.map(stopEmpty)]);
+  const scheduled = await fetchScheduled(cluster, await newestBackup(cluster));
+  return field(own, 'last change') >= field(scheduled, 'last change');
+}
+
+export async function lostMajority(stage: Stage): Promise<void> {
+  const { cluster, cast } = stage;
+  const rescued = await rescue(stage, await deleteByMistake(stage, SHORT_GRACE));
+  if (await loseTwoDisks(stage)) await fetchFromMember(cluster, cast[2].machine);
+  await restoreChosen(stage);
+  await stepsThreeToSix(stage, rescued);
+}
+
+/** The survivor has missed the rescue. A hasty operator restores it anyway, resumes at once, and only then heeds the alarm. */
+export async function staleSurvivor(stage: Stage): Promise<void> {
+  const { cluster, cast } = stage;
+  const oldName = cluster.setting('SEXTON_CLUSTER_ID');
+  const mistake = await deleteByMistake(stage, SHORT_GRACE);
+  await cast[2].machine.run('systemctl stop sexton');
+  const rescued = await rescue(stage, mistake);
+  await awaitBackupOf(cluster, rescued);
+  assert(!(await loseTwoDisks(stage)), 'the page would choose the stale survivor');
+  await fetchFromMember(cluster, cast[2].machine);
+  await restoreChosen(stage);
+  await admitWriters(cluster);
+  await refusedFinish(cluster);
+  await restoreNamedBackup(stage, rescued, oldName);
+}
+
+async function restoreNamedBackup(stage: Stage, rescued: Change, oldName?: string): Promise<void> {
+  const { cluster } = stage;
+  const named = await backupInAlarm(cluster);
+  await Promise.all(cluster.machines.map(stopAndSave));
+  await fetchScheduled(cluster, named);
+  await restoreChosen(stage, oldName);
+  await expectRescued(cluster, rescued);
+  await stepsThreeToSix(stage, rescued);
+}
+
+async function rollBackAllDisks(stage: Stage): Promise<Change> {
+  const { cluster } = stage;
+  const mistake = await deleteByMistake(stage, SHORT_GRACE);
+  await takeSnapshots(cluster.machines);
+  const rescued = await rescue(stage, mistake);
+  await awaitBackupOf(cluster, rescued);
+  await onEach(cluster.machines, REVERT_TO_SNAPSHOT);
+  await onEach(cluster.machines, 'systemctl start sexton');
+  await cluster.ready(...cluster.machines);
+  return rescued;
+}
+
+export async function rollbackAndRestore(stage: Stage): Promise<void> {
+  await restoreNamedBackup(stage, await rollBackAllDisks(stage));
+}
+
+export async function rollbackAndContinue(stage: Stage): Promise<void> {
+  const { cluster, workload } = stage;
+  const { name } = await rollBackAllDisks(stage);
+  await backupInAlarm(cluster);
+  await adoptLost(cluster);
+  await admitWriters(cluster);
+  // Once a later delete is purged, only the unfinished recovery protects the rescued stream.
+  const later = await workload.create('idle');
+  await workload.deleteForGood(later);
+  await workload.awaitPurges([later]);
+  assert.match(await repeatLost(stage, name), new RegExp(`Undelete.*"${name}"`));
+  await finish(cluster, await refusedFinish(cluster));
+}

@@ -1,0 +1,45 @@
+/** The procedures of docs/operating/upgrade.md, between the last release and this checkout. */
+import assert from 'node:assert/strict';
+import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import { eventually } from '../eventually.js';
+import { adapt, blocks, inlineScript, lines, section, settingScript } from '../page.js';
+import type { Version } from '../site.js';
+import { onEach, type Stage } from './stage.js';
+
+const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
+const CHECK = lines(inlineScript(TEXT), 'cluster', 'store', 'helm');
+const ROLL = lines(blocks(TEXT, 'roll').roll, 'save', 'restart', 'health');
+
+export function upgrade(stage: Stage): Promise<void> {
+  return changeTo('current', stage);
+}
+
+export function goBack(stage: Stage): Promise<void> {
+  return changeTo('previous', stage);
+}
+
+/** An upgrade after which the feature level rises. A short window stands in for the hour. */
+export async function upgradeForGood(stage: Stage): Promise<void> {
+  const { machines, desk } = stage.cluster;
+  await onEach(machines, settingScript('SEXTON_ROLLBACK_WINDOW=1s'));
+  await upgrade(stage);
+  await eventually(async () =>
+    assert.match(await desk.run('sexton status'), new RegExp(`^feature level +${NEWEST_LEVEL}$`, 'm')),
+  );
+  await onEach(machines, "sed -i '/^SEXTON_ROLLBACK_WINDOW=/d' /etc/sexton/sexton.env");
+}
+
+async function changeTo(version: Version, { cluster, cast }: Stage): Promise<void> {
+  const { desk } = cluster;
+  await eventually(() => desk.run(CHECK.cluster));
+  cluster.version = version;
+  await cluster.replaceProgram(desk);
+  if (version === 'current')
+    await desk.run(adapt(CHECK.store, { URL: `'${cluster.setting('SEXTON_OBJECT_STORE')}'` }));
+  await desk.run(ROLL.save);
+  for (const { machine } of cast) {
+    await cluster.replaceProgram(machine);
+    await machine.run(ROLL.restart);
+    await eventually(() => desk.run(adapt(ROLL.health, { 'sexton-1': machine.host })));
+  }
+}
