@@ -46,12 +46,11 @@ initialPolicy:
 parseable:
   enabled: true
   tokenSecret: sexton-operator
-  # For deploymentMode: distributed. Parseable's Services use port 80, but its pods use 8000. List every ingest pod, and extend
-  # the list when you add one.
+  # For deploymentMode: distributed. The helper finds new pods by itself. After you have scaled down, release each pod that is gone:
+  #
+  #   sexton parseable release parseable-ingestor-2.parseable-ingestor-headless.parseable.svc.cluster.local:8000
+  discover: true
   queryNode: http://parseable-querier-service.parseable.svc
-  ingestNodes:
-    - http://parseable-ingestor-0.parseable-ingestor-headless.parseable.svc:8000
-    - http://parseable-ingestor-1.parseable-ingestor-headless.parseable.svc:8000
-    - http://parseable-ingestor-2.parseable-ingestor-headless.parseable.svc:8000
+  ingestNodes: [http://parseable-ingestor-service.parseable.svc]
   # For deploymentMode: standalone, use this instead of queryNode and ingestNodes:
   # standaloneNode: http://parseable-standalone-service.parseable.svc

@@ -37,7 +37,7 @@ import {
 import { EVENT_HISTORY_ENTRIES, EVENTS_TRIMMED_PER_ENTRY_MAX, TIME_MS_MAX } from './limits.js';
 import { requestIdViolations } from './names.js';
 import { resultOf, type ExecutionContext, type Outcome, type StreamChange } from './outcome.js';
-import { representedNodeWrites } from './purges/given-up-nodes.js';
+import { BEFORE_ALL_STREAMS, representedNodeWrites } from './purges/given-up-nodes.js';
 import { sweepTimeOf } from './purges/sweeps.js';
 import { readMeta, readSession, readStreamByIncarnation } from './queries.js';
 import {
@@ -228,7 +228,7 @@ function effectsOf(context: ExecutionContext, meta: CatalogMeta, outcome: Outcom
         result,
         meta: countSession({ ...meta, revision: index }, outcome.before, outcome.after),
         event: undefined,
-        writes: writeSession(context, outcome.before, outcome.after),
+        writes: writeSession(context, outcome),
       };
     case 'changed':
       return {
@@ -277,15 +277,14 @@ function write(
 
 function writeSession(
   { reader, index }: ExecutionContext,
-  before: SessionRecord | undefined,
-  after: SessionRecord | undefined,
+  { before, after, keepsNoData }: Extract<Outcome, { kind: 'sessionChanged' }>,
 ): readonly CatalogWrite[] {
   const session = after ?? before;
   assert(session !== undefined, 'a change is about a session');
   return [
     { key: sessionKey(session.id), value: after === undefined ? undefined : encodeSession(after) },
     ...sessionCountWrites(reader, session, Number(after !== undefined) - Number(before !== undefined)),
-    ...representedNodeWrites(reader, before, after, index),
+    ...representedNodeWrites(reader, before, after, keepsNoData ? BEFORE_ALL_STREAMS : index),
   ];
 }
 

@@ -230,7 +230,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
     version: 1,
     fields: { sessionId: varint, settled: bool, by: principal(2), operator: added(3, optional(text)) },
   },
-  expireSession: { version: 1, fields: { sessionId: varint } },
+  expireSession: { version: 1, fields: { sessionId: varint, keepsNoData: added(2, trueOrNone) } },
   recordAbsences: { version: 1, fields: ABSENCES_FIELDS },
 
   finishRecovery: { version: 1, fields: { inheritedUpTo: varint, by: principal(2) } },

@@ -61,6 +61,8 @@ export type Outcome =
       readonly kind: 'sessionChanged';
       readonly before: SessionRecord | undefined;
       readonly after: SessionRecord | undefined;
+      /** See `ExpireSession`. */
+      readonly keepsNoData?: true;
     };
 
 /** The outcome as callers see it. For a forgotten stream or a deleted session, the result contains its last record. */

@@ -544,6 +544,8 @@ export interface CloseSession {
 export interface ExpireSession {
   readonly kind: 'expireSession';
   readonly sessionId: SessionId;
+  /** The released node has nothing on its disk that a receipt must mention. Needs the level of `finishRecovery`. */
+  readonly keepsNoData?: true | undefined;
 }
 
 /** Only by the leader, so that its successor continues its alarms. */

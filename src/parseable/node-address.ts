@@ -29,3 +29,12 @@ export function parseNodeUrl(text: string, field: string): string {
   }
   return node;
 }
+
+/** A server listens on such an address, but it names no machine. */
+export function isWildcardUrl(url: string): boolean {
+  return ['0.0.0.0', '[::]'].includes(new URL(url).hostname);
+}
+
+export function isLoopbackUrl(url: string): boolean {
+  return /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
+}

@@ -147,6 +147,7 @@ export class ParseableNode {
   /** Undefined: the node has not identified itself yet. */
   #hasTenants: boolean | undefined;
   #isVersionTested = true;
+  #reportedKind: NodeKind | undefined;
   #hasDeletedInBackground = false;
 
   constructor(url: string, kind: NodeKind, settings: NodeSettings, port: HttpPort) {
@@ -159,6 +160,11 @@ export class ParseableNode {
   get #authorization(): string {
     const { username, password } = this.#settings.credentials;
     return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
+  }
+
+  /** What the node last called itself. */
+  get reportedKind(): NodeKind | undefined {
+    return this.#reportedKind;
   }
 
   /** Throws {@link NodeProblem} unless the node has this kind and belongs to the deployment. */
@@ -182,6 +188,7 @@ export class ParseableNode {
       throw new NodeProblem('is not a Parseable node: its answer has no mode or no deployment id');
     }
     const kind = KIND_OF_MODE.get(identity.mode);
+    this.#reportedKind = kind;
     if (kind !== this.kind) {
       const advice =
         kind === undefined

@@ -297,6 +297,14 @@ export const ALARMS = {
     next: 'sexton purge list --phase DONE',
     mayNameStreams: true,
   },
+  HOT_TIER_REMAINS: {
+    severity: 'info',
+    title: "A query node's hot tier may still have purged data.",
+    advice: () =>
+      'stop the query node, remove the folders of these streams from its P_HOT_TIER_DIR, and start it again. The alarm ends a day after the purge',
+    next: 'sexton purge history',
+    mayNameStreams: true,
+  },
   RESIDUE_FOUND: {
     severity: 'info',
     title: 'The bucket has residue.',

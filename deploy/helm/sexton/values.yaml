@@ -71,9 +71,11 @@ parseable:
   enabled: false
   # The URL of a Parseable that runs as one process.
   standaloneNode: ''
-  # Or the URLs of its nodes. Name each ingest pod, and not a Service that balances between them: the helper must reach every one.
+  # Or the URLs of its nodes. Without `discover`, name each ingest pod, and not a Service: the helper must reach every one.
   ingestNodes: []
   queryNode: ''
+  # The helper asks queryNode for all pods, and only the gateway uses ingestNodes. Recommended; the login must be an admin.
+  discover: false
   # An existing Secret with Parseable's P_USERNAME and P_PASSWORD. Only the helper gets them.
   credentialsSecret: sexton-parseable
   # With tls.secret: an existing Secret whose key `token` has the token of an operator.

@@ -15,6 +15,9 @@ import type {
   StreamRecord,
 } from '../types.js';
 
+/** A node that keeps no data counts as given up at this revision, so that no receipt mentions it. */
+export const BEFORE_ALL_STREAMS: Revision = 1;
+
 /** A node that has or had a session which covers earlier drains. */
 interface RepresentedNode {
   readonly nodeId: string;

@@ -71,7 +71,10 @@ export function refuseForeign(session: SessionRecord, by: string | undefined): R
 }
 
 export function expireSession(context: ExecutionContext, command: ExpireSession): Outcome {
-  return end(context, command.sessionId, 'expireSession');
+  const outcome = end(context, command.sessionId, 'expireSession');
+  return outcome.kind === 'sessionChanged' && command.keepsNoData
+    ? { ...outcome, keepsNoData: true }
+    : outcome;
 }
 
 function end({ reader, nowMs }: ExecutionContext, sessionId: SessionId, ending: SessionEnding): Outcome {

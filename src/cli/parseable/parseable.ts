@@ -18,7 +18,8 @@ const releaseCommand = clientCommand({
   help: `
 Run this after you have stopped a node for good, for example to scale down or to replace it under a new name. Purges then wait
 for one more --upload-deadline, because the last uploads of the node may still arrive. The release lasts until the node answers
-the helper again. The name 'gateway' declares that you have removed the last gateway, and ends the alarm about it.
+the helper again, and may be repeated. With --discover, a node has the address that Parseable lists. The name 'gateway' declares
+that you have removed the last gateway, and ends the alarm about it.
 
 A node that accepts events keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts
 again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their
@@ -52,10 +53,10 @@ async function release(
   const { parseNodeUrl } = await import('../../parseable/node-address.js');
   let status: number = EXIT_STATUS.OK;
   for (const nodeId of nodes.map((node) => (node === ALL_GATEWAYS ? node : parseNodeUrl(node, 'node')))) {
-    const { sessions } = await client.sessions.listPage({ nodeId, pageSize: 1_000 });
+    const { sessions, releasedNodeIds = [] } = await client.sessions.listPage({ nodeId, pageSize: 1_000 });
     const open = sessions.filter(({ state }) => state === 'OPEN' && nodeId !== ALL_GATEWAYS);
     const refusal =
-      open.length === 0 && nodeId !== ALL_GATEWAYS
+      open.length === 0 && nodeId !== ALL_GATEWAYS && !releasedNodeIds.includes(nodeId)
         ? `there is no open session with node id ${nodeId}; 'sexton session list' shows all node ids`
         : await tryRelease(client, nodeId);
     const released = refusal === undefined ? open : [];

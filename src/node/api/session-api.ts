@@ -46,6 +46,7 @@ export interface SessionReport {
   /** The holder cannot reach the node that it reports for. */
   readonly nodeDown?: boolean | undefined;
   readonly nodeFault?: NodeFault | undefined;
+  readonly keepsNoData?: boolean | undefined;
   /** P15: the emptied revisions of the streams that the node has forgotten. */
   readonly forgotten?: readonly Revision[] | undefined;
   /** The same for streams that the node still has, because their prefix has metadata again. */

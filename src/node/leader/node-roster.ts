@@ -70,7 +70,7 @@ export class NodeRoster {
 
   /** See `LeaderSessions.endingOf`. */
   endingOf(close: CloseSession): CloseSession | ExpireSession {
-    const { health, leases, clock } = this.#deps;
+    const { health, leases, clock, storage } = this.#deps;
     const { sessionId, settled, by } = close;
     const record = leases.get(sessionId);
     if (record?.state !== 'OPEN' || holderOf(record) !== 'helper') return close;
@@ -86,8 +86,13 @@ export class NodeRoster {
       const text = `${record.nodeId} cannot be released, because it uses another store than Sexton; 'sexton status' says what to do`;
       throw invalidArgument('node_id', text);
     }
+    if (settled) return close;
+    const keepsNoData =
+      record.nodeKind === 'QUERY' &&
+      health.reportOf(sessionId)?.keepsNoData === true &&
+      hasFeature(storage.catalog, 'finishRecovery');
     // An unsettled close would add the TTL to the wait, although the node knows nothing of a lease.
-    return settled ? close : { kind: 'expireSession', sessionId };
+    return { kind: 'expireSession', sessionId, ...(keepsNoData && { keepsNoData }) };
   }
 
   /** Proposes nothing while nothing has changed. Rejects with SextonError. */

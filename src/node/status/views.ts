@@ -23,6 +23,7 @@ import {
   timeAlarms,
   type TimeView,
 } from './alarms.js';
+import type { HotTierAlarm } from './hot-tier-alarm.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms } from './recovery-alarms.js';
 import { refusalAlarms, sessionAlarms } from './session-alarms.js';
@@ -32,6 +33,7 @@ const NEW_LEADER_MS = 10_000;
 
 export interface ViewSources {
   readonly clock: Clock;
+  readonly hotTier?: HotTierAlarm;
   readonly options: NodeOptions;
   readonly storage: NodeStorage;
   readonly engine: Engine;
@@ -147,6 +149,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
         engine.clusterClock.wallMs(),
       ),
       ...alarms(facts),
+      ...(sources.hotTier?.alarms(storage.catalog, engine.clusterClock.wallMs()) ?? []),
       // If the leader fails too, the cause is not with a follower.
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
         ? []

@@ -13,13 +13,28 @@ import {
 /** A running helper would have renewed its session several times in this period. It ends before the leader raises an alarm. */
 const ABANDONED_AFTER_MS = 4 * REPORT_EVERY_MS;
 
+/** An address for which a helper has an open session, or which is released. */
+export interface RosterEntry {
+  readonly nodeId: string;
+  readonly openIds: readonly string[];
+  /** The time since the last report. 0: a running helper holds a session. */
+  readonly abandonedForMs: number;
+}
+
+/** Both calls reject with SextonError. */
+export interface RosterPort {
+  entries(signal: AbortSignal): Promise<readonly RosterEntry[]>;
+  /** Afterwards no purge waits for the address, and no receipt mentions it. */
+  erase(entry: RosterEntry, signal: AbortSignal): Promise<void>;
+}
+
 export interface SessionsClient {
-  readonly sessions: Pick<SextonClient['sessions'], 'listPage'> & {
+  readonly sessions: Pick<SextonClient['sessions'], 'listPage' | 'close'> & {
     hold(options: SessionLeaseOptions): Promise<HeldSession>;
   };
 }
 
-export class ClientSessions implements SessionPort {
+export class ClientSessions implements SessionPort, RosterPort {
   readonly #client: SessionsClient;
   readonly #times: SessionTimes;
 
@@ -52,19 +67,58 @@ export class ClientSessions implements SessionPort {
 
   async list(nodeId: string, signal: AbortSignal): Promise<NodeSessions> {
     const page = await this.#client.sessions.listPage({ nodeId, pageSize: 1_000 }, { signal });
-    // An ingest client may have the same node id.
-    const open = page.sessions.filter(
-      (session) => session.state === 'OPEN' && holderOf(session) === 'helper',
-    );
+    const open = page.sessions.filter(isOpenForHelper);
     return {
       openIds: open.map(({ sessionId }) => sessionId),
-      isRenewed: open.some(isRenewed),
+      isRenewed: open.some((session) => abandonedForMs(session) === 0),
       isReleased: page.releasedNodeIds?.includes(nodeId) === true,
     };
   }
+
+  async entries(signal: AbortSignal): Promise<readonly RosterEntry[]> {
+    const byNode = new Map<string, readonly Session[]>();
+    let pageToken = '';
+    do {
+      const page = await this.#client.sessions.listPage({ pageSize: 1_000, pageToken }, { signal });
+      for (const nodeId of page.releasedNodeIds ?? []) byNode.set(nodeId, byNode.get(nodeId) ?? []);
+      for (const session of page.sessions.filter(isOpenForHelper))
+        byNode.set(session.nodeId, [...(byNode.get(session.nodeId) ?? []), session]);
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+    return Array.from(byNode, ([nodeId, open]) => ({
+      nodeId,
+      openIds: open.map(({ sessionId }) => sessionId),
+      abandonedForMs: Math.min(...open.map(abandonedForMs)),
+    }));
+  }
+
+  async erase({ nodeId, openIds }: RosterEntry, signal: AbortSignal): Promise<void> {
+    for (const sessionId of openIds.length > 0 ? openIds : [await this.#endRelease(nodeId, signal)])
+      await this.#client.sessions.close(sessionId, { settled: true, signal });
+  }
+
+  /** Only a new session ends a release. Resolves to its id. */
+  async #endRelease(nodeId: string, signal: AbortSignal): Promise<string> {
+    const session = await this.#client.sessions.hold({
+      nodeId,
+      ...this.#times,
+      coversEarlier: true,
+      drainedRevision: () => undefined,
+      signal,
+    });
+    session.leave();
+    return session.sessionId;
+  }
+}
+
+/** An ingest client may have the same node id. */
+function isOpenForHelper(session: Session): boolean {
+  return session.state === 'OPEN' && holderOf(session) === 'helper';
 }
 
 /** By the leader's clock. A new leader starts every lease again, which only delays a takeover. */
-function isRenewed({ ttlMs, leaseRemainingMs = ttlMs }: Session): boolean {
-  return ttlMs - leaseRemainingMs < Math.min(ttlMs, ABANDONED_AFTER_MS);
+function abandonedForMs({ ttlMs, leaseRemainingMs = ttlMs }: Session): number {
+  if (leaseRemainingMs <= 0) return Infinity;
+  const silentMs = ttlMs - leaseRemainingMs;
+  return silentMs < ABANDONED_AFTER_MS ? 0 : silentMs;
 }

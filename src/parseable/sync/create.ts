@@ -31,6 +31,9 @@ export function createParseableSync(
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
     // Slow requests to a query node must leave a connection for its identification.
     openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),
+    // `nameLookups` logs the failure.
+    lookUp: async (host) =>
+      (await nameLookups.addressesOf(host).catch(() => [])).map(({ address }) => address),
     clock: systemClock,
     random: systemRandom,
     logger,

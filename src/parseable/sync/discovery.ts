@@ -2,49 +2,45 @@
  * Makes sure that the helper knows all nodes of a deployment: no purge waits for any other. A query node lists them, from the files
  * that each node leaves in the bucket. The list is read repeatedly, and again before any emptied stream is confirmed.
  *
- * - With `--discover`, the listed nodes are added. One that is no longer listed is kept until an operator releases it, because it may
- *   still be writing. One unreadable row hides no other node.
+ * - With `--discover`, the listed nodes are added. One that is no longer listed is kept until an operator releases it: Parseable omits
+ *   a file that it cannot read, and removes any node on request that it cannot reach at that moment.
  * - Without it, the operator has named the nodes, perhaps by other addresses. Only their number is compared then, and only if the
- *   helper's login may read the list. A surplus node gets a session, so that purges still wait for it when it is down.
+ *   helper's login may read the list. A surplus node gets a session, so that purges still wait for it when it is down. That session
+ *   ends when the flags have the node: see alias-sessions.ts.
  */
-import { SextonError } from '../../shared/errors.js';
+import type { NodeProblems } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
 import type { Logger } from '../../shared/logger.js';
-import { parseNodeUrl } from '../node-address.js';
-import {
-  excerpt,
-  NodeProblem,
-  type ListedNode,
-  type NodeKind,
-  type ParseableNode,
-} from '../parseable-node.js';
+import { excerpt, NodeProblem, type ParseableNode } from '../parseable-node.js';
+import { LISTED_KINDS, type ListedKind, type NamedNode, NodeList, type NodeRow } from './node-list.js';
+import { NODES_MAX } from './options.js';
 import { whileAnswering } from './while-answering.js';
 
-/** Types without a kind hold no streams. For an unlisted type it is unknown whether purges must wait for it. */
-const KIND_OF_TYPE: ReadonlyMap<string, NodeKind | undefined> = new Map([
-  ['ingestor', 'ingest'],
-  ['querier', 'query'],
-  ['indexer', undefined],
-  ['prism', undefined],
-]);
 const AFTER_FAILURE_MS = 5_000;
+/** The list also fails for a moment whenever a node shuts down. */
+const ALARM_AFTER_MS = 30_000;
 const NO_QUERIER_LEFT = 'is released, and no other query node answers. Start one, and name it in --discover';
+/** Parseable's own call refuses to remove a node while anything answers at its address. */
+const REMOVE_ROW =
+  "remove the file with that address from the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
+const FAILED_LIST_ADVICE = `Parseable's list fails if another program, such as a proxy, answers at the address of a former node. Stop that program, or ${REMOVE_ROW}`;
+const ENDPOINT_SETTING = { ingest: 'P_INGESTOR_ENDPOINT', query: 'P_QUERIER_ENDPOINT' } as const;
 
 export interface DiscoveryDeps {
   readonly addsNodes: boolean;
   /** The query node to ask. Undefined: none answers. */
   readonly querier: () => ParseableNode | undefined;
-  /** Without the surplus ones. */
-  readonly knownNodes: () => readonly {
-    readonly url: string;
-    readonly kind: NodeKind;
-    readonly isReleased: boolean;
-  }[];
+  readonly areQueriersReleased: () => boolean;
+  readonly namedNodes: () => readonly NamedNode[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly intervalMs: number;
-  readonly onNode: (url: string, kind: NodeKind) => void;
+  /** False: the helper has no room for another node. */
+  readonly onNode: (row: NodeRow) => boolean;
+  readonly onList: (list: NodeList) => void;
+  /** See `AliasSessions.retire`. */
+  readonly retireAliases: (list: NodeList | undefined, signal: AbortSignal) => Promise<boolean>;
   readonly onChange: () => void;
 }
 
@@ -52,9 +48,10 @@ export class Discovery {
   readonly #deps: DiscoveryDeps;
   readonly #wakeUp: WakeUp;
   /** The listed addresses when their number last matched. The operator may have named these nodes by other addresses. */
-  readonly #matched = new Map<NodeKind, ReadonlySet<string>>();
+  readonly #matched = new Map<ListedKind, ReadonlySet<string>>();
   #error: string | undefined;
-  #doubt: string | undefined;
+  #doubt: NodeProblems | undefined;
+  #failingSinceMs: number | undefined;
   #hasListed = false;
   #hasTried = false;
   #wantedRevision = 0;
@@ -70,8 +67,8 @@ export class Discovery {
     return this.isStarting ? 'not asked yet' : this.#error;
   }
 
-  /** Why the helper may not know all nodes, as a sentence for an alarm. */
-  get doubt(): string | undefined {
+  /** Why the helper may not know all nodes. */
+  get doubt(): NodeProblems | undefined {
     return this.#doubt;
   }
 
@@ -98,16 +95,17 @@ export class Discovery {
 
   /** Runs until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { querier, intervalMs, addsNodes, onChange } = this.#deps;
+    const { querier, intervalMs, addsNodes, onChange, retireAliases } = this.#deps;
     try {
       while (!signal.aborted) {
         const revision = this.#wantedRevision;
         const node = querier();
-        const isListed = node !== undefined && (await this.#list(node, signal));
-        if (isListed || !addsNodes) this.#listedRevision = revision;
+        const list = node && (await this.#list(node, signal));
+        if (list !== undefined || !addsNodes) this.#listedRevision = revision;
         this.#hasTried = true;
         onChange();
-        const isSettled = node !== undefined && this.#error === undefined;
+        const needsList = await retireAliases(this.#error === undefined ? list : undefined, signal);
+        const isSettled = node !== undefined && this.#error === undefined && !needsList;
         await this.#wakeUp.wait(isSettled ? intervalMs : Math.min(intervalMs, AFTER_FAILURE_MS), signal);
       }
     } catch (error) {
@@ -115,84 +113,85 @@ export class Discovery {
     }
   }
 
-  /** False: the node has given no list. */
-  async #list(node: ParseableNode, signal: AbortSignal): Promise<boolean> {
-    const { clock, logger, addsNodes } = this.#deps;
+  /** Undefined: the node has given no list. */
+  async #list(node: ParseableNode, signal: AbortSignal): Promise<NodeList | undefined> {
+    const { clock, addsNodes, namedNodes, onList } = this.#deps;
+    let hasAnswered = false;
     try {
       await node.identify(signal);
+      hasAnswered = true;
       const rows = await whileAnswering({ node, clock }, signal, (limited) => node.listNodes(limited));
+      const list = new NodeList(rows, node.url, namedNodes());
       const problems = addsNodes
-        ? rows.map((row) => this.#take(row))
-        : (['ingest', 'query'] as const).map((kind) => this.#compare(rows, kind));
+        ? [list.problem, this.#take(list.rows), list.hiddenNode && hiddenNodeText(list.hiddenNode)]
+        : LISTED_KINDS.map((kind) => this.#compare(list, kind));
+      onList(list);
       this.#hasListed = true;
+      this.#failingSinceMs = undefined;
       this.#setProblem(
         node,
         problems.find((problem) => problem !== undefined),
       );
-      return true;
+      return list;
     } catch (error) {
       if (signal.aborted || !(error instanceof NodeProblem)) throw error;
-      if (!addsNodes) logger.debug({ node: node.url, problem: error.message }, 'cannot count the nodes');
-      else if (this.#deps.knownNodes().some(({ url, isReleased }) => isReleased && url === node.url))
-        this.#setProblem(node, NO_QUERIER_LEFT);
-      // A query node that is away delays no drain. The confirmations wait for the next list.
-      else if (this.#hasListed && error.isTemporary) this.#error = error.message;
-      else this.#setProblem(node, error.message);
-      return false;
+      if (hasAnswered && !error.isTemporary && error.fault !== 'REFUSES_HELPER')
+        this.#listFailed(node, error);
+      else this.#nodeFailed(node, error);
+      return undefined;
     }
+  }
+
+  #listFailed(node: ParseableNode, { message }: NodeProblem): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    this.#failingSinceMs ??= nowMs;
+    const isQuiet = nowMs < this.#failingSinceMs + ALARM_AFTER_MS && this.#doubt?.nodeProblem === undefined;
+    this.#setProblem(node, `${message}. ${FAILED_LIST_ADVICE}`);
+    if (isQuiet) this.#doubt = { objection: this.#doubt?.objection };
+  }
+
+  #nodeFailed(node: ParseableNode, { message, isTemporary }: NodeProblem): void {
+    const { logger, addsNodes, areQueriersReleased } = this.#deps;
+    if (!addsNodes) logger.debug({ node: node.url, problem: message }, 'cannot count the nodes');
+    else if (areQueriersReleased()) this.#setProblem(node, NO_QUERIER_LEFT);
+    // A query node that is away delays no drain. The confirmations wait for the next list.
+    else if (this.#hasListed && isTemporary) this.#error = message;
+    else this.#setProblem(node, message);
   }
 
   #setProblem({ url }: ParseableNode, problem: string | undefined): void {
     if (problem !== undefined && problem !== this.#error)
       this.#deps.logger.warn({ node: url, problem }, 'cannot list the nodes');
     this.#error = problem;
-    this.#doubt =
-      problem && `purges wait, because the helper may not know all of Parseable's nodes: ${url}: ${problem}`;
+    const text = `purges wait, because the helper may not know all of Parseable's nodes: ${url}: ${problem}`;
+    this.#doubt = problem === undefined ? undefined : { nodeProblem: text, objection: text };
   }
 
   /** Returns a problem if more nodes of this kind are running than the helper has. */
-  #compare(rows: readonly ListedNode[], kind: NodeKind): string | undefined {
-    const reachable = rows.filter(({ isReachable }) => isReachable);
-    const ofOtherKinds = new Set(reachable.filter(({ type }) => KIND_OF_TYPE.get(type) !== kind).map(urlOf));
-    // Parseable keeps the old row of a node that has changed its kind, and the list does not show which row is true.
-    const running = new Map(
-      reachable.filter((row) => !ofOtherKinds.has(urlOf(row))).map((row) => [urlOf(row), row]),
-    );
-    const known = this.#deps
-      .knownNodes()
-      .filter(({ url, isReleased }) => !ofOtherKinds.has(url) && (!isReleased || running.has(url)))
-      .filter((node) => node.kind === kind);
-    const excess = running.size - known.length;
-    if (excess === 0) this.#matched.set(kind, new Set(running.keys()));
+  #compare(list: NodeList, kind: ListedKind): string | undefined {
+    const unnamed = list.unnamed(kind);
+    const excess = unnamed.length - list.unlisted(kind).filter(({ isReleased }) => !isReleased).length;
+    if (excess === 0) this.#matched.set(kind, new Set(unnamed.map(({ url }) => url)));
     if (excess <= 0) return undefined;
-    const unnamed = [...running.values()].filter((row) => known.every(({ url }) => url !== urlOf(row)));
-    const added = unnamed.filter((row) => this.#matched.get(kind)?.has(urlOf(row)) !== true);
+    const added = unnamed.filter(({ url }) => this.#matched.get(kind)?.has(url) !== true);
     const surplus = added.length >= excess ? added : unnamed;
-    const unusable = surplus.map((row) => this.#take(row)).find((problem) => problem !== undefined);
-    if (unusable !== undefined) return unusable;
-    const others = surplus.map(urlOf);
-    return `reaches more ${kind} nodes (${running.size}) than the helper has (${known.length}), among them ${excerpt(others.join(', '))}. Restart the helper with all nodes, or with --discover`;
+    const urls = excerpt(surplus.map(({ url }) => url).join(', '));
+    return (
+      this.#take(surplus) ??
+      `reaches ${excess} more ${kind} ${excess === 1 ? 'node' : 'nodes'} than the helper has; look at ${urls}. Restart the helper with all nodes, or with --discover`
+    );
   }
 
-  /** Returns what is wrong with this row, if anything. */
-  #take({ address, type }: ListedNode): string | undefined {
-    if (address === '' || type === '') return 'lists a node without an address or a type';
-    const kind = KIND_OF_TYPE.get(type);
-    if (kind === undefined) {
-      return KIND_OF_TYPE.has(type)
-        ? undefined
-        : `lists a node of the type ${excerpt(type)}, which this version does not know`;
-    }
-    try {
-      this.#deps.onNode(parseNodeUrl(address, type), kind);
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof SextonError)) throw error;
-      return `lists a node with an unusable address: ${error.rawMessage}`;
-    }
+  /** Returns a problem if the nodes do not fit. */
+  #take(rows: readonly NodeRow[]): string | undefined {
+    const allFit = rows.every((row) => row.isLocal || this.#deps.onNode(row));
+    return allFit ? undefined : `has listed more than ${NODES_MAX} nodes since the helper started`;
   }
 }
 
-function urlOf({ address }: ListedNode): string {
-  return address.replace(/\/$/, '');
+function hiddenNodeText({ url, kind }: NodeRow): string {
+  return (
+    `lists one of its ${kind} nodes as ${url}, which does not say where that node is. Set ${ENDPOINT_SETTING[kind]} on every such ` +
+    `node and restart it, or name them all in --${kind}-node. If there is no such node any more, ${REMOVE_ROW}`
+  );
 }

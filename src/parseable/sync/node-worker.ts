@@ -194,6 +194,11 @@ export class NodeWorker {
     return { nodeFault, nodeProblem, objection };
   }
 
+  /** It is a query node, and had no hot tier when it last answered. */
+  get keepsNoData(): boolean {
+    return this.node.kind === 'query' && this.#identity?.hasHotTier === false;
+  }
+
   /** The node answers, and only its store keeps the helper from using it. */
   get usesOtherStore(): boolean {
     return this.#fault === 'OTHER_STORE';

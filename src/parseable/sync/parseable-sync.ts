@@ -10,7 +10,6 @@ import { setMaxListeners } from 'node:events';
 import type { NodeProblems, SextonClient, Timed, WatchItem } from '../../client/index.js';
 import { onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
-import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import { BACKOFF, CatalogFollower } from '../catalog-follower.js';
@@ -19,10 +18,13 @@ import { CatalogComparison } from '../compare/catalog-comparison.js';
 import type { ComparisonClient } from '../compare/stream-actions.js';
 import { HttpFailure, type HttpPort } from '../http-call.js';
 import { ParseableNode, type NodeKind } from '../parseable-node.js';
-import { SessionKeeper, type SessionPort } from '../session-keeper.js';
+import { SessionKeeper, type SessionPort, type SessionState } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
+import { AliasSessions, type AliasSessionsDeps, queryUrlsOf } from './alias-sessions.js';
+import type { RosterPort } from './client-sessions.js';
 import { Discovery } from './discovery.js';
 import { ForgetPermission } from './forget-permission.js';
+import type { NamedNode, NodeList, NodeRow } from './node-list.js';
 import { NodeWorker } from './node-worker.js';
 import {
   resolveSettings,
@@ -39,7 +41,9 @@ export interface ParseableSyncDeps {
   readonly client: Pick<SextonClient, 'watchStreams' | 'listPurgesPage' | 'leaderStatus'> &
     ComparisonClient &
     AmenderClient;
-  readonly sessions: SessionPort;
+  readonly sessions: SessionPort & RosterPort;
+  /** Default: every host name is a machine of its own. */
+  readonly lookUp?: AliasSessionsDeps['lookUp'];
   /** Called once for each node. */
   readonly openHttp: () => HttpPort;
   readonly clock: Clock;
@@ -47,12 +51,18 @@ export interface ParseableSyncDeps {
   readonly logger: Logger;
 }
 
+/**
+ * How the helper knows of a node. `entry`: it is the URL in `--discover`. `surplus`: Parseable lists it, but the operator has neither
+ * named it nor set `--discover`.
+ */
+type Origin = 'named' | 'entry' | 'discovered' | 'surplus';
+
 interface Member {
   readonly worker: NodeWorker;
   readonly keeper: SessionKeeper;
-  /** Parseable lists the node, but the operator has neither named it nor set `--discover`. */
-  readonly isSurplus: boolean;
-  /** When the list last showed a surplus node as running. That stands for its answer, and ends its release. */
+  readonly origin: Origin;
+  readonly stop: AbortController;
+  /** When the list last had the node. For a surplus node, that stands for its answer and ends its release. */
   listedMs: number;
 }
 
@@ -73,7 +83,8 @@ export class ParseableSync {
   readonly #settings: ParseableSyncSettings;
   readonly #deps: ParseableSyncDeps;
   readonly #members = new Map<string, Member>();
-  readonly #queryWorkers: NodeWorker[] = [];
+  /** The URL in `--discover`. It can give a list even when it has no session of its own. */
+  readonly #entry: ParseableNode | undefined;
   readonly #stores: StoreCheck;
   readonly #follower: CatalogFollower;
   readonly #amender: ReceiptAmender;
@@ -102,28 +113,45 @@ export class ParseableSync {
       const catalogError = () => this.#follower.error;
       this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
     }
+    this.#entry = discover === undefined ? undefined : this.#connect(discover, 'query', deps.openHttp());
+    const aliases = new AliasSessions({
+      entryUrl: discover,
+      roster: deps.sessions,
+      workingNode: (url) => {
+        const worker = this.#members.get(url)?.worker;
+        return this.#sessionOf(url) === 'OPEN' && worker?.state === 'UP' ? worker.node : undefined;
+      },
+      useOf: (url) => this.#useOf(url),
+      drop: (url) => this.#drop(url),
+      lookUp: deps.lookUp ?? ((host) => Promise.resolve([host])),
+      uploadDeadlineMs: settings.uploadDeadlineMs,
+      clock,
+      logger,
+    });
     this.#discovery = new Discovery({
       addsNodes: discover !== undefined,
       querier: () => this.#querier(),
-      knownNodes: () =>
-        [...this.#members]
-          .filter(([, { isSurplus }]) => !isSurplus)
-          .map(([url, { worker, keeper }]) => ({
-            url,
-            kind: worker.node.kind,
-            isReleased: keeper.status().session === 'RELEASED',
-          })),
+      areQueriersReleased: () =>
+        this.#queryWorkers.every(({ node }) => this.#sessionOf(node.url) === 'RELEASED'),
+      namedNodes: () => this.#namedNodes(),
       clock,
       logger,
       intervalMs: DISCOVERY_INTERVAL_MS,
-      onNode: (url, kind) => this.#add(url, kind, discover === undefined),
+      onNode: (row) => this.#onListed(row),
+      onList: (list) => this.#keepEntryIfNeeded(list),
+      // A session may end only when those that take its place are open.
+      retireAliases: async (list, signal) => {
+        const isOpening = this.#hasSession('OPENING');
+        const isInCharge = !isOpening && !this.#hasSession('STANDBY');
+        return (await aliases.retire(isInCharge ? list : undefined, signal)) || isOpening;
+      },
       onChange: () => this.#each(({ keeper }) => keeper.notify()),
     });
-    for (const url of ingestNodes) this.#add(url, 'ingest');
-    for (const url of queryNodes) this.#add(url, 'query');
-    for (const url of standaloneNodes) this.#add(url, 'standalone');
+    for (const url of ingestNodes) this.#add(url, 'ingest', 'named');
+    for (const url of queryNodes) this.#add(url, 'query', 'named');
+    for (const url of standaloneNodes) this.#add(url, 'standalone', 'named');
     // Its session also carries the alarm of a helper that has found no other node.
-    if (discover !== undefined) this.#add(discover, 'query');
+    if (discover !== undefined) this.#add(discover, 'query', 'entry');
   }
 
   /** Runs until `signal` aborts. The sessions stay open then. Rejects with errors that no retry can cure. */
@@ -141,17 +169,21 @@ export class ParseableSync {
         }),
       );
     };
-    this.#start = ({ worker, keeper }) => {
-      begin(worker.run(scope.signal));
-      begin(keeper.run(scope.signal));
+    this.#start = ({ worker, keeper, stop }) => {
+      setMaxListeners(0, stop.signal);
+      const unlink = onAbort(scope.signal, () => stop.abort(scope.signal.reason));
+      onAbort(stop.signal, unlink);
+      begin(worker.run(stop.signal));
+      begin(keeper.run(stop.signal));
     };
     this.#each(this.#start);
-    if (this.#queryWorkers.length > 0) begin(this.#discovery.run(scope.signal));
+    if (this.#hasQueryFlag) begin(this.#discovery.run(scope.signal));
     if (this.#comparison !== undefined) begin(this.#comparison.run(scope.signal));
     begin(this.#follower.run(scope.signal));
     // The list grows while it is awaited: nodes that are discovered later stop with the same signal.
     for (let at = 0; at < running.length; at++) await running[at];
     forget();
+    this.#entry?.close();
     if (failure !== undefined) throw failure.error;
   }
 
@@ -169,24 +201,76 @@ export class ParseableSync {
     };
   }
 
-  #add(url: string, kind: NodeKind, isSurplus = false): void {
-    const { client, clock, random, logger, sessions, openHttp } = this.#deps;
+  get #queryWorkers(): readonly NodeWorker[] {
+    return [...this.#members.values()].flatMap(({ worker, origin }) =>
+      worker.node.kind === 'query' && origin !== 'surplus' ? worker : [],
+    );
+  }
+
+  #sessionOf(url: string): SessionState | undefined {
+    return this.#members.get(url)?.keeper.status().session;
+  }
+
+  #hasSession(state: SessionState): boolean {
+    return [...this.#members.keys()].some((url) => this.#sessionOf(url) === state);
+  }
+
+  #namedNodes(): readonly NamedNode[] {
+    const { ingestNodes, queryNodes, discover = [] } = this.#settings;
+    const named = (urls: readonly string[], kind: NodeKind): NamedNode[] =>
+      [...new Set(urls)].map((url) => ({ url, kind, isReleased: this.#sessionOf(url) === 'RELEASED' }));
+    return [...named(ingestNodes, 'ingest'), ...named(queryNodes.concat(discover), 'query')];
+  }
+
+  /** False: there is no room for the node. */
+  #onListed({ url, kind }: NodeRow): boolean {
     const known = this.#members.get(url);
     if (known !== undefined) {
-      known.listedMs = clock.monotonicMs();
-      return;
+      known.listedMs = this.#deps.clock.monotonicMs();
+      // A node that has changed its kind has two rows, and only the node knows which is true. Its new session replaces the old one.
+      const { node } = known.worker;
+      if (known.origin === 'named' || node.kind === kind || node.reportedKind !== kind) return true;
+      this.#drop(url);
     }
-    if (this.#members.size >= NODES_MAX) {
-      throw new SextonError('INVALID_ARGUMENT', `the deployment has more than ${NODES_MAX} nodes`);
-    }
+    if (this.#members.size >= NODES_MAX) return false;
+    this.#add(url, kind, this.#entry === undefined ? 'surplus' : 'discovered');
+    return true;
+  }
+
+  /** The URL in `--discover` stands for a query node whose listed address the helper cannot use. */
+  #keepEntryIfNeeded(list: NodeList): void {
+    const isNeeded = queryUrlsOf(list).some((url) => (this.#sessionOf(url) ?? 'RELEASED') === 'RELEASED');
+    if (isNeeded && this.#entry !== undefined) this.#add(this.#entry.url, 'query', 'entry');
+  }
+
+  #useOf(url: string): ReturnType<AliasSessionsDeps['useOf']> {
+    const member = this.#members.get(url);
+    if (member === undefined) return undefined;
+    if (member.origin === 'surplus') return 'spare';
+    const { pending, settling, state } = member.worker.status();
+    // Only this worker knows whether one of its deletes may still be executed.
+    const isIdle = state === 'UP' && pending + settling === 0;
+    return member.origin === 'entry' && member.listedMs === -Infinity && isIdle ? 'spare' : 'needed';
+  }
+
+  /** The node's session stays open. */
+  #drop(url: string): void {
+    this.#members.get(url)?.stop.abort();
+    this.#members.delete(url);
+  }
+
+  #connect(url: string, kind: NodeKind, port: HttpPort): ParseableNode {
     const { uploadDeadlineMs, callTimeoutMs } = this.#settings;
     const queryTimeoutMs = Math.max(callTimeoutMs, uploadDeadlineMs);
-    const node = new ParseableNode(
-      url,
-      kind,
-      { ...this.#settings, queryTimeoutMs },
-      isSurplus ? NOT_CONTACTED : openHttp(),
-    );
+    return new ParseableNode(url, kind, { ...this.#settings, queryTimeoutMs }, port);
+  }
+
+  #add(url: string, kind: NodeKind, origin: Origin): void {
+    if (this.#members.has(url)) return;
+    const { client, clock, random, logger, sessions, openHttp } = this.#deps;
+    const { uploadDeadlineMs } = this.#settings;
+    const isSurplus = origin === 'surplus';
+    const node = this.#connect(url, kind, isSurplus ? NOT_CONTACTED : openHttp());
     const common = { node, client, clock, random, logger, amender: this.#amender };
     const permission = new ForgetPermission({
       ...common,
@@ -228,20 +312,25 @@ export class ParseableSync {
         sessionEnded: () => worker.sessionEnded(),
       },
     });
-    const member: Member = { worker, keeper, isSurplus, listedMs: clock.monotonicMs() };
+    const listedMs = isSurplus ? clock.monotonicMs() : -Infinity;
+    const member: Member = { worker, keeper, origin, stop: new AbortController(), listedMs };
     this.#members.set(url, member);
-    if (kind === 'query' && !isSurplus) this.#queryWorkers.push(worker);
     this.#start?.(member);
   }
 
-  #doubtAboutNodes({ kind }: ParseableNode): string | undefined {
-    return kind === 'ingest' && this.#queryWorkers.length === 0 ? NO_QUERY_NODE : this.#discovery.doubt;
+  #doubtAboutNodes({ kind }: ParseableNode): NodeProblems | undefined {
+    if (kind !== 'ingest' || this.#hasQueryFlag) return this.#discovery.doubt;
+    return { nodeProblem: NO_QUERY_NODE, objection: NO_QUERY_NODE };
+  }
+
+  get #hasQueryFlag(): boolean {
+    return this.#entry !== undefined || this.#settings.queryNodes.length > 0;
   }
 
   #isReady({ node, state, problems }: NodeWorker): boolean {
-    const hasListed = this.#discovery.hasTried || this.#queryWorkers.length === 0;
+    const hasListed = this.#discovery.hasTried || !this.#hasQueryFlag;
     const lacksNode = [...this.#members.values()].some(
-      ({ isSurplus, keeper }) => isSurplus && keeper.status().session !== 'RELEASED',
+      ({ origin, keeper }) => origin === 'surplus' && keeper.status().session !== 'RELEASED',
     );
     return (
       state === 'UP' &&
@@ -254,7 +343,7 @@ export class ParseableSync {
   /** Why the helper vouches for nothing on this node. A doubt that ends by itself raises no alarm of its own. */
   #doubtOf({ worker: { node }, keeper }: Member): NodeProblems | undefined {
     const doubt = this.#doubtAboutNodes(node);
-    if (doubt !== undefined) return { nodeProblem: doubt, objection: doubt };
+    if (doubt !== undefined) return doubt;
     if (this.#discovery.isStarting) return { objection: "the helper has not listed Parseable's nodes yet" };
     if (node.kind === 'standalone') return undefined;
     if (keeper.lacksKind) return { objection: AWAITS_UPGRADE };
@@ -264,14 +353,13 @@ export class ParseableSync {
 
   /** Every node that may have loaded a stream must have a session before any other node confirms that stream. */
   #confirmsUpTo(): number {
-    for (const { keeper } of this.#members.values()) if (keeper.status().session === 'OPENING') return 0;
-    return this.#discovery.listedRevision;
+    return this.#hasSession('OPENING') ? 0 : this.#discovery.listedRevision;
   }
 
   /** A query node can answer, and still give no list in time. */
   #listProblemOf({ node }: NodeWorker): string | undefined {
-    const { error, hasTried } = this.#discovery;
-    if (error === undefined || !hasTried || node !== this.#querier()) return undefined;
+    const { error, doubt, hasTried } = this.#discovery;
+    if (error === undefined || doubt !== undefined || !hasTried || node !== this.#querier()) return undefined;
     return `${node.url}: gives no list of the nodes, and no purge can end without one: ${error}`;
   }
 
@@ -280,6 +368,7 @@ export class ParseableSync {
     const doubt = this.#doubtOf(member);
     return {
       nodeFault: own.nodeFault,
+      keepsNoData: member.worker.keepsNoData || undefined,
       nodeProblem:
         own.nodeProblem ??
         doubt?.nodeProblem ??
@@ -331,7 +420,7 @@ export class ParseableSync {
   #querier(): ParseableNode | undefined {
     const named = this.#queryWorkers.find(({ node }) => node.url === this.#settings.discover);
     if (named !== undefined && named.state !== 'DOWN') return named.node;
-    return (this.#queryWorkers.find(({ state }) => state !== 'DOWN') ?? named)?.node;
+    return this.#queryWorkers.find(({ state }) => state !== 'DOWN')?.node ?? this.#entry;
   }
 
   /** Only a node of the same deployment can list the streams of its bucket. */

@@ -123,6 +123,7 @@ export function fromKeepAlive(
     countsDeletes,
     countsDeletesUpTo,
     nodeDown,
+    keepsNoData: frame.keepsNoData || undefined,
     nodeFault: NODE_FAULTS.find((fault) => frame.nodeFault === `NODE_FAULT_${fault}`),
     forgotten,
     occupied,

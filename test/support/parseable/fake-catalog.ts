@@ -30,6 +30,7 @@ import type {
 import type { ParseableSyncDeps } from '../../../src/parseable/sync/parseable-sync.js';
 import { deferred, type Deferred } from '../../../src/shared/deferred.js';
 import { STREAM_STATES } from '../../../src/shared/enum-names.js';
+import type { RosterEntry, RosterPort } from '../../../src/parseable/sync/client-sessions.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { VIRTUAL_EPOCH_MS } from '../clocks.js';
 import { purgeOf, streamOf } from './fixtures.js';
@@ -232,7 +233,7 @@ export class FakeCatalog {
   }
 }
 
-export class FakeSessions implements SessionPort {
+export class FakeSessions implements SessionPort, RosterPort {
   /** By node: who answers for it. */
   readonly holders = new Map<string, LeaseHolder>();
   /** By node: what the leader knows of its session. */
@@ -241,6 +242,8 @@ export class FakeSessions implements SessionPort {
   /** Frames that renewed the lease alone. */
   renewals = 0;
   readonly released = new Set<string>();
+  /** By node: for how long nobody has renewed a session that another helper has opened. */
+  readonly abandoned = new Map<string, number>();
   /** False: the cluster is below the level of `markEmptied`. */
   knowsNodeKinds = true;
   onOpened: (nodeId: string) => void = () => undefined;
@@ -326,6 +329,22 @@ export class FakeSessions implements SessionPort {
       isRenewed: isOpen,
       isReleased: this.released.has(nodeId),
     };
+  }
+
+  async entries(): Promise<RosterEntry[]> {
+    return [...new Set([...this.holders.keys(), ...this.abandoned.keys(), ...this.released])].map(
+      (nodeId) => ({
+        nodeId,
+        openIds: this.released.has(nodeId) ? [] : [this.#newestId(nodeId)],
+        abandonedForMs: this.holders.has(nodeId) ? 0 : (this.abandoned.get(nodeId) ?? Infinity),
+      }),
+    );
+  }
+
+  async erase({ nodeId }: RosterEntry): Promise<void> {
+    this.end(nodeId);
+    this.abandoned.delete(nodeId);
+    this.released.delete(nodeId);
   }
 
   /** The sessions of each node are counted from 1. */

@@ -15,7 +15,8 @@
  *                                                     accept its requests nevertheless
  *   SEXTON_TEST_PARSEABLE_CONTROL                     a shell command that gets a verb and a node's URL: `start` (with the
  *                                                     P_PASSWORD that it is given), `stop` (SIGTERM; returns when the node is
- *                                                     gone, or was not running), `kill` (SIGKILL), `freeze` (SIGSTOP) and `thaw`
+ *                                                     gone, or was not running), `kill` (SIGKILL), `freeze` (SIGSTOP), `thaw`, and
+ *                                                     `move` (gives the host name of a stopped node another IP address)
  *   SEXTON_TEST_PARSEABLE_SPARE_INGEST=http://ingest-3:8000   a further ingest node for that command, not running yet
  *   SEXTON_TEST_PARSEABLE_UPLOAD_DEADLINE=2m          of the helper (default: its own)
  *   SEXTON_TEST_PARSEABLE_SWEEP_AFTER=3m,6m           of the nodes (default)
@@ -41,6 +42,7 @@ import { healthyDelete } from './scenarios/healthy-delete.js';
 import { leaderKilled } from './scenarios/leader-killed.js';
 import { nameAgain } from './scenarios/name-again.js';
 import { ingestKilled, queryKilled } from './scenarios/node-outage.js';
+import { nodesComeAndGo } from './scenarios/nodes-come-and-go.js';
 import { partsAway } from './scenarios/parts-away.js';
 import { recreated } from './scenarios/reborn.js';
 import { residue, staleNode } from './scenarios/residue.js';
@@ -82,6 +84,8 @@ const SCENARIOS: readonly Scenario[] = [
   leaderKilled,
   partsAway('distributed'),
   ...guardScenarios('distributed'),
+  nodesComeAndGo('discover'),
+  nodesComeAndGo('flags'),
   routineWork,
   nameAgain,
   standalone,

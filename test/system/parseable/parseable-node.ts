@@ -122,6 +122,15 @@ export class ParseableNode {
     return (JSON.parse(text) as readonly { readonly name: string }[]).map(({ name }) => name);
   }
 
+  /** As this query node lists them. */
+  async runningIngestUrls(): Promise<readonly string[]> {
+    const text = await this.#succeed('GET', '/api/v1/cluster/info', undefined);
+    const rows = JSON.parse(text) as { domain_name: string; node_type: string; reachable: boolean }[];
+    return rows
+      .filter((row) => row.reachable && row.node_type === 'ingestor')
+      .map((row) => new URL(row.domain_name).origin);
+  }
+
   /** What the node says of itself; throws when it cannot be reached or does not accept the credentials. */
   async about(): Promise<{ readonly version: string; readonly mode: string }> {
     const { status, text } = await this.#call('GET', '/api/v1/about');

@@ -29,7 +29,7 @@ const MISSING_AFTER = '60s';
 /** Short, so that an outage can show that the helper's sessions outlast it. */
 export const HELPER_TTL_MS = 20_000;
 
-export type ControlVerb = 'start' | 'stop' | 'kill' | 'freeze' | 'thaw';
+export type ControlVerb = 'start' | 'stop' | 'kill' | 'freeze' | 'thaw' | 'move';
 type Parts = Pick<World, 'cluster' | 'helper' | 'gateway'>;
 
 export class World {
@@ -253,11 +253,13 @@ export function helperOf(
   { kind, queryUrl, ingestUrls, credentials }: Deployment,
   endpoints: string,
   directory: string,
+  { discovers = false } = {},
 ): Background {
-  const nodes =
+  const named =
     kind === 'standalone'
       ? [`--standalone-node=${queryUrl}`]
       : [`--ingest-node=${ingestUrls.join()}`, `--query-node=${queryUrl}`];
+  const nodes = discovers ? [`--discover=${queryUrl}`] : named;
   const deadline = uploadDeadline === undefined ? [] : [`--upload-deadline=${uploadDeadline}`];
   return new Background(
     [

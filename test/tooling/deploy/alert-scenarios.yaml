@@ -579,6 +579,20 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 16m
         exp_samples: []
+  - name: a hot tier keeps purged data
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="hot_tier_remains", member="0"}
+        values: 0 0 1x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonHotTierRemains", severity="info", job="logs"}
+            value: 1
   - name: the object store does not answer
     interval: 1m
     input_series:

@@ -146,6 +146,7 @@ describe('helm', () => {
   it("renders the example for Parseable's chart, whose commands create every Secret that the pods use", () => {
     const file = 'deploy/helm/beside-parseable.yaml';
     const manifests = rendered(readYaml(file)[0] as object);
+    expect(JSON.stringify(manifests['StatefulSet/sexton-helper'])).toMatch(/"--discover=http:[^"]+"]/);
     const used = JSON.stringify(manifests).matchAll(/"secret(?:Name|(?:Key)?Ref":\{"name)":"(.+?)"/g);
     const created = readText(file).matchAll(/^# +secret (\S+)/gm);
     const { secretName: issued } = manifests['Certificate/sexton']!.spec as { secretName: string };

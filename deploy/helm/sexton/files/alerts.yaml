@@ -461,6 +461,15 @@ groups:
             `sexton purge list` names the streams and the nodes that the clients reach. Stop the clients, or give up what they
             send: `sexton purge retry NAME --discard-new-writes`.
 
+      - alert: SextonHotTierRemains
+        expr: max by (job, namespace) (sexton_alarms{kind="hot_tier_remains"}) > 0
+        labels:
+          severity: info
+        annotations:
+          summary: 'A query node may keep data of {{ $labels.job }} in its hot tier, although it was purged'
+          description: >-
+            `sexton status` names the folders to remove. The alert ends a day after the purge.
+
       - alert: SextonStoreNotReady
         expr: max by (job, namespace) (sexton_alarms{kind="storage_not_ready"}) > 0
         for: 10m

@@ -115,6 +115,8 @@ spec:
             - --output=json
             {{- if $isStandalone }}
             - --standalone-node={{ $parseable.standaloneNode }}
+            {{- else if $parseable.discover }}
+            - --discover={{ $parseable.queryNode }}
             {{- else }}
             - --ingest-node={{ join "," $parseable.ingestNodes }}
             - --query-node={{ $parseable.queryNode }}

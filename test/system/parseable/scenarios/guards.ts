@@ -83,15 +83,17 @@ async function restore(stage: Stage): Promise<void> {
   const before = await stream.dataKeys();
   await world.client.resumePurges('cluster');
   await world.untilGatewayIsReady();
+  const { code, stderr } = await world.program('purge', 'finish-recovery', '--yes');
+  stage.must(code === 0, `purge finish-recovery ended with ${code}: ${stderr}`);
   await untilTrue(
     'the restored purge has ended, and the second incarnation is adopted',
     EARLIER_GATEWAY_MS + 2 * stream.purgedWithinMs,
     async () => {
-      await stream.mustStillHold(before, 'after the resume');
+      await stream.mustStillHold(before, 'after the recovery');
       return stream.isAdopted();
     },
   );
-  await mustBeKept(stage, stream, events, Date.now(), 'after the resume');
+  await mustBeKept(stage, stream, events, Date.now(), 'after the recovery');
 }
 
 async function heldAtGateway(stage: Stage): Promise<void> {

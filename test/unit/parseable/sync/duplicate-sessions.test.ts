@@ -43,6 +43,7 @@ const sessions: SessionsClient['sessions'] = {
       },
     };
   },
+  close: () => Promise.reject(new Error('a keeper closes no session')),
   async listPage() {
     const unused = { drainedRevision: undefined, openTimeMs: 0, waitingPurges: 0, takenUpStreams: 0 };
     const nowMs = clock.monotonicMs();

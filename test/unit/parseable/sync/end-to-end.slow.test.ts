@@ -447,7 +447,28 @@ describe('sexton parseable sync', () => {
     expect(sync.status().nodes[0]?.state).toBe('DOWN');
     expect((await client.sessions.listPage()).releasedNodeIds).toEqual([gone.url]);
     const again = await runCommand(['parseable', 'release', gone.url, '--endpoints', leader]);
-    expect(again.status).toBe(4);
-    expect(again.stderr).toContain('there is no open session with node id');
+    expect(again).toMatchObject({ status: 0, stdout: released.stdout });
+    const mistyped = await runCommand(['parseable', 'release', 'http://typo:1', '--endpoints', leader]);
+    expect(mistyped.status).toBe(4);
+    expect(mistyped.stderr).toContain('there is no open session with node id');
   });
+
+  it.each([true, false])(
+    'claims the hot tier of a released query node if it had one: %s',
+    async (hasHotTier) => {
+      const query = defaultQueryNode;
+      query.hasHotTier = hasHotTier;
+      await untilConsent(help([await node()]).sync);
+      await createWeb();
+      await query.stop();
+      await client.sessions.release(query.url);
+      await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
+      await untilPurged();
+      const [receipt] = (await client.guards.listReceiptsPage()).receipts;
+      const { alarms } = await client.leaderStatus();
+      expect(receipt?.mayRemain.includes('HOT_TIER')).toBe(hasHotTier);
+      expect(alarms.some(({ kind }) => kind === 'HOT_TIER_REMAINS')).toBe(hasHotTier);
+      expect((await client.sessions.listPage()).releasedNodeIds).toEqual([query.url]);
+    },
+  );
 });

@@ -135,7 +135,7 @@ describe('a helper that may not know all nodes', () => {
     query.clusterInfo = [row('http://a:1'), row('http://b:1')];
     const revision = catalog.emptied('web');
     await clock.advance(1_000);
-    expect(problemsOf(ingest)).toEqual(doubt(/more ingest nodes \(2\) than the helper has \(1\)/));
+    expect(problemsOf(ingest)).toEqual(doubt(/1 more ingest node than the helper has/));
     expect(sessions.answer(query.url, revision)).toBeUndefined();
     query.clusterInfo = [row('http://a:1')];
     await clock.advance(10_000);

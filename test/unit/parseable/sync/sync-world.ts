@@ -4,6 +4,7 @@
  * of real connections.
  */
 import { afterEach, beforeEach, expect } from 'vitest';
+import type { HttpPort } from '../../../../src/parseable/http-call.js';
 import type { ParseableSyncSettings } from '../../../../src/parseable/sync/options.js';
 import { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
 import type { NodeStatus } from '../../../../src/parseable/sync/status.js';
@@ -22,6 +23,8 @@ export let catalog: FakeCatalog;
 export let sessions: FakeSessions;
 /** All nodes of the world share it. Objects by key. */
 export let bucket: Map<string, string>;
+/** The IP addresses of host names. */
+export const hosts = new Map<string, string>();
 /** Beside ingest nodes, unless the test names the query nodes. */
 let defaultQueryNode: FakeParseable;
 const ends: (() => unknown)[] = [];
@@ -35,6 +38,7 @@ export function useSyncWorld(): void {
     catalog.timeMs = () => VIRTUAL_EPOCH_MS + clock.monotonicMs();
     sessions = new FakeSessions();
     bucket = new Map();
+    hosts.clear();
     nodes.length = 0;
     sessions.onOpened = (nodeId) => clock.setTimer(0, () => sessions.confirm(nodeId, catalog.revision));
     defaultQueryNode = await node('Distributed (Query)');
@@ -54,8 +58,25 @@ export async function node(mode: Mode = 'Distributed (Ingest)'): Promise<FakePar
 }
 
 export function deps() {
-  const openHttp = () => memoryHttp(nodes, clock);
-  return { client: catalog.client, sessions, openHttp, clock, random: seededRandom(1), logger: silentLogger };
+  const addressOf = (host: string) => hosts.get(host) ?? host;
+  const lookUp = async (host: string) => [addressOf(host)];
+  const openHttp = (): HttpPort => {
+    const port = memoryHttp(nodes, clock);
+    return {
+      call: (request, signal) =>
+        port.call({ ...request, url: request.url.replace(/(?<=\/\/)[^:/]+/, addressOf) }, signal),
+      close: () => port.close(),
+    };
+  };
+  return {
+    client: catalog.client,
+    sessions,
+    openHttp,
+    lookUp,
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+  };
 }
 
 export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
@@ -91,4 +112,8 @@ export function statusOf(sync: ParseableSync, fake: FakeParseable): NodeStatus {
 
 export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + DAY_MS } as const;
 
-export const problemsOf = (fake: FakeParseable) => sessions.holders.get(fake.url)?.problems();
+/** Without `keepsNoData`, which is no problem. */
+export function problemsOf(fake: FakeParseable) {
+  const problems = sessions.holders.get(fake.url)?.problems();
+  return problems && { ...problems, keepsNoData: undefined };
+}

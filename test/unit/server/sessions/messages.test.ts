@@ -14,6 +14,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     takenUp: [],
     renewOnly: false,
     nodeDown: false,
+    keepsNoData: false,
     nodeProblem: '',
     objection: '',
     libraryLevel: 0,

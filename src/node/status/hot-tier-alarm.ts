@@ -1,0 +1,42 @@
+/**
+ * Names the purged streams that a query node may keep in its hot tier. Parseable has no call that removes or even shows the folder of
+ * a stream that it no longer knows, so the alarm can only end by time. It is derived from the receipts, and survives every restart.
+ */
+import { type PurgeReceipt, readReceipt, readReceiptNumbers } from '../../catalog/purges/receipts.js';
+import type { CatalogReader } from '../../catalog/types.js';
+import { DAY_MS } from '../../shared/time-units.js';
+import type { AlarmView } from '../api/alarm.js';
+
+/** Limit on the receipts that one call reads, and on those that are remembered. The newest count. */
+const RECEIPTS_MAX = 1_000;
+const NAMED_MAX = 20;
+
+export class HotTierAlarm {
+  /** The newest first. */
+  #found: readonly PurgeReceipt[] = [];
+  #nextNumber = 0;
+
+  /** `nowMs`: by the clock that stamps receipts. */
+  alarms(reader: CatalogReader, nowMs: number): readonly AlarmView[] {
+    this.#found = [...this.#readNew(reader), ...this.#found]
+      .filter(({ purgeTimeMs, mayRemain }) => mayRemain.includes('HOT_TIER') && nowMs < purgeTimeMs + DAY_MS)
+      .slice(0, RECEIPTS_MAX);
+    const [newest] = this.#found;
+    if (newest === undefined) return [];
+    const folders = [...new Set(this.#found.map(({ prefix }) => prefix))];
+    const more =
+      folders.length > NAMED_MAX ? " and more, which 'sexton purge history' shows with HOT_TIER" : '';
+    const message =
+      `a query node has missed the delete of purged streams, and may keep their data in its hot tier: ${folders.slice(0, NAMED_MAX).join(', ')}${more}. ` +
+      'If a query node has such a folder in its P_HOT_TIER_DIR, stop the node, remove the folder, and start the node again. ' +
+      `Sexton cannot see that disk, so this alarm ends at ${new Date(newest.purgeTimeMs + DAY_MS).toISOString()}`;
+    return [{ kind: 'HOT_TIER_REMAINS', memberId: undefined, message, raisedMs: undefined }];
+  }
+
+  #readNew(reader: CatalogReader): readonly PurgeReceipt[] {
+    const { first, end } = readReceiptNumbers(reader);
+    const from = Math.max(first, this.#nextNumber, end - RECEIPTS_MAX);
+    this.#nextNumber = end;
+    return Array.from({ length: end - from }, (_, at) => readReceipt(reader, end - 1 - at));
+  }
+}
