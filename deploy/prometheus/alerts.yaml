@@ -417,6 +417,16 @@ groups:
             `sexton status` names the node and the cause: it is down, refuses the login, or uses another store. Give up a
             node that will not return with `sexton parseable release URL`.
 
+      - alert: SextonGatewayWithoutNodes
+        expr: max by (job, namespace) (sexton_alarms{kind="gateway_without_nodes"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Events fail, because a gateway of {{ $labels.job }} reaches no ingest node'
+          description: >-
+            `sexton status` names the gateway and the cause. Start Parseable's nodes, or repair the network.
+
       # Two rules share this name, because only a missing gateway stops ingestion.
       - alert: SextonHelperOrGatewayGone
         expr: max by (job, namespace, kind) (sexton_alarms{kind="gateway_gone"}) > 0

@@ -122,6 +122,13 @@ export const ALARMS = {
     next: DELETED,
     mayNameStreams: true,
   },
+  GATEWAY_WITHOUT_NODES: {
+    severity: 'critical',
+    title: 'Events fail, because a gateway reaches no ingest node.',
+    advice: () => "start Parseable's nodes, or repair the network between the gateway and them",
+    next: 'sexton status',
+    mayNameStreams: true,
+  },
   GATEWAY_GONE: {
     severity: 'critical',
     title: 'No gateway reports.',

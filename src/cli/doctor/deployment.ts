@@ -44,6 +44,7 @@ const RELEASED_SEVERITIES: ReadonlyMap<string, 'error' | 'warning'> = new Map<Al
     ['GRACE_PERIOD_SHORT', 'warning'],
     ['EVENTS_REFUSED', 'warning'],
     ['GATEWAY_GONE', 'warning'],
+    ['GATEWAY_WITHOUT_NODES', 'warning'],
     ['MEMBER_UNREACHABLE', 'error'],
     ['FILE_REFUSED', 'error'],
     ['ACCESS_LOG_FAILED', 'error'],

@@ -118,6 +118,8 @@ export interface UnusableNode {
   readonly fault: NodeFault | undefined;
   /** Only the end of a purge waits for the node. */
   readonly isQueryNode: boolean;
+  /** A gateway reports only one problem: that it reaches no ingest node. */
+  readonly isGateway: boolean;
 }
 
 export interface OverduePurge {

@@ -162,7 +162,13 @@ export class SessionHealth {
       const problem = health.problem ?? (fault !== undefined && isAwaited(id) ? downText(record) : undefined);
       // Every session repeats a problem of the whole helper.
       if (problem !== undefined)
-        unusable.set(problem, { problem, nodeId, fault, isQueryNode: nodeKind === 'QUERY' });
+        unusable.set(problem, {
+          problem,
+          nodeId,
+          fault,
+          isQueryNode: nodeKind === 'QUERY',
+          isGateway: holderOf(record) === 'gateway',
+        });
     }
     const helperSilentMs = silent.size === 0 ? undefined : silentMs(helperHeardMs, nowMs);
     // The sessions of a helper that has stopped fall silent one after the other, within one interval of its reports.

@@ -37,6 +37,7 @@ export function sessionAlarms(
     ['INGEST_NODE_DOWN', unusableText(troubles)],
     ['HELPER_GONE', helperText(troubles)],
     ['GATEWAY_GONE', gatewayText(troubles)],
+    ['GATEWAY_WITHOUT_NODES', cutOffText(troubles)],
     ['PURGE_OVERDUE', overdue.length === 0 ? undefined : some(overdue)],
   ];
   return messages.flatMap(([kind, message]) =>
@@ -114,6 +115,13 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
     "Start 'sexton parseable gateway' or 'sexton parseable run', or see its log. " +
     `If you have removed the last gateway on purpose, run ${releaseCommand([ALL_GATEWAYS])}`
   );
+}
+
+/** INGEST_NODE_DOWN is raised too, as in earlier releases. It is only a warning, because it usually concerns one node of several. */
+function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
+  const gateways = unusableNodes.filter(({ isGateway }) => isGateway).map(({ nodeId }) => nodeId);
+  if (gateways.length === 0) return undefined;
+  return `no ingest node accepts events from ${some(gateways, ', ')}; the alarm about the nodes has the cause`;
 }
 
 function overdueText(purge: OverduePurge): string {

@@ -672,6 +672,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonHelperOrGatewayGone", severity="critical", kind="gateway_gone", job="logs"}
             value: 1
+  - name: a gateway reaches no node
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="gateway_without_nodes", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewayWithoutNodes", severity="critical", job="logs"}
+            value: 1
   - name: purges are stopped because members differ
     interval: 1m
     input_series:

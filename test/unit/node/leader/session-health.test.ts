@@ -145,6 +145,17 @@ describe('alarms', () => {
     expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
   });
 
+  it('show a gateway that reaches no ingest node, until it reaches one', async () => {
+    const id = world.open({ nodeKind: 'GATEWAY' }, 'front');
+    await world.keepAlive(id, id, { nodeProblem: 'refused' });
+    expect(alarms()).toEqual([
+      'INGEST_NODE_DOWN: refused',
+      expect.stringMatching(/^GATEWAY_WITHOUT_NODES: .* from front/),
+    ]);
+    await world.keepAlive(id, id);
+    expect(alarms()).toEqual([]);
+  });
+
   it('show a missing gateway under every leader, until it is released', async () => {
     world.apply(RAISE_LEVEL);
     const id = world.open({ nodeKind: 'GATEWAY' });
@@ -205,10 +216,10 @@ describe('alarms', () => {
     expect(overdue()).toEqual([]);
     await world.clock.advance(1_000);
     expect(overdue()).toEqual([
-      expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min, but/),
+      expect.stringMatching(/1 min for gateway a: that program has left .* about 7 min$/),
     ]);
     await world.clock.advance(120_000);
-    expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min, but/)]);
+    expect(overdue()).toEqual([expect.stringMatching(/3 min for gateway a: .* about 5 min$/)]);
   });
 
   it('are silent about the upload deadline after a release', async () => {
