@@ -241,7 +241,7 @@ describe('status', () => {
     const insecure = { kind: 'ALARM_KIND_INSECURE', memberId: 2, message: 'open to all' };
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, alarms: [insecure, ...LEADER_STATUS.alarms] }));
     expect(await firstLine()).toMatch(
-      /^ALARM {2}MEMBER_UNREACHABLE \(2 more below\): start the node of member 3/,
+      /^ALARM {2}DISK_NEARLY_FULL \(2 more below\): free space on the disk of member 1/,
     );
   });
 
