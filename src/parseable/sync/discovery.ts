@@ -101,7 +101,8 @@ export class Discovery {
         const revision = this.#wantedRevision;
         const node = querier();
         const list = node && (await this.#list(node, signal));
-        if (list !== undefined || !addsNodes) this.#listedRevision = revision;
+        const trustsFlags = !addsNodes && (node === undefined || this.#error === undefined);
+        if (list !== undefined || trustsFlags) this.#listedRevision = revision;
         this.#hasTried = true;
         onChange();
         const needsList = await retireAliases(this.#error === undefined ? list : undefined, signal);
@@ -137,6 +138,7 @@ export class Discovery {
       if (signal.aborted || !(error instanceof NodeProblem)) throw error;
       if (hasAnswered && !error.isTemporary && error.fault !== 'REFUSES_HELPER')
         this.#listFailed(node, error);
+      else if (hasAnswered && error.isTemporary && !addsNodes) this.#error = error.message;
       else this.#nodeFailed(node, error);
       return undefined;
     }
@@ -152,8 +154,10 @@ export class Discovery {
 
   #nodeFailed(node: ParseableNode, { message, isTemporary }: NodeProblem): void {
     const { logger, addsNodes, areQueriersReleased } = this.#deps;
-    if (!addsNodes) logger.debug({ node: node.url, problem: message }, 'cannot count the nodes');
-    else if (areQueriersReleased()) this.#setProblem(node, NO_QUERIER_LEFT);
+    if (!addsNodes) {
+      logger.debug({ node: node.url, problem: message }, 'cannot count the nodes');
+      if (this.#doubt === undefined) this.#error = undefined;
+    } else if (areQueriersReleased()) this.#setProblem(node, NO_QUERIER_LEFT);
     // A query node that is away delays no drain. The confirmations wait for the next list.
     else if (this.#hasListed && isTemporary) this.#error = message;
     else this.#setProblem(node, message);

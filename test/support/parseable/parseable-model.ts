@@ -50,6 +50,7 @@ export abstract class ParseableModel {
   /** Deletes of these names alone are answered with 500. */
   readonly poisoned = new Set<string>();
   clusterInfo: unknown = [];
+  clusterInfoStatus = 200;
   hasHotTier = false;
   /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
   tenant: string | undefined;
@@ -119,7 +120,9 @@ export abstract class ParseableModel {
         });
       }
       case 'GET /api/v1/cluster/info':
-        return this.mode === 'Distributed (Query)' ? json(this.clusterInfo) : NO_ROUTE;
+        return this.mode === 'Distributed (Query)'
+          ? { ...json(this.clusterInfo), status: this.clusterInfoStatus }
+          : NO_ROUTE;
       case 'GET /api/v1/logstream':
         return this.#isIngest ? NO_ROUTE : this.#list();
       case 'POST /api/v1/query':

@@ -76,15 +76,29 @@ describe('with named nodes', () => {
 
   it('objects at once to a list that fails, and raises an alarm if that lasts', async () => {
     const [query, ingest] = await pair();
-    query.clusterInfo = 'no list';
+    query.clusterInfoStatus = 400;
     run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
     await clock.advance(10_000);
     expect(problemsOf(ingest)).toEqual({ objection: expect.stringContaining('may not know all') as string });
     await clock.advance(MINUTE_MS);
     expect(problemsOf(ingest)?.nodeProblem).toContain('.parseable/ingestor.*.json');
-    query.clusterInfo = [];
+    query.clusterInfoStatus = 200;
     await clock.advance(10_000);
     expect(problemsOf(ingest)).toEqual({});
+  });
+
+  it('confirms nothing while the list is unavailable, but trusts the flags if it is forbidden', async () => {
+    const [query, ingest] = await pair();
+    query.clusterInfoStatus = 503;
+    run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
+    await clock.advance(10_000);
+    const revision = catalog.emptied('web');
+    await clock.advance(10_000);
+    expect(problemsOf(query)?.nodeProblem).toContain('gives no list');
+    expect(sessions.answer(query.url, revision)).toBeUndefined();
+    query.clusterInfoStatus = 403;
+    await clock.advance(10_000);
+    expect([problemsOf(query), sessions.answer(query.url, revision)]).toEqual([{}, 'forgotten']);
   });
 });
 
