@@ -146,6 +146,15 @@ async function step(stage: Stage, operator: Operator, name: string, act: () => P
   stage.note(`${name}: ${actions.join(' and ') || 'no action'} (PURGED after ${seconds(tookMs)} s)`);
 }
 
+/** The stream is removed after the run, so the evidence goes into the output. */
+async function describeLoss(stage: Stage, trickle: Trickle): Promise<void> {
+  const stored = new Set(await stage.world.query.numbers(trickle.stream));
+  const lost = withOutcome(await trickle.stop(), 'accepted').filter(({ number }) => !stored.has(number));
+  const times = new Set(lost.map(({ sentAtMs }) => new Date(sentAtMs).toISOString().slice(11, 19)));
+  stage.say(`the missing events were sent at ${[...times].join(' ')}`);
+  stage.say((await stage.world.program('check', trickle.stream)).stdout);
+}
+
 async function mustHaveEachEventOnce(stage: Stage, trickle: Trickle): Promise<void> {
   const events = await trickle.stop();
   let seen = '';
@@ -159,7 +168,12 @@ async function mustHaveEachEventOnce(stage: Stage, trickle: Trickle): Promise<vo
   const [refused, failed] = [withOutcome(events, 'refused'), withOutcome(events, 'failed')];
   stage.note(`${events.length} events: ${refused.length} refused, ${failed.length} failed`);
   stage.say(`their answers: ${[...new Set([...refused, ...failed].map(({ answer }) => answer))].join('; ')}`);
-  await untilTrue('SQL returns each accepted event once', 2 * UPLOAD_CYCLE_MS, isBalanced, () => seen);
+  await untilTrue('SQL returns each accepted event once', 2 * UPLOAD_CYCLE_MS, isBalanced, () => seen).catch(
+    async (error: unknown) => {
+      await describeLoss(stage, trickle);
+      throw error;
+    },
+  );
   stage.note('0 lost, 0 doubled');
 }
 
