@@ -84,13 +84,14 @@ async function findBetter(
   const names = await place.list();
   for (const candidate of await latestFirst(place, names, signal)) {
     const { name, meta } = candidate;
-    if (meta.bucketId !== bucketId || meta.pausedByRestore) continue;
+    // `newer-backups.ts` has marked those that a rollback has left behind.
+    const isMarked = names.includes(name + KEEP_SUFFIX);
+    if (meta.bucketId !== bucketId || (meta.pausedByRestore && !isMarked)) continue;
     const backup = await read(place, name, 'whole', signal);
     if (backup === undefined) continue;
     const { phase, inheritedUpTo } = readRecovery(backup);
     if (readClusterUid(backup) === clusterUid) {
-      // `newer-backups.ts` has marked those that a rollback has left behind.
-      if (names.includes(name + KEEP_SUFFIX)) return candidate;
+      if (isMarked) return candidate;
       if (phase === 'none') return undefined;
     } else if (
       phase === 'none' ||
