@@ -62,7 +62,8 @@ SLOW_BATCH_S = 15  # A third of the time that a permit allows for a request.
 FILES_AT_ONCE_MAX = 8
 PART_BYTES = 8 * 1024 * 1024
 UID_HEADER = "sexton-cluster-uid"
-SAME_ON_EVERY_NODE = {"STREAM_NOT_FOUND", "SESSION_NOT_READY", "INVALID_ARGUMENT", "PERMISSION_DENIED"}
+LASTING = {"INVALID_ARGUMENT", "PERMISSION_DENIED"}
+SAME_ON_EVERY_NODE = {"STREAM_NOT_FOUND", "SESSION_NOT_READY", *LASTING}
 ENDS_THE_SESSION = {"SESSION_EXPIRED", "CLUSTER_REPLACED"}
 S3_METHODS = {
     "put_object": "PUT",
@@ -174,6 +175,8 @@ class Session:
                     await self._send_frames(channel, headers)
             except CallError as error:
                 log.warning("keep-alive failed: %s", error)
+                if error.reason in LASTING and monotonic() >= self._lease_until_s:
+                    self.is_over = True
                 await asyncio.sleep(PAUSE_S / len(ENDPOINTS))
 
     async def close(self) -> None:

@@ -114,7 +114,10 @@ export class SimpleSession {
   /** Rule 7. */
   async #keepAlive(everyMs: number): Promise<void> {
     while (!this.isOver) {
-      await this.#onNode((endpoint) => this.#sendFrames(endpoint, everyMs));
+      const failure = await this.#onNode((endpoint) => this.#sendFrames(endpoint, everyMs));
+      const refusal = failure instanceof Error ? reasonOf(failure) : undefined;
+      const isLasting = refusal === 'INVALID_ARGUMENT' || refusal === 'PERMISSION_DENIED';
+      if (isLasting && this.#lease.signal.aborted) this.#end();
       await delay(this.#deps.clock, FRAME_GAP_MS);
     }
   }
