@@ -232,8 +232,12 @@ export class GuardedWorld {
     this.#count('successors before the deadline of the backup');
     this.#cluster.lose();
     await this.#begin(backup);
-    if (random.fork('second end').chance(0.5))
+    if (random.fork('second end').chance(0.5)) {
+      // Only a finished recovery permits the call. The pause keeps the purge from beginning first.
+      await this.#insist(ROOT, 'PausePurges', { target: stream });
+      await this.#liftGuards(() => false, 'leave');
       await this.#insist(SECOND_ADMIN, 'EndGracePeriod', { ...stream, etag });
+    }
     await this.#liftGuards(isReborn);
   }
 

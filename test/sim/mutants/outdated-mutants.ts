@@ -1,8 +1,8 @@
 /** Bugs in the rules for a catalog that has gone back in time (P10), in the order of a recovery. The recovery worlds find them. */
 import type { Edit, Mutant } from './mutant.js';
 
-function mutant(name: string, about: string, withinSeeds: number, edit: Edit): Mutant {
-  return { name, about, edits: [edit], withinSeeds, inRecoveries: true };
+function mutant(name: string, about: string, withinSeeds: number, ...edits: Edit[]): Mutant {
+  return { name, about, edits, withinSeeds, inRecoveries: true };
 }
 
 const RECOVERY = 'src/catalog/cluster/recovery.ts';
@@ -20,6 +20,18 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     find: 'this.#deps.isCatalogChecked?.() === false &&',
     replace: 'false &&',
   }),
+  mutant(
+    'helper-deletes-before-the-check',
+    'The helper makes a standalone node delete a stream while the leader looks for a newer backup.',
+    500,
+    {
+      file: 'src/node/status/recovery-alarms.ts',
+      find: 'isCatalogUnchecked: true',
+      replace: 'isCatalogUnchecked: false',
+    },
+    // The simulated helper would give up its call during this wait.
+    { file: 'src/node/status/cluster-calls.ts', find: 'waitedMs < CHECK_WAIT_MS', replace: 'false' },
+  ),
   mutant(
     'follower-answers-before-the-check',
     'A follower lets a writer discard while the leader looks for a newer backup.',

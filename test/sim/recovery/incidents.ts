@@ -160,7 +160,7 @@ export class Incidents {
 
 /** The name of the cluster in the bucket's marker. */
 export function bucketOwner({ bucket }: Stage): string {
-  return parseOwnerMarker(bucket.contents.current(OWNERSHIP_MARKER_KEY)!.body!)!.clusterId;
+  return parseOwnerMarker(bucket.contents.current(OWNERSHIP_MARKER_KEY)!.body)!.clusterId;
 }
 
 /** Restarts the members. Returns a function that puts the present contents of their disks back. */

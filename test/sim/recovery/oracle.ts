@@ -22,7 +22,7 @@ export class RecoveryOracle {
   readonly #streams: readonly OwnedStream[];
   /** When the catalog last went back, in true time. Undefined: no recovery is unfinished. */
   #outdatedMs: number | undefined;
-  /** Changes when the answers of the cluster cease to be judged. */
+  /** The number of the loop that judges the status. A loop with another number ends. */
   #statusWatch = 0;
 
   constructor(stage: Stage, streams: readonly OwnedStream[]) {

@@ -67,7 +67,10 @@ async function writeUnderSession(process: WriterProcess): Promise<never> {
     while (!isOver) {
       await tryOneFile(process, async (file) => {
         const stream = await session.lookUp({ name: file.streamName });
-        if (stream === undefined) return spool.discard(file);
+        if (stream === undefined) {
+          spool.discard(file);
+          return;
+        }
         await session.guard(stream, (signal, { expiresInMs }) =>
           uploader.put(stream.prefix + file.fileName, BODY, { signal, expiresInMs: expiresInMs() }),
         );
@@ -111,7 +114,10 @@ async function writeByRole(process: WriterProcess): Promise<never> {
         if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
         throw error;
       });
-      if (answer?.stream.state !== 'ACTIVE') return spool.discard(file);
+      if (answer?.stream.state !== 'ACTIVE') {
+        spool.discard(file);
+        return;
+      }
       await uploader.put(answer.stream.prefix + file.fileName, BODY, { expiresInMs: UPLOAD_MS });
       spool.stored(file);
     });

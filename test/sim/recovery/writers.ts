@@ -39,6 +39,8 @@ export class Writers {
       const label = `${host}.${this.#starts}`;
       const scope = new ProcessScope(label);
       const transport = stage.transport(host, scope, principal);
+      transport.onKeepAliveRefused = ({ message }) =>
+        stage.trace.write(host, `keep-alive refused: ${message}`);
       this.#kills.push(() => {
         scope.kill();
         transport.die();
