@@ -19,7 +19,10 @@ const OPTION = 'sexton.connect_attempts';
 /** The attempts of one channel to connect. */
 export class ConnectAttempts {
   readonly #timeoutMs: number;
-  readonly #pending = new Map<AbortController, NodeJS.Timeout>();
+  readonly #pending = new Map<
+    AbortController,
+    { readonly address: string; readonly timer: NodeJS.Timeout }
+  >();
   #channel: ChannelInterface | undefined;
   #isWatching = false;
 
@@ -44,15 +47,27 @@ export class ConnectAttempts {
   }
 
   /** Returns a signal that aborts unless the channel connects in time. */
-  begin(): AbortSignal {
+  begin(address: experimental.SubchannelAddress): AbortSignal {
     const attempt = new AbortController();
     const timer = setTimeout(() => {
       this.#pending.delete(attempt);
       attempt.abort();
     }, this.#timeoutMs);
-    this.#pending.set(attempt, timer.unref());
+    this.#pending.set(attempt, {
+      address: experimental.subchannelAddressToString(address),
+      timer: timer.unref(),
+    });
     if (!this.#isWatching) this.#watch();
     return attempt.signal;
+  }
+
+  /**
+   * Aborts the attempts to all other addresses. The library abandons them without closing their sockets, and their timers end as soon
+   * as a new address connects. Such a socket would keep a stopping process alive.
+   */
+  keepOnly(addresses: readonly experimental.SubchannelAddress[]): void {
+    const kept = new Set(addresses.map(experimental.subchannelAddressToString));
+    for (const [attempt, { address }] of this.#pending) if (!kept.has(address)) attempt.abort();
   }
 
   #watch(): void {
@@ -64,7 +79,7 @@ export class ConnectAttempts {
     }
     // A socket that is still connecting would keep the process alive after its channel was closed.
     if (state === connectivityState.SHUTDOWN) for (const attempt of this.#pending.keys()) attempt.abort();
-    for (const timer of this.#pending.values()) clearTimeout(timer);
+    for (const { timer } of this.#pending.values()) clearTimeout(timer);
     this.#pending.clear();
   }
 }
@@ -82,11 +97,12 @@ class TimeLimitedResolver implements experimental.Resolver {
     const limited = (address: experimental.SubchannelAddress) => ({
       ...address,
       get signal(): AbortSignal {
-        return attempts.begin();
+        return attempts.begin(address);
       },
     });
     const onResolved: experimental.ResolverListener = (found, ...rest) => {
       if (!found.ok) return listener(found, ...rest);
+      attempts.keepOnly(found.value.flatMap(({ addresses }) => addresses));
       const value = found.value.map(({ addresses }) => ({ addresses: addresses.map(limited) }));
       return listener({ ok: true, value }, ...rest);
     };

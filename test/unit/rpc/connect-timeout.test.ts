@@ -2,9 +2,10 @@
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { Client, connectivityState, type ServiceError } from '@grpc/grpc-js';
+import { Client, connectivityState, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterEach, expect, it, vi } from 'vitest';
 import { openCredentials } from '../../../src/client/transport/credentials.js';
+import { ConnectAttempts } from '../../../src/rpc/connect-timeout.js';
 import { openConnection } from '../../../src/rpc/connection.js';
 import { fromCallError } from '../../../src/rpc/status.js';
 import { silentLogger } from '../../../src/shared/logger.js';
@@ -95,4 +96,21 @@ it('an established connection outlives the timeout', async () => {
   await vi.advanceTimersByTimeAsync(2_000);
   await new Promise(setImmediate);
   expect(client.getChannel().getConnectivityState(false)).toBe(connectivityState.READY);
+});
+
+it('an attempt ends when its name gets another address', async () => {
+  const { port } = await silentServer();
+  const attempts = new ConnectAttempts(3_600_000);
+  const { target, options } = attempts.settings(`replaced.invalid:${port}`);
+  const client = new Client(target, credentials.createInsecure(), {
+    ...options,
+    'grpc.enable_http_proxy': 0,
+  });
+  cleanUp.push(() => client.close());
+  attempts.bind(client.getChannel());
+  const [old, current] = ['127.0.0.2', '127.0.0.1'].map((host) => attempts.begin({ host, port }));
+  vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '127.0.0.1', family: 4 }] as never);
+  client.getChannel().getConnectivityState(true);
+  await expect.poll(() => old!.aborted).toBe(true);
+  expect(current!.aborted).toBe(false);
 });
