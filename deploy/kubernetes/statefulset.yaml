@@ -17,7 +17,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  minReadySeconds: 5
+  # A new pod has a new address, and is ready once the leader has found it. The third member must find it too before the
+  # next pod stops, but the name servers of Kubernetes often keep the old address for 30 s.
+  minReadySeconds: 30
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
