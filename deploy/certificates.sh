@@ -7,10 +7,11 @@
 #
 # A NAME is the host of a node's address, a DNS name or an IP address. Its certificate also names localhost, for the command line
 # on the same machine. Each node needs NAME.crt, NAME.key and ca.crt. Clients need ca.crt.
+# Names joined by commas share one certificate, as the Helm chart needs. Its files have the first of these names.
 #
 # Keep ca.key away from the nodes: whoever has it can create a member. Run the same command again to renew the certificates. The
 # authority stays, and the nodes use the new files without a restart.
-set -eu
+set -euf
 AUTHORITY_DAYS=3650
 CERTIFICATE_DAYS=825
 
@@ -40,13 +41,17 @@ if [ ! -f "$directory/ca.crt" ]; then
   mv "$work/ca.crt" "$directory/ca.crt"
 fi
 
-for name in "$@"; do
-  case $name in
-    *:* | *[0-9].[0-9]*.[0-9]*.[0-9]*) kind=IP ;;
-    *) kind=DNS ;;
-  esac
-  printf 'subjectAltName=%s:%s,DNS:localhost,IP:127.0.0.1,IP:::1\nextendedKeyUsage=serverAuth,clientAuth\n' \
-    "$kind" "$name" >"$work/extensions"
+for names in "$@"; do
+  name=${names%%,*}
+  hosts=
+  for host in $(echo "$names" | tr , ' '); do
+    case $host in
+      *:* | *[0-9].[0-9]*.[0-9]*.[0-9]*) hosts="${hosts}IP:$host," ;;
+      *) hosts="${hosts}DNS:$host," ;;
+    esac
+  done
+  printf 'subjectAltName=%sDNS:localhost,IP:127.0.0.1,IP:::1\nextendedKeyUsage=serverAuth,clientAuth\n' \
+    "$hosts" >"$work/extensions"
   request "$work/key" "$name"
   openssl x509 -req -in "$work/request" -CA "$directory/ca.crt" -CAkey "$directory/ca.key" \
     -set_serial "0x$(openssl rand -hex 16)" -days "$CERTIFICATE_DAYS" -extfile "$work/extensions" -out "$work/crt"

@@ -12,10 +12,12 @@
 #   secret sexton-parseable --from-literal=P_USERNAME="$(value username)" --from-literal=P_PASSWORD="$(value password)"
 #
 # Create the other Secrets, and install the chart. The keys for the store need more permissions than Parseable's: see
-# "Permissions" in docs/reference/object-stores.md.
+# "Permissions" in docs/reference/object-stores.md. The principal `pods` lets you run `sexton` in the members' pods.
 #
 #   sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
 #   sexton token create --name parseable --role operator --token-to parseable.token --entry-to access.json
+#   jq '.principals += [{name: "pods", role: "admin", certificates: ["sexton.sexton.svc"]}]' access.json >access.new
+#   mv access.new access.json
 #   secret sexton-access --from-file=access.json
 #   secret sexton-admin --from-file=token=alice.token
 #   secret sexton-operator --from-file=token=parseable.token
@@ -38,7 +40,6 @@ tls:
   secret: sexton-tls
   # Your issuer in cert-manager. Without cert-manager, remove this line and create the Secret as sexton/values.yaml describes.
   issuerRef: { name: logs-ca, kind: ClusterIssuer }
-# To run commands in the members' pods, also give the names in their certificate the role admin in access.json.
 accessSecret: sexton-access
 initialPolicy:
   tokenSecret: sexton-admin
@@ -48,7 +49,8 @@ parseable:
   tokenSecret: sexton-operator
   # For deploymentMode: distributed. The helper finds new pods by itself. After you have scaled down, release each pod that is gone:
   #
-  #   sexton parseable release parseable-ingestor-2.parseable-ingestor-headless.parseable.svc.cluster.local:8000
+  #   kubectl -n sexton exec sexton-helper-0 -- \
+  #     sexton parseable release parseable-ingestor-2.parseable-ingestor-headless.parseable.svc.cluster.local:8000
   discover: true
   queryNode: http://parseable-querier-service.parseable.svc
   ingestNodes: [http://parseable-ingestor-service.parseable.svc]

@@ -1,8 +1,23 @@
-# helm install sexton deploy/helm/sexton --namespace sexton --create-namespace \
-#   --set settings.SEXTON_CLUSTER_ID=logs-eu-1 \
-#   --set settings.SEXTON_OBJECT_STORE='s3://parseable-logs?region=eu-central-1' \
-#   --set settings.SEXTON_BACKUP_TO='s3://logs-backup/sexton?region=eu-central-1' \
-#   --set tls.secret=sexton-tls --set accessSecret=sexton-access
+# The three members need three Kubernetes nodes. With fewer, pods stay Pending and `helm install` times out.
+# Build and push the image of deploy/Dockerfile. Then create the Secrets, and install the chart:
+#
+#   peers=sexton-peers.sexton.svc
+#   sh deploy/certificates.sh certificates sexton.sexton.svc,sexton-1.$peers,sexton-2.$peers,sexton-3.$peers
+#   sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
+#   jq '.principals += [{name: "pods", role: "admin", certificates: ["sexton.sexton.svc"]}]' access.json >access.new
+#   mv access.new access.json
+#   kubectl create namespace sexton
+#   secret() { kubectl -n sexton create secret generic "$@"; }
+#   secret sexton-tls --from-file=certificates/ca.crt \
+#     --from-file=tls.crt=certificates/sexton.sexton.svc.crt --from-file=tls.key=certificates/sexton.sexton.svc.key
+#   secret sexton-access --from-file=access.json
+#   secret sexton-object-store --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+#   helm install sexton deploy/helm/sexton --namespace sexton --set image.repository=example.com/sexton \
+#     --set settings.SEXTON_CLUSTER_ID=logs-eu-1 \
+#     --set settings.SEXTON_OBJECT_STORE='s3://parseable-logs?region=eu-central-1' \
+#     --set settings.SEXTON_BACKUP_TO='s3://logs-backup/sexton?region=eu-central-1' \
+#     --set tls.secret=sexton-tls --set accessSecret=sexton-access
+#   kubectl -n sexton exec sexton-1 -- sexton status
 
 image:
   repository: sexton
@@ -47,8 +62,8 @@ tls:
   # Lets cert-manager create and renew that Secret, for example {name: logs-ca, kind: ClusterIssuer}. The issuer must supply
   # ca.crt, as the CA and Vault issuers do. Empty: the Secret must exist.
   issuerRef: {}
-# An existing Secret with access.json: who may do what. Needs TLS. Give the names in the certificate the role admin there, so
-# that `sexton` works in the pods. Empty: everybody who reaches the port may do everything, which also needs
+# An existing Secret with access.json: who may do what. Needs TLS. The principal `pods` above lets `sexton`
+# work in the members' pods. Empty: everybody who reaches the port may do everything, which also needs
 # settings.SEXTON_INSECURE: 'true'.
 accessSecret: ''
 
