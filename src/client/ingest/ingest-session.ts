@@ -45,6 +45,7 @@ import {
   type UploadTarget,
 } from './options.js';
 import {
+  missedError,
   notActiveError,
   notReadyError,
   notWatchedError,
@@ -380,9 +381,14 @@ export class IngestSession {
       throw refusalError('too-many-uploads', target, this.#facts);
     this.#catchingUp += 1;
     try {
+      const { view } = this.#ledger;
+      const absentAtRevision = view.stream(target.incarnation) === undefined ? view.revision : 0;
       const unseen = this.#unseen.named(target);
       const present = unseen?.incarnation === target.incarnation ? unseen : await this.lookUp(target, call);
       if (present?.incarnation !== target.incarnation) throw notActiveError(target, present);
+      // After a rollback, a watch can continue behind revisions that the cluster has used again. Only a new session repairs the view.
+      if (present !== unseen && present.revision <= absentAtRevision)
+        this.#over({ reason: 'FAILED', error: missedError(present) });
       const { clock, requestTimeoutMs: maxMs } = this.#deps;
       const isDone = (): boolean => this.#unseen.isSeen(present) || this.#endedWith !== undefined;
       await this.#changed.until(isDone, { clock, maxMs, ...call });

@@ -43,6 +43,11 @@ export function notActiveError(target: UploadTarget, present: UploadTarget | und
   return new SextonError('INCARNATION_MISMATCH', `${text}; ${describe(present)} is`, { metadata });
 }
 
+export function missedError(present: UploadTarget): SextonError {
+  const text = `the watch has missed ${describe(present)}, so the catalog has probably gone back in time; open a new session`;
+  return new SextonError('SESSION_EXPIRED', text);
+}
+
 /** An upload was aborted at a tombstone, but the name is ACTIVE again. */
 export function revivedError(tombstone: SextonError, present: UploadTarget): SextonError {
   const text = `the upload was aborted because ${tombstone.rawMessage}, but ${describe(present)} is ACTIVE now; upload it again`;

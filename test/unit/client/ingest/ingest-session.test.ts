@@ -253,6 +253,15 @@ describe('a view that is behind the cluster', () => {
 });
 
 describe('guard', () => {
+  it('ends the session if its view has passed an ACTIVE stream without seeing it, as after a rollback', async () => {
+    const { clock, transport, open } = cluster();
+    const session = await open();
+    const missed = { name: 'api', incarnation: 9 };
+    transport.streams = [ACTIVE, wireStream({ ...missed, revision: 9 })];
+    expect(await clock.run(reasonOf(session.guard(missed, never)))).toBe('SESSION_EXPIRED');
+    expect(await session.ended).toMatchObject({ reason: 'FAILED' });
+  });
+
   it('refuses an incarnation that is not ACTIVE in the view', async () => {
     const { open } = cluster();
     const session = await open();
