@@ -29,7 +29,9 @@ export class ParseableCredentials implements Credentials {
       clock: systemClock,
       logger,
       accept: ([content = Buffer.alloc(0)]) => {
-        const login = parseVariables(decodeText(content), (name) => /^P_(USERNAME|PASSWORD)$/.test(name));
+        const login = parseVariables(decodeText(content), (name) => /^P_(USERNAME|PASSWORD)$/.test(name), {
+          isVerbatim: true,
+        });
         this.#current = credentialsOf(login, `in ${path}`);
       },
     });
