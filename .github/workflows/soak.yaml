@@ -62,3 +62,18 @@ jobs:
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: npm run test:chaos
+  runbooks:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The cluster begins with the last release.
+          fetch-depth: 0
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      # Namespaces need root. With CI set, a run that lacks something fails.
+      - run: sudo env "PATH=$PATH" CI=true npm run test:runbooks -- --seed "$GITHUB_RUN_NUMBER"
