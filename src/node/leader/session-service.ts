@@ -10,6 +10,7 @@
  * Drained revisions exist only in the memory of the leader. A new leader waits until each session has reported to it or has
  * ended. A report to the previous leader may never have had an effect, and a new one costs only a keep-alive.
  */
+import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { sessionRange } from '../../catalog/keys.js';
 import { givenUpNodeIds } from '../../catalog/purges/given-up-nodes.js';
@@ -18,6 +19,7 @@ import { readAbsences } from '../../catalog/sessions/absences.js';
 import { refuseForeign } from '../../catalog/sessions/commands.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type {
+  CatalogReader,
   CloseSession,
   Command,
   CommandResult,
@@ -205,7 +207,10 @@ export class SessionService implements LeaderSessions {
       const refusal = refuseForeign(held, report.by);
       if (refusal !== undefined) throw refusalError(refusal);
       // The holder now sees streams whose purges do not wait for this session.
-      if (!isWithinScope(report.scope, held.scope)) throw scopeWidened(sessionId);
+      if (!isWithinScope(report.scope, held.scope))
+        throw mustReopen(sessionId, 'with narrower limits than its caller has now');
+      if (isOutdatedSession(this.#deps.storage.catalog, held))
+        throw mustReopen(sessionId, 'before the catalog was found outdated');
       if (!report.renewOnly) this.#take(held, report);
       this.#changeHealth(sessionId, () => this.#health.heard(held, report, this.#nowMs()));
       this.#libraryLevels.set(sessionId, report.libraryLevel);
@@ -427,10 +432,21 @@ export class SessionService implements LeaderSessions {
   }
 }
 
-function scopeWidened(sessionId: SessionId): SextonError {
+/**
+ * Whether a writer's session is from before the last resume, and must not be renewed. Its view may contain lost changes, and its watch
+ * may have skipped revisions that were used again. A session that stands for another program stays, because that program writes anyway.
+ */
+function isOutdatedSession(reader: CatalogReader, session: SessionRecord): boolean {
+  if (session.openedRevision === 0 || holderOf(session) !== undefined) return false;
+  return (
+    readSummary(reader).pausedByRestore || readLostRevisions(reader).some(({ upTo }) => session.id <= upTo)
+  );
+}
+
+function mustReopen(sessionId: SessionId, opened: string): SextonError {
   return new SextonError(
     'SESSION_EXPIRED',
-    `session ${sessionId} was opened with narrower limits than its caller has now; stop uploading and open a new one`,
+    `session ${sessionId} was opened ${opened}; stop uploading and open a new one`,
     { metadata: { session_id: String(sessionId) } },
   );
 }

@@ -1,12 +1,13 @@
 /** Leases, expiry and drained revisions as one leader holds them, on a clock that the test moves. */
 import { afterEach, describe, expect, it } from 'vitest';
+import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
 import { readStreamByIncarnation, readSummary } from '../../../../src/catalog/queries.js';
 import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { GATHER_MS } from '../../../../src/node/leader/session-service.js';
 import { SessionService } from '../../../../src/node/leader/session-service.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { closeSession, create } from '../../catalog/support/memory-catalog.js';
+import { closeSession, create, pause, RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
 import { DEADLINE_MS, report, TTL_MS, World } from './session-world.js';
 
 let world: World;
@@ -463,4 +464,20 @@ describe('the list', () => {
       stillSentTo: 0,
     });
   });
+});
+
+it("P10: a writer's session from before a recovery is never renewed, and purges wait for its lease", async () => {
+  await start();
+  world.apply(RAISE_LEVEL);
+  const writer = world.open();
+  const others = [world.open({ coversEarlier: true }), world.open({}, 'gateway a')];
+  world.apply(markOutdated('a backup is newer'));
+  expect(await world.reasonOf(writer, writer)).toBe('SESSION_EXPIRED');
+  world.apply(pause(undefined, false));
+  world.apply({ kind: 'finishRecovery', inheritedUpTo: world.catalog.index });
+  others.push(world.open());
+  const dead = world.draining('app');
+  for (const id of others) expect(await world.reasonOf(id, dead.drainRevision!)).toBe('ok');
+  expect(await world.reasonOf(writer, dead.drainRevision!)).toBe('SESSION_EXPIRED');
+  expect(world.service.readyToBegin(dead)).toBe(false);
 });
