@@ -31,6 +31,8 @@ interface LeaderCatalog {
   summary(): CatalogSummary;
   propose(command: Command): Promise<unknown>;
   reader(): CatalogReader;
+  /** Uploads need not wait for the rest of the check. */
+  revisionsCompared(): void;
 }
 
 /** The leader has a majority already when it begins. */
@@ -155,6 +157,10 @@ export function scheduledBackups(
         clusterId: cluster.clusterId,
         clusterUid: cluster.clusterUid(),
         revision: catalog.summary().revision,
+        catalog: () => catalog.reader(),
+        onRevisionsCompared: () => {
+          if (!leading.aborted) catalog.revisionsCompared();
+        },
         pausePurges: (reason) => catalog.propose(markOutdated(reason)),
         logger,
       });

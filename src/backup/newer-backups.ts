@@ -6,9 +6,13 @@
  * that earlier leaders committed. A backup with a higher revision than the leader began with therefore proves a loss, unless a
  * later leader has made it. In that case this leader is deposed, and cannot commit the pause. `sexton restore` never causes a
  * pause here, because a restored cluster has a new uid.
+ *
+ * The catalog can overtake such a backup before any leader has finished looking. The leader therefore also reads the latest of the
+ * other backups, whose last event the catalog must have (`lost-event.ts`).
  */
 import { Readable } from 'node:stream';
 import { readClusterUid } from '../catalog/cluster/identity.js';
+import type { CatalogReader } from '../catalog/types.js';
 import { DecodeError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
@@ -18,6 +22,7 @@ import { decodeBackup, readBackupHeader } from './backup-file.js';
 import { KEEP_SUFFIX, scheduledBackupsOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
+import { lacksEvent, lastEventOf } from './lost-event.js';
 
 const KEEP_TEXT =
   'The backup with this name has changes that its cluster has lost. Sexton never removes it. When you no longer need it, remove the backup first, and then this file.\n';
@@ -30,9 +35,17 @@ export interface NewerBackupsDeps {
   readonly clusterUid: string | undefined;
   /** Of the catalog when this leader began. Later changes must not hide the loss. */
   readonly revision: number;
+  readonly catalog: () => CatalogReader;
+  /** The quick part of a check is over, and its pause is committed. The rest takes longer in a larger catalog. */
+  readonly onRevisionsCompared: () => void;
   /** Commits that the catalog is outdated. Rejects if this node no longer leads. */
   readonly pausePurges: (reason: string) => Promise<unknown>;
   readonly logger: Logger;
+}
+
+interface Backup {
+  readonly name: string;
+  readonly revision: number;
 }
 
 /** One instance serves one term of one leader. */
@@ -60,37 +73,53 @@ export class NewerBackups {
   }
 
   async #check(signal: AbortSignal): Promise<void> {
-    const { place, logger, pausePurges } = this.#deps;
+    const { place, revision, onRevisionsCompared } = this.#deps;
     const suspects = (this.#suspects ??= await this.#listUnmarked());
-    const newer: { readonly name: string; readonly revision: number }[] = [];
-    await forEachParallel<string>([[...suspects]], READS_AT_ONCE, async (name) => {
-      try {
-        const revision = await this.#revisionIfNewer(name, signal);
-        if (revision === undefined) suspects.delete(name);
-        else newer.push({ name, revision });
-      } catch (error) {
-        if (signal.aborted || isUnrecoverable(error)) throw error;
-        // The pruner keeps and reports a damaged backup.
-        if (error instanceof DecodeError) suspects.delete(name);
-        else this.#reportUnreadable(name, error);
-      }
-    });
-    const [newest] = newer.toSorted((a, b) => b.revision - a.revision);
-    if (newest === undefined) return;
-    if (!this.#hasPaused) {
-      const reason = pauseReason(newest.name, newest.revision, this.#deps.revision);
-      await pausePurges(reason);
-      this.#hasPaused = true;
-      logger.error(
-        { event: 'backup.newer', place: place.description, ...newest },
-        `purges are paused: ${reason}`,
-      );
+    const ahead: Backup[] = [];
+    const passed: Backup[] = [];
+    await forEachParallel<string>([[...suspects]], READS_AT_ONCE, (name) =>
+      this.#reading(name, signal, async () => {
+        const backup = { name, revision: (await readBackupHeader(place.read(name))).revision };
+        if (backup.revision <= revision) passed.push(backup);
+        else if ((await this.#judge(backup, signal)) === 'newer') ahead.push(backup);
+      }),
+    );
+    const newer = latestFirst(ahead);
+    if (newer[0] !== undefined) await this.#pauseOnce(newer[0]);
+    onRevisionsCompared();
+    for await (const backup of this.#overtaken(latestFirst(passed), signal)) {
+      await this.#pauseOnce(backup);
+      newer.push(backup);
     }
-    // The marks come after the pause. After a crash in between, the next leader pauses again.
-    for (const { name } of newer) {
+    // The marks come after the pause, and the latest backup comes last. After a crash, the next leader pauses again and names that one.
+    for (const { name } of newer.toReversed()) {
       await place.save(name + KEEP_SUFFIX, Readable.from([Buffer.from(KEEP_TEXT)]), signal);
       suspects.delete(name);
     }
+  }
+
+  /** Normally reads only the first backup, which is the latest: a catalog that contains it contains the earlier ones too. */
+  async *#overtaken(backups: readonly Backup[], signal: AbortSignal): AsyncGenerator<Backup> {
+    for (const [at, backup] of backups.entries()) {
+      const verdict = await this.#reading(backup.name, signal, () => this.#judge(backup, signal));
+      if (verdict === 'newer') yield backup;
+      if (verdict === 'contained') {
+        for (const { name } of backups.slice(at)) this.#suspects?.delete(name);
+        return;
+      }
+    }
+  }
+
+  async #pauseOnce(backup: Backup): Promise<void> {
+    if (this.#hasPaused) return;
+    const { place, logger, pausePurges, revision } = this.#deps;
+    const reason = pauseReason(backup, revision);
+    await pausePurges(reason);
+    this.#hasPaused = true;
+    logger.error(
+      { event: 'backup.newer', place: place.description, ...backup },
+      `purges are paused: ${reason}`,
+    );
   }
 
   async #listUnmarked(): Promise<Set<string>> {
@@ -102,14 +131,30 @@ export class NewerBackups {
     );
   }
 
-  /** Normally reads only the header. Undefined: the backup is not newer, or belongs to another cluster with this name. */
-  async #revisionIfNewer(name: string, signal: AbortSignal): Promise<number | undefined> {
-    const { place, clusterUid, revision } = this.#deps;
-    const header = await readBackupHeader(place.read(name));
-    if (header.revision <= revision) return undefined;
+  /** Reads the whole backup. A foreign one belongs to another cluster with this name. */
+  async #judge(backup: Backup, signal: AbortSignal): Promise<'foreign' | 'newer' | 'contained'> {
+    const { place, clusterUid, revision, catalog } = this.#deps;
     const verifier = new BackupVerifier({ mayBeNewer: true });
-    for await (const _records of decodeBackup(place.read(name), name, verifier)) signal.throwIfAborted();
-    return readClusterUid(verifier.catalog) === clusterUid ? header.revision : undefined;
+    const event = await lastEventOf(decodeBackup(place.read(backup.name), backup.name, verifier), signal);
+    if (readClusterUid(verifier.catalog) !== clusterUid) {
+      this.#suspects?.delete(backup.name);
+      return 'foreign';
+    }
+    if (backup.revision > revision) return 'newer';
+    return event !== undefined && lacksEvent(catalog(), event) ? 'newer' : 'contained';
+  }
+
+  /** Undefined: the backup is damaged, or cannot be read now. */
+  async #reading<T>(name: string, signal: AbortSignal, read: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await read();
+    } catch (error) {
+      if (signal.aborted || isUnrecoverable(error)) throw error;
+      // The pruner keeps and reports a damaged backup.
+      if (error instanceof DecodeError) this.#suspects?.delete(name);
+      else this.#reportUnreadable(name, error);
+      return undefined;
+    }
   }
 
   #reportUnreadable(name: string, error: unknown): void {
@@ -123,6 +168,14 @@ export class NewerBackups {
   }
 }
 
-function pauseReason(name: string, backupRevision: number, revision: number): string {
-  return `a disk was probably restored from an older copy, because the backup ${name} has revision ${backupRevision}, but the catalog had only reached ${revision}`;
+function latestFirst(backups: readonly Backup[]): Backup[] {
+  return backups.toSorted((a, b) => b.revision - a.revision);
+}
+
+function pauseReason({ name, revision }: Backup, catalogRevision: number): string {
+  const evidence =
+    revision > catalogRevision
+      ? `revision ${revision}, but the catalog had only reached ${catalogRevision}`
+      : 'a change of a stream that the catalog lacks';
+  return `a disk was probably restored from an older copy, because the backup ${name} has ${evidence}`;
 }

@@ -349,7 +349,11 @@ class RunningNode {
         const { purge: options } = settings;
         const backups = this.#backups?.whileLeading(
           { cluster: node.cluster, clock: this.#clusterClock, logger, backupMetrics: metrics.backups },
-          { ...cluster, reader: () => storage.catalog },
+          {
+            ...cluster,
+            reader: () => storage.catalog,
+            revisionsCompared: () => catalogCheck.revisionsCompared(cluster.term),
+          },
           signal,
         );
         const purge = async (): Promise<void> => {

@@ -67,7 +67,11 @@ export function watchCatalog(deps: CatalogWatchDeps): CatalogWatch {
     async lead(cluster, signal, purge) {
       const { checked, done } = backups.whileLeading(
         { cluster: node().cluster, clock, logger, backupMetrics: NO_METRICS },
-        { ...cluster, reader: () => storage.catalog },
+        {
+          ...cluster,
+          reader: () => storage.catalog,
+          revisionsCompared: () => check.revisionsCompared(cluster.term),
+        },
         signal,
       );
       const purging = async (): Promise<void> => {

@@ -25,6 +25,7 @@ export interface CatalogCheckDeps {
 export class CatalogCheck {
   readonly #deps: CatalogCheckDeps;
   #backups: { readonly term: number; readonly untilMs: number } | undefined;
+  #checkedTerm: number | undefined;
   #isEstablished = false;
 
   constructor(deps: CatalogCheckDeps) {
@@ -48,10 +49,16 @@ export class CatalogCheck {
   get isOver(): boolean {
     const { hasBackups, leadingTerm } = this.#deps;
     if (this.isPending) return false;
-    return !hasBackups || (this.#backups?.untilMs === -Infinity && this.#backups.term === leadingTerm());
+    return !hasBackups || (this.#checkedTerm !== undefined && this.#checkedTerm === leadingTerm());
   }
 
   backupsChecked(term: number): void {
+    this.revisionsCompared(term);
+    this.#checkedTerm = term;
+  }
+
+  /** Ends {@link isPending}. Uploads do not wait while the leader reads a whole backup, because that would slow every failover. */
+  revisionsCompared(term: number): void {
     this.#backups = { term, untilMs: -Infinity };
   }
 }

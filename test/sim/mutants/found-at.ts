@@ -181,6 +181,8 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'frozen-ingest-node-stays-confirmed': 42,
   'returned-stream-purged-again': 76,
   'lost-entries-only-pause': 12,
+  'overtaken-backup-ignored': 62,
+  'session-outlives-a-rollback': 17,
   'all-is-well-before-the-check': 58,
   'follower-answers-before-the-check': 6,
   'resume-without-the-gap': 16,

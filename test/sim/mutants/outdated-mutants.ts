@@ -15,6 +15,26 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     find: '      markOutdated(',
     replace: '      ((reason) => ({ ...markOutdated(reason), isOutdated: undefined }))(',
   }),
+  mutant(
+    'overtaken-backup-ignored',
+    'A rollback stays hidden once the catalog has passed the revision of the backup.',
+    300,
+    {
+      file: 'src/backup/newer-backups.ts',
+      find: 'lacksEvent(catalog(), event)',
+      replace: 'false',
+    },
+  ),
+  mutant(
+    'session-outlives-a-rollback',
+    'A writer keeps its session, and with it its view of the lost history.',
+    100,
+    {
+      file: 'src/node/leader/session-service.ts',
+      find: 'isOutdatedSession(this.#deps.storage.catalog, held)',
+      replace: 'false',
+    },
+  ),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {
     file: 'src/node/status/cluster-calls.ts',
     find: 'this.#deps.isCatalogChecked?.() === false &&',

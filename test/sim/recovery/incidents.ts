@@ -22,6 +22,7 @@ export class Incidents {
   readonly #stage: Stage;
   readonly #shelf: BackupShelf;
   #incidents = 0;
+  #backedUpRevision = 0;
   /** The catalog stems from a restore that has passed over a newer backup of the first cluster. */
   #hasSkippedBackup = false;
   /** The names of the backups from before the last incident. */
@@ -60,6 +61,17 @@ export class Incidents {
       async () => (await this.#highestSavedRevision()) >= revision,
       'a scheduled backup',
     );
+    this.#backedUpRevision = await this.#highestSavedRevision();
+  }
+
+  /** The leader has usually not finished its check of the backups when it dies. */
+  async overtakeBackups(): Promise<void> {
+    const stage = this.#stage;
+    for (let revision = 0; revision < this.#backedUpRevision;) {
+      const name = `filler-${this.#incidents}-${revision}`;
+      revision = (await stage.client.createStream({ name })).incarnation;
+    }
+    await stage.restartLeader();
   }
 
   async #anyBackup(): Promise<GoBack> {

@@ -20,6 +20,8 @@ export interface RecoveryPlan {
   readonly restartProbability: number;
   /** How long the place of the backups takes for one request. */
   readonly backupLatencyMs: number;
+  /** After a rollback, the catalog passes the revision of the backups at once, and its leader dies. */
+  readonly overtakesBackups: boolean;
 }
 
 /** Share of the seeds that are recovery worlds. */
@@ -53,5 +55,6 @@ export function recoveryPlanOf(seed: number): RecoveryPlan {
     isHasty: random.chance(0.8),
     restartProbability: random.pick([0, 0, 0.3]),
     backupLatencyMs: random.pick([5, 200, 600]),
+    overtakesBackups: random.chance(0.25),
   };
 }

@@ -2,6 +2,7 @@
  * A recovery world: the catalog goes back in time, perhaps twice, and an operator who is usually hasty recovers it. `oracle.ts` has
  * the promise. This file demands progress: the resume ends the outage, and the finish lets the deleted streams go.
  */
+import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { NAME, Site } from '../scenes/site.js';
 import { Stage } from '../scenes/stage.js';
 import type { RunOptions, RunResult } from '../world.js';
@@ -19,6 +20,7 @@ import { RecoveryOperator } from './operator.js';
 import { isRecoveryAlarm, RecoveryOracle } from './oracle.js';
 import { GRACE_MS, Owners, type OwnedStream } from './owners.js';
 import { recoveryPlanOf, type Cause, type RecoveryPlan } from './plan.js';
+import { WRITER_FORMS } from './writer-forms.js';
 import { Writers } from './writers.js';
 
 /** Requests of the dead members reach the store within this time. */
@@ -123,6 +125,7 @@ export class RecoveryWorld {
     for (const { name, wish } of streams) if (wish === 'live' && name !== NAME) this.#writers.hand(name);
     this.#writers.start();
     this.#site?.helper.start();
+    if (cause === 'rollback' && this.#plan.overtakesBackups) await this.#incidents.overtakeBackups();
     await this.#disturb();
     await this.#operator.noticeAlarm();
     for (const { state } of (await this.#owners.records()).values()) this.#count(`inherited ${state}`);
@@ -189,6 +192,19 @@ export class RecoveryWorld {
     await owners.write(stream.name);
     await owners.purge(stream);
     await owners.write(stream.name);
+    await this.#demandNewSessions();
+  }
+
+  /** The view of an earlier session may have missed a tombstone. The purge has waited for each to report or to end. */
+  async #demandNewSessions(): Promise<void> {
+    const { node, storage } = await this.#stage.leader();
+    const { inheritedUpTo } = readRecovery(storage!.catalog);
+    for (const { record } of node!.sessions.asLeader()?.list() ?? [])
+      this.#stage.demand(
+        record.id > inheritedUpTo || !WRITER_FORMS.some(({ host }) => host === record.nodeId),
+        "no writer's session outlives the lost history",
+        `${record.nodeId} still has session ${record.id}`,
+      );
   }
 
   async #demandEnd(): Promise<void> {

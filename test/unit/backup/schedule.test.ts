@@ -7,9 +7,13 @@ import { NewerBackups } from '../../../src/backup/newer-backups.js';
 import { type BackupScheduleDeps, runBackupSchedule, RecentBackups } from '../../../src/backup/schedule.js';
 import { CAUTIOUS_KEYS } from '../../../src/bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../../src/bucket-layout/foreign-data.js';
+import { META_KEY } from '../../../src/catalog/keys.js';
+import { EMPTY_META, encodeMeta, encodeMetaBody } from '../../../src/catalog/record-codec.js';
+import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import { Duty } from '../../../src/shared/duty.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
+import { create, openSession, TestCatalog } from '../catalog/support/memory-catalog.js';
 import { backupFixture } from './support.js';
 
 const HOUR_MS = 3_600_000;
@@ -254,6 +258,15 @@ it('a name says when the backup began, and others are not taken for backups', ()
   ).toEqual([{ name, atMs: Date.UTC(2026, 11, 21, 4, 15, 59) }]);
 });
 
+/** A catalog whose revision 2 is this command, applied `laterMs` after that of the backups. */
+function catalogWith(command: Command, laterMs = 0): CatalogReader {
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'assignClusterUid', clusterUid: UID });
+  catalog.nowMs += laterMs;
+  catalog.apply(command);
+  return catalog.store;
+}
+
 describe('a backup that is newer than the catalog', () => {
   const OLD = 'logs-20200101T000000Z.backup';
   let pauses: string[];
@@ -266,9 +279,11 @@ describe('a backup that is newer than the catalog', () => {
   });
 
   /** The check of a new leader. The newer backups have revision 2. */
-  const checkAt = (revision: number): NewerBackups =>
+  const checkAt = (revision: number, catalog = catalogWith(create('web'))): NewerBackups =>
     new NewerBackups({
       ...{ place, clusterId: 'logs', clusterUid, revision, logger: silentLogger },
+      catalog: () => catalog,
+      onRevisionsCompared: () => undefined,
       pausePurges: (reason) =>
         isDeposed ? Promise.reject(new Error('not the leader')) : Promise.resolve(pauses.push(reason)),
     });
@@ -304,6 +319,36 @@ describe('a backup that is newer than the catalog', () => {
     others.set(OLD, bytes());
     await checkAt(revision).check(leading.signal);
     expect({ pauses, names }).toEqual({ pauses: [], names: [OLD] });
+  });
+
+  it.each([
+    ['another event', catalogWith(create('api'), 1)],
+    ['a change without an event', catalogWith(openSession('node'))],
+  ])('is found after the catalog has used its revision for %s', async (_, catalog) => {
+    const [foreign, second, before] = [
+      backupName('logs', 0),
+      backupName('logs', 1e3),
+      backupName('logs', 2e3),
+    ];
+    others.set(foreign, content.newerForeign).set(second, content.newer);
+    names = [foreign, second, before, OLD];
+    await checkAt(2, catalog).check(leading.signal);
+    expect(pauses).toEqual([expect.stringContaining('has a change of a stream that the catalog lacks')]);
+    expect(names.slice(4).sort()).toEqual([`${second}.keep`, `${OLD}.keep`]);
+  });
+
+  it('is not assumed if the catalog has trimmed the last event of the backup', async () => {
+    const { store } = new TestCatalog();
+    const meta = encodeMetaBody({ ...EMPTY_META, eventFloor: 2 });
+    store.write([{ key: META_KEY, value: encodeMeta(meta, EMPTY_META.digest) }]);
+    await checkAt(100_002, store).check(leading.signal);
+    expect(pauses).toEqual([]);
+  });
+
+  it('is ruled out by the headers and one whole backup', async () => {
+    names.push(backupName('logs', 0), backupName('logs', 1e3));
+    await checkAt(2).check(leading.signal);
+    expect(reads.slice(names.length)).toEqual([OLD]);
   });
 
   it('is not marked by a deposed leader, whose successor may have saved it', async () => {

@@ -162,7 +162,10 @@ it('backups are overdue while their place cannot be written', async () => {
   await writeFile(location, 'not a directory');
   const backupMetrics = { saved: () => undefined, failed: () => undefined };
   const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };
-  const leader = Object.assign(world.lead().leader, { reader: () => ({ get: () => undefined }) });
+  const leader = Object.assign(world.lead().leader, {
+    reader: () => ({ get: () => undefined }),
+    revisionsCompared: () => undefined,
+  });
   const { done } = backups.whileLeading(node, leader, ending.signal);
   expect(await alarmsAfter(4)).toBe('');
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);

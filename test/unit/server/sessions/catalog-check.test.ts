@@ -36,3 +36,12 @@ it('each term waits for the backups, but only five seconds', () => {
   state.nowMs = 5_000;
   expect(check.isPending).toBe(false);
 });
+
+it('uploads wait only for the revisions of the backups, and discards for the whole check', () => {
+  const { check } = leader(true, 'b');
+  check.revisionsCompared(1);
+  expect([check.isPending, check.isOver]).toEqual([false, false]);
+  check.backupsChecked(1);
+  check.revisionsCompared(1);
+  expect(check.isOver).toBe(true);
+});
