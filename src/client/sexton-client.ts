@@ -15,6 +15,7 @@ import {
   toStream,
   toTransferAnswer,
 } from '../generated/to-plain.js';
+import { SessionOpener } from './ingest/session-opener.js';
 import { finishRecovery, type FinishRecoveryOptions } from './purges/finish-recovery.js';
 import {
   listPurgesRequest,
@@ -102,6 +103,7 @@ export class SextonClient {
   readonly #transport: ClientTransport;
   readonly #lifetime = new Lifetime();
   readonly #routing: LeaderRouting;
+  readonly #opener = new SessionOpener();
   readonly #calls: UnaryCaller;
   readonly #unseenOfSessions = new Set<UnseenStreams>();
 
@@ -517,7 +519,11 @@ export class SextonClient {
   get #sessionWrites() {
     return {
       open: (request: OpenSessionRequest, options: CallOptions) =>
-        this.#calls.write('OpenSession', { ...request, requestId: this.#requestId({}) }, options),
+        this.#opener.open(
+          request,
+          () => this.#requestId({}),
+          (requestId) => this.#calls.write('OpenSession', { ...request, requestId }, options),
+        ),
       close: (request: CloseSessionRequest, options: CallOptions = {}) =>
         this.#calls.write('CloseSession', { ...request, requestId: this.#requestId({}) }, options),
     };
