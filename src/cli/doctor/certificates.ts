@@ -107,7 +107,7 @@ export function judgeCertificate(endpoint: string, look: CertificateLook, nowMs:
     return [
       error(
         `${endpoint} shows no certificate: ${look.problem}`,
-        'start the node with --tls-cert-file, or omit the TLS flags here',
+        'if the node runs without TLS, give it --tls-cert-file or omit the TLS flags here; a proxy in front of a stopped node looks the same',
         handshake,
       ),
     ];

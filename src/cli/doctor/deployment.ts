@@ -44,7 +44,6 @@ const RELEASED_SEVERITIES: ReadonlyMap<string, 'error' | 'warning'> = new Map<Al
     ['GRACE_PERIOD_SHORT', 'warning'],
     ['EVENTS_REFUSED', 'warning'],
     ['GATEWAY_GONE', 'warning'],
-    ['GATEWAY_WITHOUT_NODES', 'warning'],
     ['MEMBER_UNREACHABLE', 'error'],
     ['FILE_REFUSED', 'error'],
     ['ACCESS_LOG_FAILED', 'error'],
@@ -160,7 +159,7 @@ function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answer
     // A name or a forwarded port may still lead to a member, so only answers can tell.
     const isMember = answered.length === 0 || addresses.has(endpoint);
     const advice = isMember
-      ? 'start the node, or check its address and the network'
+      ? 'start the node; if it runs, check its address, the name server, its certificate and the network'
       : 'no member has this address: start its node, or remove it from --endpoints';
     return [
       (isMember ? error : warning)(

@@ -38,7 +38,7 @@ Exit status:
 const HELP = `
 A notice does not change the exit status. In JSON, a notice has the severity "ok" and comes with advice.
 For the exit status and in JSON, some alarms count as in earlier releases. MEMBER_UNREACHABLE, FILE_REFUSED, ACCESS_LOG_FAILED and
-PURGE_BLOCKED count as errors. GRACE_PERIOD_SHORT, EVENTS_REFUSED and the alarms about gateways count as warnings.
+PURGE_BLOCKED count as errors. GRACE_PERIOD_SHORT, EVENTS_REFUSED and GATEWAY_GONE count as warnings.
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
 .sexton/probe/. The probe uses the credentials in this environment, so set the same credentials as on the nodes.

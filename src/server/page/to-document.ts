@@ -172,10 +172,14 @@ export function toAlarms(
   members: readonly (NodeStatus | undefined)[],
 ): { readonly alarms: readonly AlarmRow[]; readonly alarmsOmitted: number } {
   const found = new Map<string, AlarmRow>();
-  for (const alarm of [
-    ...(leader?.status.alarms ?? []),
-    ...members.flatMap((status) => status?.alarms ?? []),
-  ]) {
+  const ofLeader = leader?.status.alarms ?? [];
+  // A member and the leader may describe one condition with different figures.
+  const others = members
+    .flatMap((status) => status?.alarms ?? [])
+    .filter(
+      ({ kind, memberId }) => !ofLeader.some((each) => each.kind === kind && each.memberId === memberId),
+    );
+  for (const alarm of [...ofLeader, ...others]) {
     const row = toAlarm(alarm);
     const key = JSON.stringify([row.kind, row.memberId, row.message]);
     if (!found.has(key)) found.set(key, row);
