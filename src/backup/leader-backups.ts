@@ -37,7 +37,7 @@ interface LeaderCatalog {
 
 /** The leader has a majority already when it begins. */
 const CONFIRM_MS_MAX = 30_000;
-/** Purges must not depend on the place of the backups. If it is slow or down, they begin after this time, and the check continues. */
+/** A check that hangs is reported after this time, and continues. */
 const CHECK_MS_MAX = 30_000;
 /** A stop is not delayed for longer. */
 const LAST_BACKUP_MS_MAX = 10_000;
@@ -164,14 +164,6 @@ export function scheduledBackups(
         pausePurges: (reason) => catalog.propose(markOutdated(reason)),
         logger,
       });
-      const check = newer.check(leading).catch((error: unknown) => {
-        // The schedule repeats the check, and ends the process if the error calls for that.
-        if (!leading.aborted)
-          logger.warn(
-            { cause: errorText(error) },
-            'could not check yet whether a backup is newer than the catalog',
-          );
-      });
       const schedule = { place, everyMs, keepCount, newer, random };
       const recent = new Duty(clock);
       const recentBackups = new RecentBackups(
@@ -187,7 +179,7 @@ export function scheduledBackups(
         doubt: stillComparing(place),
       };
       term = own;
-      const checked = Promise.race([check, sleep(clock, CHECK_MS_MAX, leading)]);
+      const checked = untilChecked(place, newer, catalog, own);
       return {
         checked,
         done: Promise.all([
@@ -198,6 +190,31 @@ export function scheduledBackups(
       };
     },
   };
+}
+
+/** Silence is no consent: a place that cannot be read may have the only evidence of a rollback. Never rejects. */
+async function untilChecked(
+  place: BackupPlace,
+  newer: NewerBackups,
+  catalog: LeaderCatalog,
+  term: Term,
+): Promise<void> {
+  const { node, leading: signal } = term;
+  const { clock, logger } = node;
+  const error = () => new Error(`no answer within ${CHECK_MS_MAX / 1_000} s`);
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    // The schedule repeats the check too, and ends the process if the error calls for that.
+    const cause = await withTimeLimit({ clock, limitMs: CHECK_MS_MAX, error, signal }, () =>
+      newer.check(signal),
+    ).then(() => newer.doubt, errorText);
+    if (cause === undefined || signal.aborted) return;
+    if (isFirst) logger.warn({ cause }, 'could not check yet whether a backup is newer than the catalog');
+    // These two destroy nothing that a backup could save, and must be able to take their bucket.
+    const { bucketId, pausedByRestore } = catalog.summary();
+    if (bucketId === undefined || pausedByRestore) return;
+    term.doubt = notCompared(place, cause);
+    await sleep(clock, COMPARE_AGAIN_MS, signal);
+  }
 }
 
 function stillComparing(place: BackupPlace): BackupDoubt {

@@ -53,7 +53,9 @@ export class NewerBackups {
   readonly #deps: NewerBackupsDeps;
   /** The earlier backups that are not known to be harmless. Undefined: the place has not been listed yet. */
   #suspects: Set<string> | undefined;
-  readonly #unreadable = new Set<string>();
+  /** With the cause of the latest failure. */
+  readonly #unreadable = new Map<string, string>();
+  #latestName: string | undefined;
   #hasPaused = false;
   #running: Promise<void> | undefined;
 
@@ -65,6 +67,12 @@ export class NewerBackups {
   check(signal: AbortSignal): Promise<void> {
     this.#running ??= this.#check(signal).finally(() => (this.#running = undefined));
     return this.#running;
+  }
+
+  /** After a check: why it proves nothing. Only the latest backup counts, because older ones may have been archived. */
+  get doubt(): string | undefined {
+    const name = this.#latestName;
+    return name !== undefined && this.#suspects?.has(name) === true ? this.#unreadable.get(name) : undefined;
   }
 
   /** Whether a backup must be neither removed nor replaced. `names`: a listing of the place. */
@@ -126,6 +134,8 @@ export class NewerBackups {
     const { place, clusterId, clusterUid } = this.#deps;
     if (clusterUid === undefined) return new Set();
     const names = await place.list();
+    // The names differ first in their times.
+    this.#latestName = scheduledBackupsOf(clusterId, names).toSorted().at(-1);
     return new Set(
       scheduledBackupsOf(clusterId, names).filter((name) => !names.includes(name + KEEP_SUFFIX)),
     );
@@ -158,8 +168,9 @@ export class NewerBackups {
   }
 
   #reportUnreadable(name: string, error: unknown): void {
-    if (this.#unreadable.has(name)) return;
-    this.#unreadable.add(name);
+    const isKnown = this.#unreadable.has(name);
+    this.#unreadable.set(name, errorText(error));
+    if (isKnown) return;
     const { place, logger } = this.#deps;
     logger.warn(
       { event: 'backup.kept', place: place.description, name, cause: errorText(error) },

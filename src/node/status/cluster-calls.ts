@@ -90,7 +90,7 @@ export class ClusterCalls implements ClusterApi {
     const pending = await this.#pendingPurges.read(term);
     if (core.role !== 'leader' || core.term !== term) return undefined;
     const view = leaderView({ ...this.#deps, engine, hotTier: this.#hotTier }, pending);
-    return this.#isChecking() ? whileChecking(view) : view;
+    return this.#isChecking() ? whileChecking(view, this.#deps.recoveryNote?.()) : view;
   }
 
   /** Any other reason that stops the purges has its own alarm. */

@@ -25,9 +25,13 @@ export function recoveryAlarms(
 }
 
 /** A leader that has not looked for evidence yet must neither say that all is well, nor let the helper empty a folder. */
-export function whileChecking(view: LeaderView): LeaderView {
+export function whileChecking(view: LeaderView, backupNote: string | undefined): LeaderView {
   const kind = 'PURGES_STOPPED';
-  const notReadyReason = 'the new leader is still comparing its catalog with the bucket and the backups';
+  const notReadyReason =
+    'the new leader is still comparing its catalog with the bucket and the backups' +
+    (backupNote === undefined
+      ? ''
+      : `; ${backupNote}. If this lasts, repair that place, or restart the members with another --backup-to`);
   const alarm = {
     kind,
     memberId: undefined,

@@ -42,6 +42,7 @@ export interface ViewSources {
   readonly objectStoreDescription: string;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly serviceAlarms?: () => readonly AlarmView[];
+  readonly storeProblem?: () => string | undefined;
   readonly recoveryNote?: () => string | undefined;
 }
 
@@ -108,6 +109,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
     disks: engine.disks.troubles(),
+    storeProblem: sources.storeProblem?.(),
     isNewLeader: engine.clusterClock.wallMs() - leaderSinceMs < NEW_LEADER_MS,
     blockedPurges: summary.purges.BLOCKED + purge.blockedChecks,
     clientsStillSending,
@@ -237,6 +239,7 @@ interface AlarmFacts {
   readonly isAway: (peer: PeerView) => boolean;
   readonly disks: readonly DiskTrouble[];
   readonly isNewLeader: boolean;
+  readonly storeProblem: string | undefined;
   readonly blockedPurges: number;
   readonly clientsStillSending: number;
   readonly purge: PurgeStatus;
@@ -273,6 +276,9 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   ) {
     add(STOP_ALARM[purge.stopKind], undefined, `nothing is purged: ${purge.notReadyReason}`);
   }
+  // The purger waits for the backups, which are often on the same server, and cannot report the store meanwhile.
+  if (purge.stopKind === 'starting' && !isNewLeader && facts.storeProblem !== undefined)
+    add('STORAGE_NOT_READY', undefined, `nothing is purged: ${facts.storeProblem}`);
   const heldBack = [...purge.heldBack.values()]
     .filter(({ blockedReason }) => blockedReason !== 'NONE')
     .slice(0, HELD_BACK_ALARMS_MAX);

@@ -38,6 +38,15 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await rm(options.dataDirectory, { recursive: true });
   await rename(join(directory, 'snapshot'), options.dataDirectory);
 
+  // A file in place of the directory makes the backups unreadable.
+  await rename(backups, join(directory, 'away'));
+  await writeFile(backups, '');
+  cluster.start();
+  await expect.poll(async () => (await client.leaderStatus()).purges.stopMessage).toContain('ENOTDIR');
+  await cluster.kill();
+  await rm(backups);
+  await rename(join(directory, 'away'), backups);
+
   cluster.start();
   await expect.poll(async () => (await sexton('status')).stdout).toContain('.recent.backup is newer');
   await expect(client.finishRecovery()).rejects.toMatchObject({ reason: 'PURGE_PENDING' });
