@@ -57,7 +57,7 @@ export const PLAIN_FORMS = {
     },
   },
   PauseAnswer: { message: 'PausePurgesResponse', requiredUpTo: 2, fields: { summary: ALWAYS } },
-  RecoveryAnswer: { message: 'FinishRecoveryResponse', requiredUpTo: 6 },
+  RecoveryAnswer: { message: 'FinishRecoveryResponse', requiredUpTo: 7 },
   RecoveryObjection: { requiredUpTo: 2 },
 
   // Guards

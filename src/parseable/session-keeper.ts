@@ -150,6 +150,8 @@ export class SessionKeeper {
   #hasBegun = false;
   #confirmedRevision = 0;
   #awaitedRevision = 0;
+  /** From the latest answer: see `ConfirmedReport`. 0: no recovery is open. */
+  inheritedRevision = 0;
   #held: HeldSession | undefined;
 
   constructor(deps: SessionKeeperDeps) {
@@ -165,7 +167,14 @@ export class SessionKeeper {
       confirmations: () => (this.#sentConfirmations = this.#report?.confirmations ?? NO_CONFIRMATIONS),
       isNodeDown: () => deps.node?.isDown() ?? false,
       problems: () => (this.#reportedProblems = deps.problems?.() ?? {}),
-      onConfirmed: ({ drainedRevision, awaitedRevision, revision = Infinity, knowsNodeKinds }) => {
+      onConfirmed: ({
+        drainedRevision,
+        awaitedRevision,
+        revision = Infinity,
+        knowsNodeKinds,
+        inheritedRevision = 0,
+      }) => {
+        this.inheritedRevision = inheritedRevision;
         if (!this.#hasBegun) deps.node?.sessionBegan(revision);
         this.#hasBegun = true;
         if (deps.node !== undefined && this.lacksKind && knowsNodeKinds === true) this.#held?.leave();

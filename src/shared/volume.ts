@@ -59,3 +59,6 @@ export function highestMissing(path: string): string {
 
 /** A first start that was interrupted can leave this folder in a member's directory. It contains no data. */
 export const CREATION_LOCK = 'creating.lock';
+
+/** Every member's directory has this file. */
+export const IDENTITY_FILE = 'identity';

@@ -29,6 +29,8 @@ export interface Recovery {
   readonly phase: RecoveryPhase;
   /** Tombstones up to this revision are inherited. 0 without a recovery, and Infinity before the resume. */
   readonly inheritedUpTo: Revision;
+  /** For people, from the resume on. */
+  readonly cause?: string;
 }
 
 type Evidence = Pick<CatalogSummary, 'pausedByRestore' | 'outdatedBecause'>;
@@ -58,9 +60,14 @@ export function whyOutdated({ outdatedBecause }: Evidence): string {
 }
 
 export function readRecovery(reader: CatalogReader): Recovery {
-  const phase = recoveryPhaseOf(readMeta(reader));
+  const meta = readMeta(reader);
+  const phase = recoveryPhaseOf(meta);
   if (phase !== 'unfinished') return { phase, inheritedUpTo: phase === 'none' ? 0 : Infinity };
-  return { phase, inheritedUpTo: readLostRevisions(reader).at(-1)?.upTo ?? Infinity };
+  return {
+    phase,
+    inheritedUpTo: readLostRevisions(reader).at(-1)?.upTo ?? Infinity,
+    cause: whyOutdated(meta),
+  };
 }
 
 export function isInherited(

@@ -122,6 +122,8 @@ export interface ConfirmedReport {
   readonly drainedRevision: number;
   /** A purge waits until this session has drained up to this revision; 0: no purge waits. */
   readonly awaitedRevision: number;
+  /** During a recovery, deletes up to this revision may have lost their undelete. Absent: no recovery is open. */
+  readonly inheritedRevision?: number;
   /** Counted from now; the time that the answer needed is already subtracted. */
   readonly leaseRemainingMs: number;
   /** The leader's revision. */
@@ -304,7 +306,7 @@ export class SessionLease {
 
   #onAnswer(answer: KeepAliveResponse__Output, sentMs: number): void {
     this.#leaseUntilMs = sentMs + (durationMs(answer.leaseRemaining) ?? 0);
-    const { drainedRevision, awaitedRevision, revision, knowsNodeKinds } = answer;
+    const { drainedRevision, awaitedRevision, revision, knowsNodeKinds, inheritedRevision } = answer;
     const leaseRemainingMs = this.leaseRemainingMs();
     this.#options.onConfirmed?.({
       drainedRevision,
@@ -312,6 +314,7 @@ export class SessionLease {
       leaseRemainingMs,
       revision,
       knowsNodeKinds,
+      ...(inheritedRevision > 0 && { inheritedRevision }),
     });
     // Send an extra frame only if a purge waits for it: the revision changes with every write to the catalog.
     const drained = this.#options.drainedRevision(this.#reported) ?? 0;

@@ -185,6 +185,7 @@ export class CatalogLink {
       stateOf: (stream) => states.get(stream, clusterTimeMs),
       isListed: states.isListed,
       isAdmitted: states.revision >= (this.#admittedRevision ?? Infinity),
+      inheritedRevision: this.#keeper.inheritedRevision,
       hasDead: states.size > 0,
       clusterTimeMs,
     };

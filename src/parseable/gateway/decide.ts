@@ -40,6 +40,8 @@ export interface Knowledge {
   readonly isListed: boolean;
   /** The gateway has had a session, and the states are at least as new as its beginning. */
   readonly isAdmitted: boolean;
+  /** During a recovery, deletes up to this revision may have lost their undelete (P10). */
+  readonly inheritedRevision?: number;
   readonly hasDead: boolean;
   /** The cluster compares `reusableAfterMs` with its own time. */
   readonly clusterTimeMs: number;
@@ -161,10 +163,19 @@ function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefin
   const known = knowledge.stateOf(stream);
   if (known === undefined) return undefined;
   const dead = deadRefusal(stream, known, 410);
-  if (dead !== undefined) return refuse(dead);
+  if (dead !== undefined) {
+    const isInherited = (known.tombstoneRevision ?? Infinity) <= (knowledge.inheritedRevision ?? 0);
+    return refuse(isInherited ? untilRecovery(stream, dead) : dead);
+  }
   return known.state === 'PURGED'
     ? refuse(fencedRefusal(stream, known, 503, knowledge.clusterTimeMs))
     : undefined;
+}
+
+/** A client repeats its events after 503, and drops them after 410. */
+function untilRecovery(stream: StreamKey, { facts: _deadline, ...dead }: Refusal): Refusal {
+  const error = `stream ${nameOf(stream)} is deleted in a catalog that may be outdated; keep the events until it is undeleted or the recovery is finished`;
+  return { ...dead, status: 503, error, retryAfterMs: STATE_UNKNOWN_RETRY_MS };
 }
 
 /** Undefined: the stream is neither DELETED nor PURGING. */

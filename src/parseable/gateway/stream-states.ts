@@ -23,6 +23,8 @@ export interface NameState {
   /** ACTIVE only if the name has another incarnation, or with `keepsActive`. */
   readonly state: StreamState;
   readonly incarnation: number;
+  /** Undefined: an older server does not send it, or the incarnation is ACTIVE. */
+  readonly tombstoneRevision?: number | undefined;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
   /** For PURGED: another incarnation may own the prefix from then on. */
@@ -37,8 +39,6 @@ export interface Tombstoned {
 
 interface Incarnation extends NameState {
   readonly hasParseablePrefix: boolean;
-  /** Undefined: an older server does not send it, or the incarnation is ACTIVE. */
-  readonly tombstoneRevision: number | undefined;
 }
 
 /** The incarnations of one name. Those whose fence has ended may be missing. */

@@ -7,7 +7,7 @@ import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { makeOwnDirectory } from '../../shared/own-directory.js';
-import { CREATION_LOCK, volumeAdvice } from '../../shared/volume.js';
+import { CREATION_LOCK, IDENTITY_FILE, volumeAdvice } from '../../shared/volume.js';
 
 /** Where the README's command and the systemd unit keep the catalog. */
 const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
@@ -20,8 +20,10 @@ export interface MemberAddress {
   readonly address: string;
 }
 
+/** `sexton restore` may have been given this command's own `--data-dir`. An empty catalog must not begin beside the restored one. */
 export function memberDirectoryIn(directory: string): string {
-  return join(directory, 'member');
+  const member = join(directory, 'member');
+  return !existsSync(member) && existsSync(join(directory, IDENTITY_FILE)) ? directory : member;
 }
 
 export function isSetUp(directory: string): boolean {

@@ -51,6 +51,7 @@ async function finishRecovery(
     objectionCount: 0,
     inherited: [],
     inheritedCount: 0,
+    cause: recovery.cause ?? '',
   };
   if (!answer.outdated) return answer;
 

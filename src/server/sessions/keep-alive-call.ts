@@ -101,7 +101,8 @@ export class KeepAliveCall {
       by: sessionOwner(principal),
       scope: sessionScopeOf(principal),
     });
-    await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease));
+    const inheritedRevision = Math.min(this.#deps.sessions.recovery()?.inheritedUpTo ?? 0, lease.revision);
+    await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease, inheritedRevision));
   }
 
   #forward(frame: RequestOf<'KeepAlive'>): Promise<ResponseOf<'KeepAlive'>> {

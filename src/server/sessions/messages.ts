@@ -170,9 +170,13 @@ function takenUpOf({ takenUp }: KeepAliveRequest__Output, violations: Violations
   });
 }
 
-export function toKeepAliveResponse(sequence: number, lease: SessionLease): KeepAliveResponse__Output {
+export function toKeepAliveResponse(
+  sequence: number,
+  lease: SessionLease,
+  inheritedRevision: number,
+): KeepAliveResponse__Output {
   const { leaseMs, awaitedRevision = 0 } = lease;
-  return { ...lease, sequence, leaseRemaining: toDuration(leaseMs), awaitedRevision };
+  return { ...lease, sequence, leaseRemaining: toDuration(leaseMs), awaitedRevision, inheritedRevision };
 }
 
 /** `leaseMs` undefined: the session was closed with all uploads settled, so nothing of its lease remains. */

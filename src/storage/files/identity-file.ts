@@ -11,11 +11,12 @@ import { assertKnownLevel, type FeatureLevel } from '../../catalog/cluster/featu
 import type { MemberId } from '../../raft/types.js';
 import { checkVersion, NewerVersionError } from '../../shared/binary.js';
 import { FatalError, programTooOld } from '../../shared/fatal.js';
+import { IDENTITY_FILE } from '../../shared/volume.js';
 import type { CondemnedAs, Identity } from '../node-storage.js';
 import type { DurableFiles } from './durable-file.js';
 import { damageError, rejoinAdvice, type DirectoryOwner } from './rejoin-advice.js';
 
-export const IDENTITY_FILE = 'identity';
+export { IDENTITY_FILE };
 /** Has no feature level. Programs that know only this format must not open a directory that has one, and refuse it by its format. */
 const FORMAT_WITHOUT_LEVEL = 1;
 const FORMAT = 2;

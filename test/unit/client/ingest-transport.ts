@@ -50,6 +50,7 @@ export class FakeLink {
       awaitedRevision: 0,
       revision: 0,
       knowsNodeKinds: true,
+      inheritedRevision: 0,
       ...fields,
     });
   }

@@ -31,7 +31,13 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
   const known =
     state === undefined
       ? undefined
-      : { state, incarnation: 7, purgeAfterMs: NOW_MS + 1, reusableAfterMs: NOW_MS + 90_000 };
+      : {
+          state,
+          incarnation: 7,
+          tombstoneRevision: 9,
+          purgeAfterMs: NOW_MS + 1,
+          reusableAfterMs: NOW_MS + 90_000,
+        };
   return {
     unknownBecause,
     stateOf: () => known,
@@ -48,6 +54,18 @@ const shown = (decision: Decision): string => {
 };
 
 describe('decide', () => {
+  it.each([
+    [9, '503 STREAM_DELETED'],
+    [8, '410 STREAM_DELETED'],
+  ])(
+    'lets clients keep their events only for a delete that a recovery has inherited (%i)',
+    (inheritedRevision, answer) => {
+      expect(shown(decide(ROUTES['events']!, { ...knowing('DELETED'), inheritedRevision }, RULES))).toBe(
+        answer,
+      );
+    },
+  );
+
   it("neither creates nor deletes Parseable's own streams", () => {
     const stream = { tenant: '', name: 'pstats' };
     for (const route of [

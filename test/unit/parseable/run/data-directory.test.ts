@@ -41,6 +41,13 @@ it('tells a restored catalog from that of an interrupted first start', async () 
   expect(isRestored(directory)).toBe(false);
 });
 
+it('uses a catalog that was restored into the directory itself', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-run-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'identity'), '');
+  expect([memberDirectoryIn(directory), isRestored(directory)]).toEqual([directory, true]);
+});
+
 it('finds a folder inside the store, also through a link and before it exists', () => {
   const root = mkdtempSync(join(tmpdir(), 'sexton-run-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
