@@ -40,7 +40,7 @@ const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife c
   listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown countsDeletesUpTo libraryLevel objection nodeProblem
-  nodeKind nodeFault forgotten occupied refusedEvents`;
+  nodeKind nodeFault forgotten occupied refusedEvents keepsNoData`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));
@@ -53,6 +53,7 @@ const WHOLE_CLUSTER = [
   'ClusterService/Backup',
   'StorageService/SetPolicy',
   'StorageService/StartScan',
+  'StorageService/FinishRecovery',
 ];
 
 type Answer = Record<'id' | 'sequence', number> & { error?: Status__Output };

@@ -38,8 +38,11 @@ async function deleteByMistake({ cluster, workload }: Stage, grace: string): Pro
 /** The changes that an accident can lose: an undelete, a new stream and a hold. */
 async function rescue({ cluster: { desk }, workload }: Stage, { name }: Change): Promise<Change> {
   await desk.run(`sexton stream undelete ${name}`);
-  await workload.create('busy');
-  return JSON.parse(await desk.run(`sexton stream hold ${name} --reason evidence -o json`)) as Change;
+  await desk.run(`sexton stream hold ${name} --reason evidence`);
+  // A hold does not change the revision of its stream, so the create comes last.
+  const created = await workload.create('busy');
+  const { revision } = JSON.parse(await desk.run(`sexton stream get ${created} -o json`)) as Change;
+  return { name, revision };
 }
 
 async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<void> {
