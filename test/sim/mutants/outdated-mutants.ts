@@ -35,6 +35,16 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
       replace: 'false',
     },
   ),
+  mutant(
+    'unreadable-backups-count-as-compared',
+    'Work begins although the place of the backups is down.',
+    200,
+    {
+      file: 'src/backup/leader-backups.ts',
+      find: 'if (bucketId === undefined || pausedByRestore) return;',
+      replace: 'return;',
+    },
+  ),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {
     file: 'src/node/status/cluster-calls.ts',
     find: 'this.#deps.isCatalogChecked?.() === false &&',

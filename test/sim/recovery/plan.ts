@@ -22,6 +22,8 @@ export interface RecoveryPlan {
   readonly backupLatencyMs: number;
   /** After a rollback, the catalog passes the revision of the backups at once, and its leader dies. */
   readonly overtakesBackups: boolean;
+  /** After a rollback, the place of the backups is down for a while. */
+  readonly hidesBackups: boolean;
 }
 
 /** Share of the seeds that are recovery worlds. */
@@ -56,5 +58,6 @@ export function recoveryPlanOf(seed: number): RecoveryPlan {
     restartProbability: random.pick([0, 0, 0.3]),
     backupLatencyMs: random.pick([5, 200, 600]),
     overtakesBackups: random.chance(0.25),
+    hidesBackups: random.chance(0.2),
   };
 }

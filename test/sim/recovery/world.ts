@@ -27,6 +27,8 @@ import { Writers } from './writers.js';
 const OUTAGE_MS_MIN = 1_000;
 /** Long enough for a purge or a sweep that is due to remove something. */
 const LINGER_MS = 15_000;
+/** Longer than the time limit of one check of the backups. */
+const SHELF_DOWN_MS = 40_000;
 
 export class RecoveryWorld {
   readonly #plan: RecoveryPlan;
@@ -120,15 +122,28 @@ export class RecoveryWorld {
     await stage.wait(isQuick ? OUTAGE_MS_MIN : GRACE_MS);
     this.#oracle.outdated();
     stage.bucket.faults.lockedPrefixes.clear();
+    this.#shelf.isDown = cause === 'rollback' && this.#plan.hidesBackups;
     await goBack();
     this.#oracle.evidenceShown();
     for (const { name, wish } of streams) if (wish === 'live' && name !== NAME) this.#writers.hand(name);
     this.#writers.start();
     this.#site?.helper.start();
     if (cause === 'rollback' && this.#plan.overtakesBackups) await this.#incidents.overtakeBackups();
+    if (this.#shelf.isDown) await this.#repairShelf();
     await this.#disturb();
     await this.#operator.noticeAlarm();
     for (const { state } of (await this.#owners.records()).values()) this.#count(`inherited ${state}`);
+  }
+
+  /** A catalog that was outdated already reads the backups again only when their schedule retries. The promise begins with that. */
+  async #repairShelf(): Promise<void> {
+    await this.#stage.wait(SHELF_DOWN_MS);
+    const before = new Set(this.#shelf.backups.keys());
+    this.#shelf.isDown = false;
+    await this.#stage.until(
+      () => [...this.#shelf.backups.keys()].some((name) => !before.has(name)),
+      'a backup after the outage',
+    );
   }
 
   /** The catalog goes back to before or after the first resume. A delete that was a later one becomes an inherited one. */
