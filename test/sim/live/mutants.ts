@@ -23,9 +23,9 @@ const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({
 const ADD = 'let sum = this.#sums.get(kind);';
 
 export const CHECK_MUTANTS: readonly Mutant[] = [
-  // Purged streams have no writer. A unit test covers their statistics.
+  // Purged streams have no writer, and the simulated one has a single schema. Unit tests cover both findings.
   ...Object.keys(SEVERITIES)
-    .filter((kind) => kind !== 'STATISTICS_OF_PURGED')
+    .filter((kind) => kind !== 'STATISTICS_OF_PURGED' && kind !== 'CONFLICTING_SCHEMAS')
     .map((kind) =>
       mutant(
         kind,
