@@ -8,9 +8,9 @@ import type { Judge } from './judge.js';
 
 /**
  * `store`: answers with 200. `hold`: answers never, until the client gives up. `break`: reads the object, then breaks the
- * connection, so that the client does not know whether the object was stored.
+ * connection, so that the client does not know whether the object was stored. `fail`: answers with 503, which says no more.
  */
-export type BucketBehaviour = 'store' | 'hold' | 'break';
+export type BucketBehaviour = 'store' | 'hold' | 'break' | 'fail';
 
 export class Bucket {
   behaviour: BucketBehaviour = 'store';
@@ -57,6 +57,7 @@ export class Bucket {
       if (behaviour === 'hold') return;
       isAnswered = behaviour === 'store';
       if (isAnswered) response.end();
+      else if (behaviour === 'fail') response.writeHead(503).end();
       else request.socket.destroy();
     });
     request.resume();

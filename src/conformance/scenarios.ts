@@ -150,6 +150,25 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'late-renewal',
+    rule: 5,
+    title: 'counts a renewed lease from when it sent the frame, not from the answer',
+    run: async (stage) => {
+      await stage.uploadTo('web');
+      let frames = 0;
+      stage.beforeAnswer = async (method) => {
+        if (method !== 'KeepAlive') return;
+        frames += 1;
+        await (frames === 1 ? delay(systemClock, LATE_MS) : never());
+      };
+      await stage.until(() => frames > 1, 'renew its lease');
+      await stage.leaseEnds();
+      await stage.observe(REACTION_MS + LATE_MS);
+      stage.beforeAnswer = answer;
+      await stage.uploadTo('web');
+    },
+  },
+  {
     name: 'silence',
     rule: 6,
     title: 'has no upload in flight after its lease has run out',
@@ -208,7 +227,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'keeps its session when a node is killed and another one becomes the leader',
     run: async (stage) => {
       await stage.uploadTo('web');
-      stage.beforeAnswer = refuse('NO_LEADER', 'KeepAlive', 'OpenSession', 'ListStreams');
+      stage.beforeAnswer = refuse('NO_LEADER', 'KeepAlive', 'OpenSession', 'ListStreams', 'GetStream');
       stage.nodes[0]?.stop();
       await stage.observe(LATE_MS);
       stage.beforeAnswer = answer;
@@ -272,6 +291,16 @@ export const SCENARIOS: readonly Scenario[] = [
     title: 'waits for the deadline of an upload with an unknown outcome',
     run: async (stage) => {
       stage.bucket.behaviour = 'break';
+      await stage.uploadTo('web');
+      await stage.deleteAndDrain('web');
+    },
+  },
+  {
+    name: 'store-error',
+    rule: 11,
+    title: 'waits for the deadline of an upload that the store has answered with 503',
+    run: async (stage) => {
+      stage.bucket.behaviour = 'fail';
       await stage.uploadTo('web');
       await stage.deleteAndDrain('web');
     },
