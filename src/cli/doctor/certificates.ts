@@ -51,8 +51,9 @@ export async function lookAtCertificate(endpoint: string, ca: Buffer | undefined
     socket.once('connect', () => {
       kind = 'none';
     });
+    // A node without TLS answers a handshake at once. Silence says nothing about a certificate.
     socket.setTimeout(CONNECT_MS_MAX, () =>
-      end({ kind, problem: nameLookups.delayOf(host) ?? 'no answer in time' }),
+      end({ kind: 'unreachable', problem: nameLookups.delayOf(host) ?? 'no answer in time' }),
     );
     socket.on('error', (cause) => end({ kind, problem: errorText(cause) }));
     socket.on('secureConnect', () => {
