@@ -24,6 +24,9 @@ import { CatalogDiff, type CatalogDiffView } from './catalog-diff.js';
 import { NodeProblem, type ParseableNode } from '../parseable-node.js';
 import type { Times } from './missing-streams.js';
 
+/** An alarm about a failed listing must not outlast the repair by a long interval. */
+const RELIST_MS_MAX = 30_000;
+
 /** How to handle streams that Parseable creates or deletes without the catalog. */
 export interface ComparisonSettings {
   /** 10 s to 1 h. Each comparison costs a query node a listing of the bucket for each tenant. */
@@ -117,7 +120,8 @@ export class CatalogComparison {
     try {
       while (!signal.aborted) {
         // The first comparison comes after the catalog has been listed and the nodes have answered.
-        await sleep(clock, this.#settings.compareEveryMs, signal);
+        const waitMsMax = this.nodeProblem === undefined ? Infinity : RELIST_MS_MAX;
+        await sleep(clock, Math.min(this.#settings.compareEveryMs, waitMsMax), signal);
         if (!signal.aborted) await this.#compare(signal);
       }
     } catch (error) {
