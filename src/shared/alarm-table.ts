@@ -206,7 +206,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'Nothing is purged.',
     advice: () =>
-      `read the reason in the alarm, or in the line 'purges' of 'sexton status'; only if purges may continue, run 'sexton purge resume --all'`,
+      `read the reason in the alarm, or in the line 'purges' of 'sexton status'; only if that is a pause and purges may continue, run 'sexton purge resume --all'`,
     next: PURGES,
     mayNameStreams: false,
   },

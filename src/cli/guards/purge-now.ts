@@ -20,6 +20,7 @@ import { ETAG, incarnationFlag, selectedStream } from '../streams/selection.js';
 import { by, counted, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument, jsonLine } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
+import { hasStoredPause } from '../purges/stored-pause.js';
 
 const NAMES_MAX = 100;
 const PAGE_SIZE = 1_000;
@@ -206,8 +207,10 @@ function guardsBefore(stream: Stream, { summary }: PurgePage): string[] {
     purge?.awaitsApproval === true &&
       `an approval, because it is over the budget: 'sexton purge approve ${target}'`,
     purge?.pauseTimeMs !== undefined && `the end of its pause: 'sexton purge resume ${target}'`,
-    summary.clusterPaused && `the end of ${pause}: 'sexton purge resume --all'`,
-    !summary.clusterPaused && summary.stopReason !== undefined && `the leader: ${summary.stopMessage}`,
+    hasStoredPause(summary) && `the end of ${pause}: 'sexton purge resume --all'`,
+    !hasStoredPause(summary) &&
+      (summary.clusterPaused || summary.stopReason !== undefined) &&
+      `the leader: ${summary.stopMessage}`,
   ].filter((text) => text !== false);
 }
 

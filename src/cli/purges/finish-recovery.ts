@@ -51,7 +51,7 @@ export const finishRecoveryCommand = clientCommand({
 
 function answerText(answer: RecoveryAnswer): string {
   if (!answer.outdated && !answer.finished) return 'no recovery is open; nothing was changed\n';
-  return `The recovery began because ${printable(answer.cause)}.\n${inheritedText(answer)}\n${outcomeText(answer)}`;
+  return `Why the recovery began: ${printable(answer.cause)}.\n${inheritedText(answer)}\n${outcomeText(answer)}`;
 }
 
 function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {

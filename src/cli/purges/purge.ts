@@ -29,6 +29,7 @@ import { historyCommand } from './history.js';
 import { hasPurge, purgesOf } from './named-purges.js';
 import { PURGE_COLUMNS, purgeDetails, purgeHeader, purgeRow, purgeTable } from './render.js';
 import { isResumeConfirmed, showDuePurges } from './resume-preview.js';
+import { hasStoredPause } from './stored-pause.js';
 
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
@@ -234,8 +235,10 @@ function warnOfLostReason(io: CliIo, reason: string, { stream, summary }: PauseA
 }
 
 function clusterText({ summary }: PauseAnswer): string {
+  if (hasStoredPause(summary))
+    return "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n";
   return summary.clusterPaused
-    ? "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n"
+    ? `no pause is set, but nothing is purged yet: ${printable(summary.stopMessage)}\n`
     : 'purges of the cluster are resumed\n';
 }
 

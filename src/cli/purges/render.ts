@@ -16,6 +16,7 @@ import {
 } from '../terminal/format.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from './standalone.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
+import { hasStoredPause } from './stored-pause.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
   { title: 'STREAM' },
@@ -90,11 +91,8 @@ function sizeText(purge: Purge): string {
 }
 
 /** Everything that must end before the purge continues. */
-function obstacles(
-  purge: Purge,
-  { stopMessage, clusterPaused, clusterPause }: PurgeSummary,
-  nowMs: number,
-): string[] {
+function obstacles(purge: Purge, summary: PurgeSummary, nowMs: number): string[] {
+  const { stopMessage, clusterPause } = summary;
   const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
   const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
   const texts = [
@@ -104,7 +102,7 @@ function obstacles(
     delayOf(purge),
     // The leader's message for a pause is only this word.
     stopMessage !== 'paused' && stopMessage,
-    clusterPaused && `all purges are paused${since(clusterPause)}`,
+    hasStoredPause(summary) && `all purges are paused${since(clusterPause)}`,
   ].filter((text): text is string => typeof text === 'string' && text !== '');
   return texts.length === 0 && status?.phase === 'QUEUED' ? ['it is due, and waits for its turn'] : texts;
 }
@@ -159,7 +157,7 @@ function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: 
 
 /** The number of streams in each phase, and the reason if all purges are stopped. */
 export function purgeSummaryText(purges: PurgeSummary): string {
-  const { stopReason, clusterPaused, pauseReason } = purges;
+  const { stopReason, pauseReason } = purges;
   const counts =
     `${count(purges.running)} running, ${count(purges.waiting)} waiting, ${count(purges.retrying)} retrying, ` +
     `${count(purges.blocked)} blocked${purges.paused > 0 ? `, ${count(purges.paused)} paused individually` : ''}` +
@@ -169,12 +167,17 @@ export function purgeSummaryText(purges: PurgeSummary): string {
       : '') +
     (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
     (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams with new objects` : '');
-  if (clusterPaused && (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')) {
+  if (
+    hasStoredPause(purges) &&
+    (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')
+  ) {
     const stored = since(purges.clusterPause);
     if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;
     return `${counts}; ALL PAUSED because the catalog is outdated${stored && `, and also${stored}`}`;
   }
-  return stopReason === undefined ? counts : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
+  return stopReason === undefined && !purges.clusterPaused
+    ? counts
+    : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
 }
 
 export function storeLoadText(load: StoreLoad): string {

@@ -6,6 +6,7 @@ import { isYes } from '../streams/many-streams.js';
 import { STREAM_COLUMNS, streamRow } from '../streams/render.js';
 import { count, counted, pauseText } from '../terminal/format.js';
 import { renderTable } from '../terminal/table.js';
+import { hasStoredPause } from './stored-pause.js';
 
 const STREAMS_SHOWN = 50;
 const PAGE_PURGES = 500;
@@ -69,7 +70,7 @@ async function dueAtOnce(client: SextonClient): Promise<Due> {
       pageSize: PAGE_PURGES,
       pageToken,
     });
-    if (!summary.clusterPaused) return { streams: [], isComplete: true, isRestored };
+    if (!hasStoredPause(summary)) return { streams: [], isComplete: true, isRestored };
     isRestored = summary.pauseReason === 'RESTORED';
     pause = summary.clusterPause;
     // The list is in the order of the deadlines.

@@ -163,7 +163,7 @@ describe('purge', () => {
   it('pause and resume apply to one stream, or to the cluster with --all', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node
-      .on('PausePurges', () => ({ summary: { clusterPaused: true } }))
+      .on('PausePurges', () => ({ summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_OPERATOR' } }))
       .on('ListStreams', () => ({ streams: [] }))
       .on('ResumePurges', () => ({ stream: wireStream(), summary: {} }));
     const all = await ask([node], ['purge', 'pause', '--all']);
@@ -253,6 +253,11 @@ describe('purge', () => {
       '0 running, 0 waiting, 0 retrying, 0 blocked, 1,200 draining (3 waiting for clients to stop sending), 2 purged streams with new objects',
     );
     expect(purgeSummaryText(NO_PURGES)).toBe('0 running, 0 waiting, 0 retrying, 0 blocked');
+  });
+
+  it('the summary calls it no pause while the leader checks its catalog', () => {
+    const checking = { ...NO_PURGES, clusterPaused: true, stopMessage: 'still comparing' };
+    expect(purgeSummaryText(checking)).toMatch(/; NOTHING IS PURGED: still comparing$/);
   });
 
   it('the summary after a restore also names a pause that the backup contained', () => {
