@@ -8,7 +8,7 @@
  * pause here, because a restored cluster has a new uid.
  *
  * The catalog can overtake such a backup before any leader has finished looking. The leader therefore also reads the latest of the
- * other backups, whose last event the catalog must have (`lost-event.ts`).
+ * other backups, whose last event and request the catalog must have (`lost-history.ts`).
  */
 import { Readable } from 'node:stream';
 import { readClusterUid } from '../catalog/cluster/identity.js';
@@ -22,7 +22,7 @@ import { decodeBackup, readBackupHeader } from './backup-file.js';
 import { KEEP_SUFFIX, scheduledBackupsOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
-import { lacksEvent, lastEventOf } from './lost-event.js';
+import { endOfHistory, lacksRecord } from './lost-history.js';
 
 const KEEP_TEXT =
   'The backup with this name has changes that its cluster has lost. Sexton never removes it. When you no longer need it, remove the backup first, and then this file.\n';
@@ -45,6 +45,7 @@ export interface NewerBackupsDeps {
 
 interface Backup {
   readonly name: string;
+  readonly index: number;
   readonly revision: number;
 }
 
@@ -87,7 +88,8 @@ export class NewerBackups {
     const passed: Backup[] = [];
     await forEachParallel<string>([[...suspects]], READS_AT_ONCE, (name) =>
       this.#reading(name, signal, async () => {
-        const backup = { name, revision: (await readBackupHeader(place.read(name))).revision };
+        const header = await readBackupHeader(place.read(name));
+        const backup = { name, revision: header.revision, index: header.index };
         if (backup.revision <= revision) passed.push(backup);
         else if ((await this.#judge(backup, signal)) === 'newer') ahead.push(backup);
       }),
@@ -145,13 +147,13 @@ export class NewerBackups {
   async #judge(backup: Backup, signal: AbortSignal): Promise<'foreign' | 'newer' | 'contained'> {
     const { place, clusterUid, revision, catalog } = this.#deps;
     const verifier = new BackupVerifier({ mayBeNewer: true });
-    const event = await lastEventOf(decodeBackup(place.read(backup.name), backup.name, verifier), signal);
+    const end = await endOfHistory(decodeBackup(place.read(backup.name), backup.name, verifier), signal);
     if (readClusterUid(verifier.catalog) !== clusterUid) {
       this.#suspects?.delete(backup.name);
       return 'foreign';
     }
     if (backup.revision > revision) return 'newer';
-    return event !== undefined && lacksEvent(catalog(), event) ? 'newer' : 'contained';
+    return end.some((record) => lacksRecord(catalog(), record)) ? 'newer' : 'contained';
   }
 
   /** Undefined: the backup is damaged, or cannot be read now. */
@@ -180,13 +182,13 @@ export class NewerBackups {
 }
 
 function latestFirst(backups: readonly Backup[]): Backup[] {
-  return backups.toSorted((a, b) => b.revision - a.revision);
+  return backups.toSorted((a, b) => b.revision - a.revision || b.index - a.index);
 }
 
 function pauseReason({ name, revision }: Backup, catalogRevision: number): string {
   const evidence =
     revision > catalogRevision
       ? `revision ${revision}, but the catalog had only reached ${catalogRevision}`
-      : 'a change of a stream that the catalog lacks';
+      : 'a change that the catalog lacks';
   return `a disk was probably restored from an older copy, because the backup ${name} has ${evidence}`;
 }

@@ -21,7 +21,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     300,
     {
       file: 'src/backup/newer-backups.ts',
-      find: 'lacksEvent(catalog(), event)',
+      find: 'lacksRecord(catalog(), record)',
       replace: 'false',
     },
   ),

@@ -13,7 +13,7 @@ import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import { Duty } from '../../../src/shared/duty.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
-import { create, openSession, TestCatalog } from '../catalog/support/memory-catalog.js';
+import { create, hold, openSession, RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
 import { backupFixture } from './support.js';
 
 const HOUR_MS = 3_600_000;
@@ -333,7 +333,7 @@ describe('a backup that is newer than the catalog', () => {
     others.set(foreign, content.newerForeign).set(second, content.newer);
     names = [foreign, second, before, OLD];
     await checkAt(2, catalog).check(leading.signal);
-    expect(pauses).toEqual([expect.stringContaining('has a change of a stream that the catalog lacks')]);
+    expect(pauses).toEqual([expect.stringContaining('has a change that the catalog lacks')]);
     expect(names.slice(4).sort()).toEqual([`${second}.keep`, `${OLD}.keep`]);
   });
 
@@ -343,6 +343,26 @@ describe('a backup that is newer than the catalog', () => {
     store.write([{ key: META_KEY, value: encodeMeta(meta, EMPTY_META.digest) }]);
     await checkAt(100_002, store).check(leading.signal);
     expect(pauses).toEqual([]);
+  });
+
+  it('is found by its last request if only a hold was lost, while the catalog remembers requests', async () => {
+    const ids = [1, 2, 3, 4, 5].map((n) => `00000000-0000-4000-8000-00000000000${n}`);
+    const shared: Command[] = [{ kind: 'assignClusterUid', clusterUid: UID }, RAISE_LEVEL, create('web')];
+    const fixture = await backupFixture(ids);
+    others.set(OLD, await readFile(await fixture.backup('held', [...shared, hold('web')])));
+    await fixture.remove();
+    const [intact, rolledBack] = [new TestCatalog(), new TestCatalog()];
+    for (const catalog of [intact, rolledBack])
+      for (const [at, command] of shared.entries()) catalog.apply(command, ids[at]);
+    intact.apply(hold('web'), ids[3]);
+    await checkAt(4, intact.store).check(leading.signal);
+    intact.nowMs += 2 * HOUR_MS;
+    for (const name of ['a', 'b']) intact.apply(create(name));
+    await checkAt(6, intact.store).check(leading.signal);
+    expect(pauses).toEqual([]);
+    rolledBack.apply(openSession('node'), ids[4]);
+    await checkAt(4, rolledBack.store).check(leading.signal);
+    expect(pauses).toHaveLength(1);
   });
 
   it('is ruled out by the headers and one whole backup', async () => {

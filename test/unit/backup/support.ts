@@ -36,14 +36,15 @@ export interface BackupFixture {
   remove(): Promise<void>;
 }
 
-export async function backupFixture(): Promise<BackupFixture> {
+/** `requestIds`: for the first commands of each member. */
+export async function backupFixture(requestIds: readonly string[] = []): Promise<BackupFixture> {
   const { path, remove } = await temporaryDirectory();
   const member = async (name: string, commands: readonly Command[]): Promise<string> => {
     const directory = join(path, name);
     const storage = await openNodeStorage(nodeOptions(directory, DEFAULT_SIZES));
     await storage.initialize({ configuration: VOTERS }, new Map());
     const entries = commands.map((command, at): Entry => {
-      const data = encodeEnvelope(envelope(command));
+      const data = encodeEnvelope(envelope(command, { requestId: requestIds[at] }));
       return { index: at + 1, term: 3, payload: { kind: 'command', data } };
     });
     const hardState = { term: 3, votedFor: undefined, commitIndex: 0 };
