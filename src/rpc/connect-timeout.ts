@@ -7,13 +7,15 @@
  * The library passes each resolved address to `net.connect` as its options. This resolver therefore adds a `signal` to the
  * addresses that name-resolver.ts finds. `test/unit/rpc/connect-timeout.test.ts` fails if that stops working.
  */
+import { randomUUID } from 'node:crypto';
 import { type ChannelInterface, type ChannelOptions, connectivityState, experimental } from '@grpc/grpc-js';
 import { resolverFor } from './name-resolver.js';
 
 /** Linux repeats a lost SYN after 1 s and after 3 s. */
 export const CONNECT_TIMEOUT_MS = 4_000;
 
-const SCHEME = 'sexton-dns';
+/** The library has one table of resolvers, and another version of Sexton in the same process must not replace this one. */
+const SCHEME = `sexton-dns-${randomUUID()}`;
 const OPTION = 'sexton.connect_attempts';
 
 /** The attempts of one channel to connect. */
