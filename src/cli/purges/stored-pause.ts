@@ -1,3 +1,4 @@
+/** Distinguishes a pause of all purges from a leader that only waits. */
 import type { PurgeSummary } from '../../client/index.js';
 
 /**
