@@ -113,6 +113,9 @@ interface Term {
   readonly regular: Duty;
   readonly recent: Duty;
   readonly recentBackups: RecentBackups;
+  readonly newer: NewerBackups;
+  /** Why the latest check for newer backups proved nothing. */
+  failedCheck: BackupDoubt | undefined;
   doubt: BackupDoubt | undefined;
 }
 
@@ -137,8 +140,12 @@ export function scheduledBackups(
   return {
     description: place.description,
     recoveryNote: () =>
-      (term === undefined || term.leading.aborted ? stillComparing(place) : term.doubt)?.message,
-    compare: (catalog, clock, signal) => compareWithBackups(place, catalog, clock, signal),
+      (term === undefined || term.leading.aborted ? stillComparing(place) : (term.failedCheck ?? term.doubt))
+        ?.message,
+    async compare(catalog, clock, signal) {
+      const failedCheck = term?.leading.aborted === false ? term.failedCheck : undefined;
+      return failedCheck ?? (await compareWithBackups(place, catalog, clock, signal));
+    },
     async saveBeforeStop() {
       if (term !== undefined && !term.leading.aborted) await saveLast(place, term);
     },
@@ -176,10 +183,12 @@ export function scheduledBackups(
         regular: new Duty(clock),
         recent,
         recentBackups,
+        newer,
+        failedCheck: undefined,
         doubt: stillComparing(place),
       };
       term = own;
-      const checked = untilChecked(place, newer, catalog, own);
+      const checked = checkUntil(() => mayBeginUnchecked(catalog.summary()), place, own);
       return {
         checked,
         done: Promise.all([
@@ -193,28 +202,27 @@ export function scheduledBackups(
 }
 
 /** Silence is no consent: a place that cannot be read may have the only evidence of a rollback. Never rejects. */
-async function untilChecked(
-  place: BackupPlace,
-  newer: NewerBackups,
-  catalog: LeaderCatalog,
-  term: Term,
-): Promise<void> {
-  const { node, leading: signal } = term;
+async function checkUntil(isEnough: () => boolean, place: BackupPlace, term: Term): Promise<void> {
+  const { node, newer, leading: signal } = term;
   const { clock, logger } = node;
   const error = () => new Error(`no answer within ${CHECK_MS_MAX / 1_000} s`);
-  for (let isFirst = true; !signal.aborted; isFirst = false) {
+  do {
+    if (term.failedCheck !== undefined) await sleep(clock, COMPARE_AGAIN_MS, signal);
+    if (signal.aborted) return;
     // The schedule repeats the check too, and ends the process if the error calls for that.
     const cause = await withTimeLimit({ clock, limitMs: CHECK_MS_MAX, error, signal }, () =>
       newer.check(signal),
     ).then(() => newer.doubt, errorText);
-    if (cause === undefined || signal.aborted) return;
-    if (isFirst) logger.warn({ cause }, 'could not check yet whether a backup is newer than the catalog');
-    // These two destroy nothing that a backup could save, and must be able to take their bucket.
-    const { bucketId, pausedByRestore } = catalog.summary();
-    if (bucketId === undefined || pausedByRestore) return;
-    term.doubt = notCompared(place, cause);
-    await sleep(clock, COMPARE_AGAIN_MS, signal);
-  }
+    if (signal.aborted) return;
+    if (cause !== undefined && term.failedCheck === undefined)
+      logger.warn({ cause }, 'could not check yet whether a backup is newer than the catalog');
+    term.failedCheck = cause === undefined ? undefined : notCompared(place, cause);
+  } while (term.failedCheck !== undefined && !isEnough());
+}
+
+/** A new catalog and one whose writers wait destroy nothing that a backup could save, and must be able to take their bucket. */
+function mayBeginUnchecked({ bucketId, pausedByRestore }: CatalogSummary): boolean {
+  return bucketId === undefined || pausedByRestore;
 }
 
 function stillComparing(place: BackupPlace): BackupDoubt {
@@ -224,6 +232,8 @@ function stillComparing(place: BackupPlace): BackupDoubt {
 /** Keeps `term.doubt` current. One finished comparison serves a whole recovery. */
 async function compareInRecoveries(place: BackupPlace, catalog: LeaderCatalog, term: Term): Promise<void> {
   const { node, leading } = term;
+  // The comparison relies on the marks that the check sets.
+  if (term.failedCheck !== undefined) await checkUntil(() => false, place, term);
   const isOpen = (): boolean => term.doubt !== undefined && term.doubt.name === undefined;
   while (!leading.aborted) {
     const isOutdated = recoveryPhaseOf(catalog.summary()) !== 'none';

@@ -56,7 +56,8 @@ export class NewerBackups {
   #suspects: Set<string> | undefined;
   /** With the cause of the latest failure. */
   readonly #unreadable = new Map<string, string>();
-  #latestName: string | undefined;
+  /** The backups from before this leader, the latest last. */
+  #earlierNames: readonly string[] = [];
   #hasPaused = false;
   #running: Promise<void> | undefined;
 
@@ -72,7 +73,7 @@ export class NewerBackups {
 
   /** After a check: why it proves nothing. Only the latest backup counts, because older ones may have been archived. */
   get doubt(): string | undefined {
-    const name = this.#latestName;
+    const name = this.#earlierNames.at(-1);
     return name !== undefined && this.#suspects?.has(name) === true ? this.#unreadable.get(name) : undefined;
   }
 
@@ -106,6 +107,14 @@ export class NewerBackups {
       await place.save(name + KEEP_SUFFIX, Readable.from([Buffer.from(KEEP_TEXT)]), signal);
       suspects.delete(name);
     }
+    if (this.doubt !== undefined) await this.#forgetRemoved(suspects);
+  }
+
+  /** The previous leader or a person may remove a backup after it was listed. The next leader would not wait for it either. */
+  async #forgetRemoved(suspects: Set<string>): Promise<void> {
+    const names = new Set(await this.#deps.place.list());
+    this.#earlierNames = this.#earlierNames.filter((name) => names.has(name));
+    for (const name of suspects) if (!names.has(name)) suspects.delete(name);
   }
 
   /** Normally reads only the first backup, which is the latest: a catalog that contains it contains the earlier ones too. */
@@ -137,10 +146,8 @@ export class NewerBackups {
     if (clusterUid === undefined) return new Set();
     const names = await place.list();
     // The names differ first in their times.
-    this.#latestName = scheduledBackupsOf(clusterId, names).toSorted().at(-1);
-    return new Set(
-      scheduledBackupsOf(clusterId, names).filter((name) => !names.includes(name + KEEP_SUFFIX)),
-    );
+    this.#earlierNames = scheduledBackupsOf(clusterId, names).toSorted();
+    return new Set(this.#earlierNames.filter((name) => !names.includes(name + KEEP_SUFFIX)));
   }
 
   /** Reads the whole backup. A foreign one belongs to another cluster with this name. */

@@ -41,8 +41,8 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     200,
     {
       file: 'src/backup/leader-backups.ts',
-      find: 'if (bucketId === undefined || pausedByRestore) return;',
-      replace: 'return;',
+      find: 'return bucketId === undefined || pausedByRestore;',
+      replace: 'return true;',
     },
   ),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {

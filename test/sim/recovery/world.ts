@@ -135,15 +135,9 @@ export class RecoveryWorld {
     for (const { state } of (await this.#owners.records()).values()) this.#count(`inherited ${state}`);
   }
 
-  /** A catalog that was outdated already reads the backups again only when their schedule retries. The promise begins with that. */
   async #repairShelf(): Promise<void> {
     await this.#stage.wait(SHELF_DOWN_MS);
-    const before = new Set(this.#shelf.backups.keys());
     this.#shelf.isDown = false;
-    await this.#stage.until(
-      () => [...this.#shelf.backups.keys()].some((name) => !before.has(name)),
-      'a backup after the outage',
-    );
   }
 
   /** The catalog goes back to before or after the first resume. A delete that was a later one becomes an inherited one. */

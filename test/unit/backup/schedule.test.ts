@@ -388,6 +388,20 @@ describe('a backup that is newer than the catalog', () => {
     expect(names).toContain(OLD);
   });
 
+  it('is a doubt while the latest backup cannot be read, but not after that has been removed', async () => {
+    const latest = 'logs-20210101T000000Z.backup';
+    names = [OLD, latest];
+    others.set(OLD, new Error('archived')).set(latest, new Error('no such file'));
+    const check = checkAt(1);
+    const doubts = [];
+    for (const left of [names, [OLD], []]) {
+      names = left;
+      await check.check(leading.signal);
+      doubts.push(check.doubt);
+    }
+    expect(doubts).toEqual(['no such file', 'archived', undefined]);
+  });
+
   it('is not replaced when the clock repeats its time', async () => {
     const name = backupName('logs', clock.wallMs(), '.recent.backup');
     const later = backupName('logs', clock.wallMs() + 30_000, '.recent.backup');
