@@ -167,17 +167,16 @@ export function purgeSummaryText(purges: PurgeSummary): string {
       : '') +
     (purges.sweepsRetrying > 0 ? `, ${count(purges.sweepsRetrying)} sweeps retrying` : '') +
     (purges.rebornStreams > 0 ? `, ${count(purges.rebornStreams)} purged streams with new objects` : '');
-  if (
-    hasStoredPause(purges) &&
-    (stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED')
-  ) {
-    const stored = since(purges.clusterPause);
-    if (pauseReason !== 'RESTORED') return `${counts}; ALL PAUSED${stored}`;
-    return `${counts}; ALL PAUSED because the catalog is outdated${stored && `, and also${stored}`}`;
-  }
-  return stopReason === undefined && !purges.clusterPaused
-    ? counts
-    : `${counts}; NOTHING IS PURGED: ${purges.stopMessage}`;
+  const stop = `NOTHING IS PURGED: ${purges.stopMessage}`;
+  if (!hasStoredPause(purges))
+    return stopReason === undefined && !purges.clusterPaused ? counts : `${counts}; ${stop}`;
+  const stored = since(purges.clusterPause);
+  const pause =
+    pauseReason === 'RESTORED'
+      ? `ALL PAUSED because the catalog is outdated${stored && `, and also${stored}`}`
+      : `ALL PAUSED${stored}`;
+  const isOnlyPaused = stopReason === undefined || stopReason === 'PAUSED' || stopReason === 'RESTORED';
+  return isOnlyPaused ? `${counts}; ${pause}` : `${counts}; ${pause}; ${stop}`;
 }
 
 export function storeLoadText(load: StoreLoad): string {

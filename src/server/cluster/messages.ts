@@ -158,7 +158,9 @@ function toAlarm({ kind, memberId, message, raisedMs }: AlarmView): Alarm__Outpu
 
 /** Paused purges and differing members are not problems of the store. */
 function toObjectStore({ objectStore, purge }: LeaderView): ObjectStoreStatus__Output {
-  const { stopKind, notReadyReason, store } = purge;
+  const { stopKind, store } = purge;
+  const notReadyReason =
+    purge.isCatalogUnchecked === true ? 'the leader has not probed it yet' : purge.notReadyReason;
   const isStoreProblem = stopKind === 'storage' || stopKind === 'foreignMarker' || stopKind === 'starting';
   const problem =
     isStoreProblem && notReadyReason !== undefined ? notReadyReason.replace(/^storage: /, '') : '';

@@ -258,6 +258,9 @@ describe('purge', () => {
   it('the summary calls it no pause while the leader checks its catalog', () => {
     const checking = { ...NO_PURGES, clusterPaused: true, stopMessage: 'still comparing' };
     expect(purgeSummaryText(checking)).toMatch(/; NOTHING IS PURGED: still comparing$/);
+    expect(purgeSummaryText({ ...checking, pauseReason: 'OPERATOR', stopReason: 'LEADER_STARTING' })).toMatch(
+      /; ALL PAUSED; NOTHING IS PURGED: still comparing$/,
+    );
   });
 
   it('the summary after a restore also names a pause that the backup contained', () => {
