@@ -18,7 +18,8 @@ function textOf(error: unknown, depth: number): string | undefined {
     return String(error);
   if (typeof error !== 'object' || error === null || depth === 0) return undefined;
   const { message, errors, cause, code } = error as Readonly<Record<string, unknown>>;
-  if (typeof message === 'string' && message.trim() !== '') return message;
+  // OpenSSL ends its messages with a line break.
+  if (typeof message === 'string' && message.trim() !== '') return message.trimEnd();
   const inner = Array.isArray(errors) ? errors.map((each: unknown) => textOf(each, depth - 1)) : [];
   const said = [...new Set(inner.filter((text) => text !== undefined))];
   if (said.length > 0) return said.join(', ');
