@@ -100,6 +100,18 @@ describe('a stream that Parseable has created itself', () => {
     expect(reported()).toBeUndefined();
   });
 
+  it('is looked for again within 30 s while that is reported, however long the interval is', async () => {
+    const { query, ingest, start } = await deployment('web');
+    const reported = () => sessions.holders.get(ingest.url)?.problems().nodeProblem;
+    query.listFault = { kind: 'status', status: 500, body: 'stray folder' };
+    start({ ...SETTINGS, compareEveryMs: 3 * MINUTE_MS });
+    await clock.advance(6 * MINUTE_MS + 1_000);
+    expect(reported()).toContain('stray folder');
+    query.listFault = undefined;
+    await clock.advance(30_000);
+    expect(reported()).toBeUndefined();
+  });
+
   it('is shown and not adopted when the option is off', async () => {
     const { query, start } = await deployment('web');
     put(query, 'app');
