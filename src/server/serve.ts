@@ -13,7 +13,7 @@ import type { ProcessAlarm } from '../node/api/alarm.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
 import { type NodeSettings, resolveNodeOptions } from '../node/api/options.js';
 import { SextonNode } from '../node/node.js';
-import { hasSessionAlarm } from '../node/status/session-alarms.js';
+import { hasSessionAlarm } from '../node/parseable/session-alarms.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
 import {
   type ObjectStoreConfig,

@@ -3,9 +3,9 @@ import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import type { SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import { CONFIRMING_LIBRARY_LEVEL, holderOf } from '../../shared/session-holders.js';
 import type { OverduePurge } from '../api/session-api.js';
-import type { Confirmations, WaitingStream } from './confirmations.js';
+import type { Confirmations, WaitingStream } from '../parseable/confirmations.js';
 import type { PurgeWait, SessionBarrier } from './session-barrier.js';
-import type { SessionHealth } from './session-health.js';
+import type { SessionHealth } from '../parseable/session-health.js';
 import type { SessionLeases } from './session-leases.js';
 
 /** A drain or a confirmation takes up to one upload deadline. It is overdue after two deadlines and this much more. */

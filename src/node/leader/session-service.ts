@@ -50,11 +50,11 @@ import {
   type WaitingSessions,
 } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
-import { Confirmations, type WaitingStream } from './confirmations.js';
-import { NodeRoster } from './node-roster.js';
+import { Confirmations, type WaitingStream } from '../parseable/confirmations.js';
+import { NodeRoster } from '../parseable/node-roster.js';
 import { OVERDUE_MAX, overduePurges } from './overdue-purges.js';
 import { NODE_IDS_MAX, SessionBarrier } from './session-barrier.js';
-import { SessionHealth } from './session-health.js';
+import { SessionHealth } from '../parseable/session-health.js';
 import { SessionLeases } from './session-leases.js';
 
 /** Interval between checks of the leases. A purge waits up to this much longer for a node that has died. */

@@ -21,7 +21,7 @@ import { handOver, transferLeadership, type LeadershipTransferDeps } from '../le
 import { atCurrentAddresses } from '../membership/addresses.js';
 import { memberOf } from '../membership/identity.js';
 import type { NodePhase } from '../node-phase.js';
-import { HotTierAlarm } from './hot-tier-alarm.js';
+import { HotTierAlarm } from '../parseable/hot-tier-alarm.js';
 import { PendingPurgeReader } from './pending-purges.js';
 import { whileChecking } from './recovery-alarms.js';
 import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';

@@ -23,10 +23,10 @@ import {
   timeAlarms,
   type TimeView,
 } from './alarms.js';
-import type { HotTierAlarm } from './hot-tier-alarm.js';
+import type { HotTierAlarm } from '../parseable/hot-tier-alarm.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms } from './recovery-alarms.js';
-import { refusalAlarms, sessionAlarms } from './session-alarms.js';
+import { refusalAlarms, sessionAlarms } from '../parseable/session-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;

@@ -1,6 +1,6 @@
 import type { Edit, Mutant } from './mutant.js';
 
-const HEALTH = 'src/node/leader/session-health.ts';
+const HEALTH = 'src/node/parseable/session-health.ts';
 const JOB = 'src/purge/streams/purge-job.ts';
 const KEEPER = 'src/parseable/session-keeper.ts';
 const PERMISSION = 'src/parseable/sync/forget-permission.ts';
@@ -38,7 +38,7 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     replace: 'wasClosed',
   }),
   mutant('query-node-not-awaited', 'A name becomes free although a query node has not confirmed.', {
-    file: 'src/node/leader/confirmations.ts',
+    file: 'src/node/parseable/confirmations.ts',
     find: " || record.nodeKind === 'QUERY'",
     replace: '',
   }),
@@ -138,7 +138,7 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant('two-helpers-work-at-once', 'The session of a second helper does not replace that of the first.', {
-    file: 'src/node/leader/node-roster.ts',
+    file: 'src/node/parseable/node-roster.ts',
     find: 'record.id < held.id || ',
     replace: '',
   }),

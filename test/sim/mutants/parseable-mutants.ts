@@ -161,7 +161,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'An ingest node restarts after its drain and keeps the stream. It cannot record the events of the next one.',
     edits: [
       {
-        file: 'src/node/leader/confirmations.ts',
+        file: 'src/node/parseable/confirmations.ts',
         find: "record.nodeKind === 'INGEST' || ",
         replace: '',
       },

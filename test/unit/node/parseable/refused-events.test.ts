@@ -1,12 +1,12 @@
 /** EVENTS_REFUSED, from the notes of a gateway to the text of the alarm. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readStreamByIncarnation } from '../../../src/catalog/queries.js';
-import type { SessionReport } from '../../../src/node/api/session-api.js';
-import { refusalAlarms } from '../../../src/node/status/session-alarms.js';
-import { RecentRefusals } from '../../../src/parseable/gateway/recent-refusals.js';
-import { HOUR_MS } from '../../../src/shared/time-units.js';
-import { create, markDeleted, undelete } from '../catalog/support/memory-catalog.js';
-import { World } from './leader/session-world.js';
+import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
+import type { SessionReport } from '../../../../src/node/api/session-api.js';
+import { refusalAlarms } from '../../../../src/node/parseable/session-alarms.js';
+import { RecentRefusals } from '../../../../src/parseable/gateway/recent-refusals.js';
+import { HOUR_MS } from '../../../../src/shared/time-units.js';
+import { create, markDeleted, undelete } from '../../catalog/support/memory-catalog.js';
+import { World } from '../leader/session-world.js';
 
 let world: World;
 let refusals: RecentRefusals;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { HotTierAlarm } from '../../../src/node/status/hot-tier-alarm.js';
-import { DAY_MS } from '../../../src/shared/time-units.js';
-import { amend, create, markDeleted, markPurged, TestCatalog } from '../catalog/support/memory-catalog.js';
+import { HotTierAlarm } from '../../../../src/node/parseable/hot-tier-alarm.js';
+import { DAY_MS } from '../../../../src/shared/time-units.js';
+import { amend, create, markDeleted, markPurged, TestCatalog } from '../../catalog/support/memory-catalog.js';
 
 it('names the folders that a hot tier may keep for a day, also after a restart', () => {
   const catalog = TestCatalog.guarded();

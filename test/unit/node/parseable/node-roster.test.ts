@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import type { NodeKind, OpenSession, StreamRecord } from '../../../../src/catalog/types.js';
 import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
-import { DEADLINE_MS, TTL_MS, World } from './session-world.js';
+import { DEADLINE_MS, TTL_MS, World } from '../leader/session-world.js';
 
 const NODE = 'http://node:8000';
 let world: World;

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
-import { sessionAlarms } from '../../../../src/node/status/session-alarms.js';
+import { sessionAlarms } from '../../../../src/node/parseable/session-alarms.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
-import { World } from './session-world.js';
+import { World } from '../leader/session-world.js';
 
 const NODE = 'http://ingest-1:8000';
 let world: World;

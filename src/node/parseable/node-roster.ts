@@ -22,7 +22,7 @@ import { SECOND_MS } from '../../shared/time-units.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import { refusalError } from '../driver/refusals.js';
 import { type SessionHealth, SILENT_AFTER_MS } from './session-health.js';
-import type { SessionLeases } from './session-leases.js';
+import type { SessionLeases } from '../leader/session-leases.js';
 
 /** An opening with an unknown outcome can leave a session that nobody holds. It is closed before it would raise an alarm. */
 const ORPHANED_AFTER_MS = SILENT_AFTER_MS / 2;
