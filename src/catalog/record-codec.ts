@@ -162,6 +162,8 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     OPTIONAL_TIME.write(writer, stream.realDeleteTimeMs);
     writer.varint(stream.deleteLagMs ?? 0).bool(stream.purge.discardsDotFolders ?? false);
   }
+  // Version 12 implies the flag. Every later version needs a byte for it.
+  if (version > 12) writer.bool(stream.purge.wasEmptied ?? false);
   return writer.finish();
 }
 
@@ -234,7 +236,7 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream, 'deleteLagMs', unlessZero(reader.varint()));
     setIfPresent(stream.purge, 'discardsDotFolders', trueOrNone.read(reader));
   }
-  if (version === 12) setIfPresent(stream.purge, 'wasEmptied', true);
+  if (version > 12 ? reader.bool() : version === 12) stream.purge.wasEmptied = true;
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

@@ -485,3 +485,45 @@ describe('records of older versions', () => {
     }
   });
 });
+
+/** A new field does not compile until it has a value here. */
+type Complete<T> = { readonly [Key in keyof T]-?: NonNullable<T[Key]> };
+type OptionalPart<T> = Complete<{ [Key in keyof T as object extends Pick<T, Key> ? Key : never]: T[Key] }>;
+
+// Some versions imply a field, and have no byte for it. A field of a later version must neither hide nor invent that one.
+it("keeps each optional field of a stream's record, alone and beside each other one", () => {
+  const signature = { by: 'ops', timeMs: 1 };
+  const hold = { reason: 'case 19', ...signature };
+  const ofStream: OptionalPart<StreamRecord> = {
+    createdBy: 'ci',
+    deletedBy: 'ops',
+    hold,
+    laterHolds: [hold],
+    awaitsApproval: true,
+    approval: signature,
+    gracePeriodRaised: true,
+    realDeleteTimeMs: 2,
+    deleteLagMs: 3,
+    postponedMs: 4,
+    graceEnd: signature,
+    receiptNumber: 5,
+    amendment: { deletedByNode: undefined, mayRemain: ['HOT_TIER'] },
+  };
+  const ofPurge: OptionalPart<StreamRecord['purge']> = {
+    versionsDeleted: 6,
+    discardsDotFolders: true,
+    pause: hold,
+    emptied: { revision: 7, countsExact: true },
+    wasEmptied: true,
+  };
+  const additions = [
+    ...Object.entries(ofStream).map(([key, value]) => (to: StreamRecord) => ({ ...to, [key]: value })),
+    ...Object.entries(ofPurge).map(([key, value]) => (to: StreamRecord) => ({
+      ...to,
+      purge: { ...to.purge, [key]: value },
+    })),
+  ];
+  const [plain] = fc.sample(streams, 1);
+  for (const stream of additions.flatMap((one) => additions.map((other) => one(other(plain!)))))
+    expect(decodeStream(encodeStream(stream))).toEqual(stream);
+});
