@@ -6,6 +6,7 @@ import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
+import { neededRole, refusedStream } from '../shared/refusal-texts.js';
 import { quoted } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
@@ -129,7 +130,7 @@ export function nextCommandFor(io: CliIo, error: SextonError): string | undefine
 function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: SextonError): string | undefined {
   const isPolicy = command?.parent?.name() === 'policy';
   if (isPolicy && (reason === 'ETAG_MISMATCH' || reason === 'OUTCOME_UNKNOWN')) return 'sexton policy get';
-  const stream = /^stream '([^']+)'/.exec(rawMessage)?.[1];
+  const stream = refusedStream(rawMessage);
   if (
     stream !== undefined &&
     (reason === 'STREAM_EXISTS' || reason === 'STREAM_HELD' || reason === 'ETAG_MISMATCH')
@@ -155,11 +156,6 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
   if (reason === 'PERMISSION_DENIED' && role !== undefined)
     return `sexton token create --name NAME --role ${role}`;
   return undefined;
-}
-
-/** The weakest role that a refusal asks for. Nodes of every release say it in these words. */
-function neededRole(message: string): string | undefined {
-  return /needs the role (\w+)/.exec(message)?.[1];
 }
 
 /** What to change before the same command is repeated. Undefined: the remedy is another command. */

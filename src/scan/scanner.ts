@@ -60,7 +60,7 @@ export class Scanner implements Scans {
   #running: ScanProgress | undefined;
   /** Monotonic clock. */
   #dueMs = Infinity;
-  #storeProblem: string | undefined;
+  #storeFailure: { readonly problem: string; readonly text: string } | undefined;
 
   constructor(deps: ScanDeps) {
     this.#deps = { ...deps, limits: limitsWithin(deps.limits, deps.settings) };
@@ -87,7 +87,7 @@ export class Scanner implements Scans {
         this.#running !== undefined || waitMs === Infinity ? undefined : Math.round(clock.wallMs() + waitMs),
       failures: failures?.count ?? 0,
       lastFailure: failures?.reason,
-      storeProblem: this.#storeProblem,
+      storeProblem: this.#storeFailure?.text,
     };
   }
 
@@ -287,16 +287,16 @@ export class Scanner implements Scans {
     for (let tries = 1; ; tries++) {
       try {
         const result = await work();
-        this.#storeProblem = undefined;
+        this.#storeFailure = undefined;
         return result;
       } catch (error) {
         if (signal.aborted || error instanceof FatalError) throw error;
         if (!isStoreError(error, 'TRANSIENT', 'THROTTLED') || tries === STORE_TRIES_MAX) {
           const message = `${problem} ${SCAN_PREFIX}`;
           const cause = errorText(error);
-          if (this.#storeProblem?.startsWith(message) !== true)
+          if (this.#storeFailure?.problem !== problem)
             logger.warn({ event: 'scan.store_failed', cause }, message);
-          this.#storeProblem = `${message}: ${cause}`;
+          this.#storeFailure = { problem, text: `${message}: ${cause}` };
           return undefined;
         }
       }

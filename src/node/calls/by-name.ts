@@ -18,6 +18,7 @@ import {
 } from '../../catalog/streams/incarnations.js';
 import type { Command, HoldStream, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { mentionsStream } from '../../shared/refusal-texts.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
 import type { CatalogReads, Incarnations } from './catalog-reads.js';
@@ -169,7 +170,7 @@ function earlierChoice(
 }
 
 function isNameInUse({ reason, message }: Refusal, command: NamedCommand): boolean {
-  return reason === 'STREAM_EXISTS' && message.includes(describeName(command));
+  return reason === 'STREAM_EXISTS' && mentionsStream(message, describeName(command));
 }
 
 function rememberedOf({ current }: CatalogReads, command: NamedCommand, requestId: string | undefined) {
