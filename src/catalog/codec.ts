@@ -327,12 +327,3 @@ export function decodeCommand(bytes: Uint8Array): Command {
   reader.end();
   return command;
 }
-
-/** Keeps the principal, and no other added field. Returns the same object if it has none of them. */
-export function withoutAddedFields(command: Command): Command {
-  const keys = LAYOUTS[command.kind].addedKeys.filter((key: string) => key !== 'by');
-  if (keys.every((key) => command[key] === undefined)) return command;
-  const plain = { ...command };
-  for (const key of keys) Reflect.deleteProperty(plain, key);
-  return plain;
-}

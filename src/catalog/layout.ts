@@ -134,7 +134,6 @@ export class Layout<T extends object> {
   /** The version of a value without added fields. Older ones stay readable forever. */
   readonly baseVersion: number;
   readonly newestVersion: number;
-  readonly addedKeys: readonly (keyof T)[];
   readonly #rows: readonly Row<T>[];
   readonly #addedRows: readonly Row<T>[];
   readonly #name: string;
@@ -147,7 +146,6 @@ export class Layout<T extends object> {
       return { key, write, read, isOmitted, addedIn };
     });
     this.#addedRows = this.#rows.filter(({ addedIn }) => addedIn > 0);
-    this.addedKeys = this.#addedRows.map(({ key }) => key);
     this.baseVersion = baseVersion;
     this.newestVersion = Math.max(baseVersion, ...this.#addedRows.map(({ addedIn }) => addedIn));
   }

@@ -1,11 +1,10 @@
 /**
- * Creates all refusals, so that a reason always has the same metadata.
+ * Creates refusals, so that a reason always has the same metadata. Those about feature levels are in `features.ts`.
  *
  * Refusals are replicated results (C3) and are stored under request ids. Everything in them depends only on the entry and the
  * state before it. Times are RFC 3339 in messages, and milliseconds since the epoch in metadata.
  */
 import type { FieldViolation } from '../shared/errors.js';
-import { type Feature, levelOf } from './features.js';
 import type { Hold, Incarnation, Refusal, Revision, SessionRecord, StreamRecord } from './types.js';
 
 interface Named {
@@ -126,18 +125,6 @@ export function holdNotIdentified(stream: StreamRecord, { length }: readonly Hol
   );
 }
 
-/** `what` is the subject of the sentence. */
-export function featureNotEnabled(what: string, feature: Feature): Refusal {
-  const level = levelOf(feature);
-  return {
-    reason: 'FEATURE_NOT_ENABLED',
-    message:
-      `${what} needs feature level ${level}: the cluster reaches it when every member is up ` +
-      'and has run this version for its rollback window',
-    metadata: { feature_level: String(level) },
-  };
-}
-
 export function approvalOfOwnDelete(stream: StreamRecord, principal: string): Refusal {
   return {
     reason: 'PERMISSION_DENIED',
@@ -170,30 +157,6 @@ export function policyChanged(revision: Revision | undefined): Refusal {
     message: `the policy has changed since it was read; ${now}`,
     metadata: { revision: String(revision ?? 0) },
   };
-}
-
-export function guardsNotEnabled(): Refusal {
-  const level = levelOf('guards');
-  return {
-    reason: 'FEATURE_NOT_ENABLED',
-    message:
-      `holds, approvals and the policy need feature level ${level}: the cluster reaches it when every member is up ` +
-      'and has run this version for its rollback window',
-    metadata: { feature_level: String(level) },
-  };
-}
-
-export function amendmentsNotEnabled(): Refusal {
-  const level = levelOf('amendReceipt');
-  return {
-    reason: 'FEATURE_NOT_ENABLED',
-    message: `a receipt can be amended only from feature level ${level} on`,
-    metadata: { feature_level: String(level) },
-  };
-}
-
-export function graceEndNotEnabled(): Refusal {
-  return featureNotEnabled('ending a grace period', 'endGracePeriod');
 }
 
 /** `because` completes "stream 'x' …". */

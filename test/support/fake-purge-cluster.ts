@@ -9,9 +9,9 @@ import {
   writesAfterRestore,
   type LostRevisions,
 } from '../../src/catalog/cluster/after-restore.js';
-import { forAgreedLevel, hasFeature } from '../../src/catalog/cluster/feature-level.js';
+import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import { type Feature, NEWEST_LEVEL } from '../../src/catalog/features.js';
+import { type Feature, forLevel, NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
@@ -258,9 +258,10 @@ export class FakeLeader implements PurgeCluster {
   }
 
   propose(command: Command): Promise<CommandResult> {
-    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () =>
-      this.#catalog.apply(forAgreedLevel(command, this.#catalog.reader)),
-    );
+    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () => {
+      const proposable = forLevel(command, (feature) => this.hasFeature(feature));
+      return proposable.ok ? this.#catalog.apply(proposable.command) : proposable;
+    });
   }
 
   confirmLeadership(): Promise<void> {

@@ -3,13 +3,11 @@
  * must write the same bytes until it is raised for the first time (S7).
  */
 import { NewerVersionError } from '../../shared/binary.js';
-import { withoutAddedFields } from '../codec.js';
 import { type Feature, LEVEL_BEFORE_AGREEMENT, levelOf, NEWEST_LEVEL } from '../features.js';
 import { FEATURE_LEVEL_KEY } from '../keys.js';
 import { Layout, text, varint } from '../layout.js';
 import { type ExecutionContext, type Outcome, unchanged } from '../outcome.js';
-import { readMeta } from '../queries.js';
-import type { CatalogReader, CatalogWrite, Command, GuardCommand, RaiseFeatureLevel } from '../types.js';
+import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from '../types.js';
 
 /** Programs up to this level continue the digest at the first agreement. */
 const LAST_LEVEL_WITHOUT_RESTART = 23;
@@ -31,7 +29,7 @@ export function readFeatureLevel(reader: CatalogReader): FeatureLevel | undefine
   return bytes === undefined ? undefined : FEATURE_LEVEL.decode(bytes);
 }
 
-/** For apply: whether the members have agreed on the level of this feature. */
+/** Whether the members have agreed on the level of this feature. */
 export function hasFeature(reader: CatalogReader, feature: Feature): boolean {
   return (readFeatureLevel(reader)?.level ?? 0) >= levelOf(feature);
 }
@@ -89,45 +87,4 @@ export function raiseFeatureLevel(
   if (level <= (readFeatureLevel(reader)?.level ?? 0)) return unchanged(undefined);
   const write = featureLevelWrite({ level, programVersion });
   return { kind: 'clusterRecordChanged', write, enablesGuards: level >= levelOf('guards') };
-}
-
-// --------------------------------------------------------------------------------------- proposals
-
-/** These commands cannot be proposed at all below the level of the feature `guards`. */
-export function isGuardCommand(command: Command): command is GuardCommand {
-  const { kind } = command;
-  return kind === 'holdStream' || kind === 'releaseHold' || kind === 'approvePurge' || kind === 'setPolicy';
-}
-
-/** The command in a form that every member can read: without the fields whose level is not agreed yet. */
-export function forAgreedLevel(command: Command, catalog: CatalogReader): Command {
-  const { kind } = command;
-  const gainedPrincipal = kind === 'undelete' || kind === 'retryPurge' || kind === 'setPurgePaused';
-  const plain = withoutAddedFields(gainedPrincipal ? withoutPrincipal(command) : command);
-  return plain === command || readMeta(catalog).hasGuards ? forLevelAboveGuards(command, catalog) : plain;
-}
-
-/** The same, for a caller that knows that the level of the guards is agreed. */
-export function forLevelAboveGuards(command: Command, catalog: CatalogReader): Command {
-  // The kind of a node makes purges wait for its confirmation, and therefore comes with the command that asks for it.
-  if (command.kind === 'openSession' && !hasFeature(catalog, 'markEmptied')) {
-    const { nodeKind: _nodeKind, ...older } = command;
-    return older;
-  }
-  if (command.kind === 'amendReceipt' && !hasFeature(catalog, 'wasEmptied')) {
-    const { nodeFinished: _nodeFinished, ...older } = command;
-    return older;
-  }
-  if (command.kind !== 'setPurgePaused' || hasFeature(catalog, 'outdatedCatalog')) return command;
-  const { isOutdated: _isOutdated, ...ordinary } = command;
-  if (hasFeature(catalog, 'pauseReason')) return ordinary;
-  const { reason: _reason, ...older } = ordinary;
-  return older;
-}
-
-/** Returns the same object if it names no principal. */
-export function withoutPrincipal(command: Command): Command {
-  if (!('by' in command)) return command;
-  const { by: _by, ...anonymous } = command;
-  return anonymous;
 }

@@ -1,6 +1,7 @@
 /** The commands that set and lift guards: hold, release, approve, the end of a grace period, and the policy. The server checks their roles. */
 import { assertNever } from '../../shared/assert.js';
 import { hasFeature } from '../cluster/feature-level.js';
+import { graceEndNotEnabled, guardsNotEnabled } from '../features.js';
 import { refusedUntilFinish } from '../cluster/recovery.js';
 import { HOLDS_MAX } from '../limits.js';
 import {
@@ -16,9 +17,7 @@ import { readMeta, readStream } from '../queries.js';
 import {
   approvalOfOwnDelete,
   etagMismatch,
-  graceEndNotEnabled,
   graceEndOfOwnDelete,
-  guardsNotEnabled,
   holdNotIdentified,
   policyChanged,
   tooManyHolds,

@@ -4,6 +4,7 @@
  */
 import { mayHaveLostUndelete, readLostRevisions } from '../cluster/after-restore.js';
 import { admitWriters, refusedUntilFinish } from '../cluster/recovery.js';
+import { amendmentsNotEnabled } from '../features.js';
 import { signatureOf } from '../guards/commands.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedWhileHeld, stoppedByBudget } from '../guards/rules.js';
@@ -21,7 +22,7 @@ import {
 } from '../outcome.js';
 import { readMeta, readStream, readStreamByIncarnation } from '../queries.js';
 import { NO_SWEEP } from '../record-codec.js';
-import { amendmentsNotEnabled, refuseStream } from '../refusals.js';
+import { refuseStream } from '../refusals.js';
 import { tombstoneOf } from '../streams/milestones.js';
 import { releasePrefix } from '../streams/ownership.js';
 import type {

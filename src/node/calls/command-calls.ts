@@ -1,26 +1,20 @@
 /** Changes of the catalog, as calls: checked before they are proposed, answered once they are applied here. */
-import {
-  forAgreedLevel,
-  forLevelAboveGuards,
-  isGuardCommand,
-  withoutPrincipal,
-  hasFeature,
-  readFeatureLevel,
-} from '../../catalog/cluster/feature-level.js';
+import { hasFeature, readFeatureLevel } from '../../catalog/cluster/feature-level.js';
 import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { encodeCommand } from '../../catalog/codec.js';
 import { validateAgainst } from '../../catalog/execute.js';
-import { type Feature, levelOf } from '../../catalog/features.js';
+import {
+  type CallState,
+  type Feature,
+  featureNotEnabled,
+  forLevel,
+  levelOf,
+  rowOf,
+} from '../../catalog/features.js';
 import { isHeldFor } from '../../catalog/guards/holds.js';
 import { readMeta } from '../../catalog/queries.js';
-import {
-  amendmentsNotEnabled,
-  featureNotEnabled,
-  graceEndNotEnabled,
-  guardsNotEnabled,
-} from '../../catalog/refusals.js';
 import { needsChoice } from '../../catalog/streams/incarnations.js';
-import type { Command, Refusal, StreamRecord } from '../../catalog/types.js';
+import type { Command, StreamRecord } from '../../catalog/types.js';
 import { validateCommand } from '../../catalog/validate-command.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -50,7 +44,7 @@ export interface RunningCatalog {
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
   readonly clusterClock: Clock;
-  readonly featureLevels: Pick<FeatureLevels, 'mayUse' | 'acceptedLevel'>;
+  readonly featureLevels: Pick<FeatureLevels, 'acceptedLevel'>;
   readonly reports: Pick<PeerReports, 'longestDefaultGraceMs'>;
 }
 
@@ -63,41 +57,30 @@ export interface CommandCallsDeps {
 
 export class CommandCalls implements CommandsApi {
   readonly #deps: CommandCallsDeps;
-  /** A session also works without its kind, so one wait is enough. A wait in each try can outlast the caller every time. */
-  #hasAwaitedGuards = false;
+  readonly #awaited = new Set<Feature>();
+  readonly #state: CallState = {
+    has: (feature) => hasFeature(this.running().catalogReads.current, feature),
+    hasAwaited: (feature) => this.#awaited.has(feature),
+    isPausedByRestore: () => readMeta(this.running().catalogReads.current).pausedByRestore,
+  };
 
   constructor(deps: CommandCallsDeps) {
     this.#deps = deps;
   }
 
   async propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
-    const needsGuards =
-      isGuardCommand(command) ||
-      (command.kind === 'openSession' &&
-        (command.scope !== undefined || (command.nodeKind !== undefined && !this.#hasAwaitedGuards)));
-    if (needsGuards && !this.#hasGuards()) {
-      await this.#awaitGuards(command, options).finally(() => (this.#hasAwaitedGuards = true));
+    const state = this.#state;
+    const { waitsFor, readsFirst } = rowOf(command);
+    const feature = waitsFor?.(command, state) ?? false;
+    if (feature !== false && !state.has(feature)) {
+      await this.#awaitAccepted(feature, options);
+      this.#awaited.add(feature);
     }
-    if (command.kind === 'amendReceipt')
-      await this.#requireLevel(command.kind, amendmentsNotEnabled(), options);
-    if (command.kind === 'endGracePeriod')
-      await this.#requireLevel(command.kind, graceEndNotEnabled(), options);
-    if (command.kind === 'releaseHold' && command.reason !== undefined)
-      await this.#requireLevel(
-        'severalHolds',
-        featureNotEnabled('a release with a reason', 'severalHolds'),
-        options,
-      );
-    // Below this level, the resume of a restored cluster would also release the inherited deletes.
-    if (
-      command.kind === 'setPurgePaused' &&
-      !command.paused &&
-      readMeta(this.running().catalogReads.current).pausedByRestore
-    )
-      await this.#awaitAccepted('finishRecovery', options);
-    // A node that is behind must not leave out the role: the others may have a policy already.
-    if ('isNotAdmin' in command && !this.#hasGuards()) await this.readable('linearizable', options);
+    if (readsFirst?.(command, state) === true || !forLevel(command, state.has).ok)
+      await this.readable('linearizable', options);
     if (!needsChoice(command)) return this.#submit(command, options);
+    // These refusals come before those about the name.
+    this.#forAgreedLevel(command);
     this.#checked(command);
     return proposeByName(this.#byName(options), command, options);
   }
@@ -165,21 +148,6 @@ export class CommandCalls implements CommandsApi {
     };
   }
 
-  /** The catalog shows a new level up to a tick before `featureLevels` does. */
-  #hasGuards(): boolean {
-    const { featureLevels, catalogReads } = this.running();
-    return featureLevels.mayUse('guards') || readMeta(catalogReads.current).hasGuards;
-  }
-
-  /** Throws FEATURE_NOT_ENABLED for a guard command if the level does not come. A session opens without its scope then. */
-  async #awaitGuards(command: Command, context: CallContext): Promise<void> {
-    await this.#awaitAccepted('guards', context);
-    if (this.#hasGuards() || !isGuardCommand(command)) return;
-    // This node may be behind.
-    await this.readable('linearizable', context);
-    if (!this.#hasGuards()) throw refusalError(guardsNotEnabled());
-  }
-
   /** Waits a moment for a level that this member has accepted. */
   async #awaitAccepted(feature: Feature, context: CallContext): Promise<void> {
     const { featureLevels, catalogReads, clusterClock } = this.running();
@@ -194,12 +162,6 @@ export class CommandCalls implements CommandsApi {
       await delay(clusterClock, LEVEL_POLL_MS);
   }
 
-  /** An older member stops at a command that it does not know. This node may be behind. */
-  async #requireLevel(feature: Feature, refusal: Refusal, context: CallContext): Promise<void> {
-    const { current } = await this.readable('linearizable', context);
-    if (!hasFeature(current, feature)) throw refusalError(refusal);
-  }
-
   /** The members' flags may differ, and a grace period must not depend on which member takes the call. */
   #withLongestDefault(command: Command): Command {
     if (!('usesDefaultGrace' in command) || command.usesDefaultGrace !== true) return command;
@@ -207,14 +169,11 @@ export class CommandCalls implements CommandsApi {
     return gracePeriodMs > command.gracePeriodMs ? { ...command, gracePeriodMs } : command;
   }
 
-  /** Leaves out the fields that some member cannot read yet. */
+  /** Leaves out the fields that some member cannot read yet, or throws FEATURE_NOT_ENABLED. */
   #forAgreedLevel(command: Command): Command {
-    const { featureLevels, catalogReads } = this.running();
-    if (this.#hasGuards()) return forLevelAboveGuards(command, catalogReads.current);
-    // Every program that may be a member reads the principal of a delete. It therefore stays, also on a node that is behind.
-    const isOfSession = command.kind === 'openSession' || command.kind === 'closeSession';
-    const named = isOfSession && !featureLevels.mayUse('sessionOwner') ? withoutPrincipal(command) : command;
-    return forAgreedLevel(named, catalogReads.current);
+    const proposable = forLevel(command, this.#state.has);
+    if (!proposable.ok) throw refusalError(proposable.refusal);
+    return proposable.command;
   }
 
   /** Reports bad input before anything is proposed. The catalog checks again when it applies the entry. */

@@ -4,9 +4,10 @@
  * core stops leading.
  */
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
-import { forAgreedLevel, hasFeature } from '../../catalog/cluster/feature-level.js';
+import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { encodeCommand } from '../../catalog/codec.js';
+import { forLevel } from '../../catalog/features.js';
 import {
   decodePurgeQueueKey,
   decodeSweepQueueKey,
@@ -260,7 +261,9 @@ export class LeadershipServices {
 
   async #propose(tenure: LeaderTenure, command: Command, parent?: Span): Promise<CommandResult> {
     tenure.abort.signal.throwIfAborted();
-    const commandBytes = encodeCommand(forAgreedLevel(command, this.#deps.storage.catalog));
+    const proposable = forLevel(command, (feature) => hasFeature(this.#deps.storage.catalog, feature));
+    if (!proposable.ok) return proposable;
+    const commandBytes = encodeCommand(proposable.command);
     const outcome = await this.#deps.proposals.submit(
       { requestId: undefined, commandBytes },
       this.#deps.driver.leadership,

@@ -27,7 +27,6 @@ it('keeps the principal of a delete, so that it cannot approve its own delete', 
   const proposed: Command[] = [];
   const behind = {
     driver: {},
-    featureLevels: { mayUse: () => false },
     catalogReads: { current: { get: () => undefined } },
     proposals: {
       submit: ({ commandBytes }: { commandBytes: Uint8Array }) => {
@@ -60,7 +59,6 @@ function member(): CommandCalls {
   replica.apply(create('web'));
   return callsOn({
     driver: {},
-    featureLevels: { mayUse: () => true },
     catalogReads: replica.reads,
     clusterClock: replica.clock,
     reads: { read: () => Promise.resolve() },

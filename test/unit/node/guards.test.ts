@@ -1,8 +1,8 @@
 /** The guards on real consensus: the first start, the alarms, and a cluster whose upgrade has not finished. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
+import { forAgreedLevel } from '../catalog/support/for-agreed-level.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import {
   adopt,
@@ -55,7 +55,7 @@ describe('below the feature level of the guards', () => {
   it.each([
     [markDeleted('a', { by: 'ci' }), { usesDefaultGrace: true }],
     [adopt('a'), { usesDefaultGrace: true }],
-    [openSession('a', { by: 'ci' }), { scope: { tenants: ['acme'] } }],
+    [openSession('a'), { by: 'ci', scope: { tenants: ['acme'] } }],
     [progress(1), { versionsDeleted: 1 }],
     [markPurged(1), { versionsDeleted: 0, countsExact: false, mayRemain: [] }],
     [recordSweep(1), { countsExact: true }],

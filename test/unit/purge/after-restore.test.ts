@@ -1,11 +1,11 @@
 /** P10: after a restore from a backup, purges wait for an operator. */
 import { describe, expect, it } from 'vitest';
 import { isLostPrefix } from '../../../src/audit/judgement.js';
-import { forAgreedLevel } from '../../../src/catalog/cluster/feature-level.js';
 import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
 import { readPrefix } from '../../../src/catalog/streams/ownership.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { forAgreedLevel } from '../catalog/support/for-agreed-level.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
 

@@ -1,10 +1,10 @@
 /** What the catalog keeps of a pause: who, why and when. */
 import { describe, expect, it } from 'vitest';
-import { forAgreedLevel } from '../../../../src/catalog/cluster/feature-level.js';
 import { encodeCommand } from '../../../../src/catalog/codec.js';
 import { levelOf } from '../../../../src/catalog/features.js';
 import { readSummary } from '../../../../src/catalog/queries.js';
 import type { Command, Pause } from '../../../../src/catalog/types.js';
+import { forAgreedLevel } from '../support/for-agreed-level.js';
 import { pause, START_MS, TestCatalog } from '../support/memory-catalog.js';
 
 describe.each([
