@@ -59,8 +59,8 @@ async function sendOnce(
   const { env } = deletion;
   const call = { signal: env.leading };
   return env.requests.run('delete', deletion.stopSignal, async (permit) => {
-    // The keys were listed before this, so they cannot belong to an incarnation that it does not see (P12).
-    await deletion.verifier.assertNoNewIncarnation();
+    // Reads the metadata's files now, so that the look right before the send is a single listing (P12).
+    await deletion.verifier.assertNoneListed();
     deletion.clearance(); // Before a sweep raises a fence for nothing.
     await deletion.coverRequests(); // The prefix gets no new owner while this request can land (P11).
     const prepared = await prepareDelete(
@@ -71,6 +71,7 @@ async function sendOnce(
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
     await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).
+    // The keys were listed before this look, so they cannot belong to an incarnation that it does not see (P12).
     await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.
     const clearance = deletion.clearance(); // The gate decides last, by the state applied here (P1, P13).
     deletion.assertFenced(prepared.expiresAtMs); // The request expires before the fence ends (P11).

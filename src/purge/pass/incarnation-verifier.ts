@@ -11,6 +11,9 @@
  * EXPOSED_EXPIRY_MS}. What remains exposed, in a store without conditions, is a new incarnation that begins between the
  * second look and the arrival of the request.
  *
+ * The second look always lists the metadata itself. If the whole prefix was on one page, the first look takes the metadata's keys
+ * from that page.
+ *
  * Looks use the throttle slot that their request already holds. Therefore a throttled look slows the requests down (P6),
  * and with a limit of one a request cannot wait for itself. Looks are shared: one at a time for each attempt.
  */
@@ -54,13 +57,15 @@ export class IncarnationVerifier {
   readonly #round: SharedRound<IncarnationVerdict>;
   /** A file that has not changed since it was read is not read again. */
   readonly #judged = new Map<string, Judged>();
+  /** See {@link listed}. Each page serves one look. */
+  #onlyPage: readonly ObjectInfo[] | undefined;
   #sawMetadata = false;
 
   constructor(env: PurgeEnvironment, stream: StreamRecord, keyRules: KeyRules) {
     this.#env = env;
     this.#stream = stream;
     this.#keyRules = keyRules;
-    this.#round = new SharedRound(() => this.#look(), { atOnce: LOOKS_AT_ONCE });
+    this.#round = new SharedRound(() => this.#look(this.#listMetadata()), { atOnce: LOOKS_AT_ONCE });
   }
 
   /** Whether any look has found metadata of the deleted incarnation. */
@@ -68,17 +73,38 @@ export class IncarnationVerifier {
     return this.#sawMetadata;
   }
 
+  /** Takes over the files that the last look has read. They are judged again, and count only while a listing shows the same etag. */
+  reuseReadsOf(earlier: IncarnationVerifier): void {
+    for (const [key, read] of earlier.#judged) this.#judged.set(key, read);
+  }
+
+  /** Call it for each page of the whole prefix: with its current objects if it is the only page, and otherwise with undefined. */
+  listed(onlyPage: readonly ObjectInfo[] | undefined): void {
+    this.#onlyPage = onlyPage && this.#streamJsonsIn(onlyPage);
+  }
+
+  /** Like {@link assertNoNewIncarnation}, but may be as old as the latest listing of the prefix. It is never enough to send a delete. */
+  assertNoneListed(): Promise<void> {
+    const page = this.#onlyPage;
+    this.#onlyPage = undefined;
+    return page === undefined ? this.assertNoNewIncarnation() : this.#assertNone(() => this.#look([page]));
+  }
+
   /**
    * Resolves when a look that began after this call has found no incarnation other than the deleted one. Throws StreamRecreated, or
    * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new incarnation can begin there. When an
    * operator has chosen to discard new writes, a purge that has begun makes no more looks until it has emptied the prefix.
    */
-  async assertNoNewIncarnation(): Promise<void> {
+  assertNoNewIncarnation(): Promise<void> {
+    return this.#assertNone(() => this.#round.answer());
+  }
+
+  async #assertNone(look: () => Promise<IncarnationVerdict>): Promise<void> {
     const { cluster, leading } = this.#env;
     if (!this.#stream.prefixReusable) return;
     const record = cluster.stream(this.#stream.incarnation);
     if (record?.state === 'PURGING' && record.purge.discardNewWrites && !record.purge.emptied) return;
-    const verdict = await abortable(this.#round.answer(), leading);
+    const verdict = await abortable(look(), leading);
     switch (verdict.kind) {
       case 'none':
         return;
@@ -92,9 +118,11 @@ export class IncarnationVerifier {
     }
   }
 
-  async #look(): Promise<IncarnationVerdict> {
+  async #look(
+    streamJsons: AsyncIterable<readonly ObjectInfo[]> | Iterable<readonly ObjectInfo[]>,
+  ): Promise<IncarnationVerdict> {
     const files: MetadataFile[] = [];
-    await forEachParallel(this.#streamJsons(), READS_AT_ONCE, async (object) => {
+    await forEachParallel(streamJsons, READS_AT_ONCE, async (object) => {
       const file = await this.#read(object);
       if (file !== undefined) files.push(file);
     });
@@ -110,7 +138,11 @@ export class IncarnationVerifier {
     });
   }
 
-  async *#streamJsons(): AsyncGenerator<readonly ObjectInfo[]> {
+  #streamJsonsIn(objects: readonly ObjectInfo[]): readonly ObjectInfo[] {
+    return objects.filter(({ key }) => this.#keyRules.makesStream(key.slice(this.#stream.prefix.length)));
+  }
+
+  async *#listMetadata(): AsyncGenerator<readonly ObjectInfo[]> {
     const { store } = this.#env;
     const prefix = this.#stream.prefix + this.#keyRules.metadataKeysPrefix;
     const listing = listPages({ prefix }, (page) =>
@@ -118,7 +150,7 @@ export class IncarnationVerifier {
     );
     let pages = 0;
     for await (const { items, isLast } of listing) {
-      yield items.filter(({ key }) => this.#keyRules.makesStream(key.slice(this.#stream.prefix.length)));
+      yield this.#streamJsonsIn(items);
       if (isLast) return;
       if (++pages === PAGES_MAX) break;
     }

@@ -166,12 +166,30 @@ export async function firstVersionLeft(deletion: PrefixDeletion): Promise<string
 
 export function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
   const { store, leading: signal } = deletion.env;
-  return pages(deletion, 'listObjects', options, (page) => store.listObjects(page, { signal }));
+  const listing = pages(deletion, 'listObjects', options, (page) => store.listObjects(page, { signal }));
+  return shownToVerifier(deletion, options, listing, () => true);
 }
 
 function versionPages(deletion: PrefixDeletion, options: ListOptions): Pages<VersionInfo> {
   const { store, leading: signal } = deletion.env;
-  return pages(deletion, 'listVersions', options, (page) => store.listVersions(page, { signal }));
+  const listing = pages(deletion, 'listVersions', options, (page) => store.listVersions(page, { signal }));
+  return shownToVerifier(deletion, options, listing, (each) => each.isLatest && !each.isDeleteMarker);
+}
+
+/** A page with the whole prefix also shows the metadata, and saves the verifier a listing (P12). */
+async function* shownToVerifier<T extends ObjectInfo>(
+  { stream, verifier }: PrefixDeletion,
+  { prefix, startAfter }: ListOptions,
+  listing: Pages<T>,
+  isCurrent: (item: T) => boolean,
+): Pages<T> {
+  let isFirst = startAfter === undefined;
+  for await (const page of listing) {
+    if (prefix === stream.prefix)
+      verifier.listed(isFirst && page.isLast ? page.items.filter(isCurrent) : undefined);
+    isFirst = false;
+    yield page;
+  }
 }
 
 /** Each request is paced and retried. */

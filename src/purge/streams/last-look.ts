@@ -189,7 +189,7 @@ async function otherIncarnation(deletion: PrefixDeletion): Promise<string | unde
   // So soon after the delete the times prove nothing. The purge reads the metadata again before each request (P12).
   if (env.clock.wallMs() < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS) return undefined;
   try {
-    await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
+    await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoneListed());
     return undefined;
   } catch (error) {
     if (error instanceof StreamRecreated) return `${error.message} ${OR_CLOCK}`;

@@ -271,8 +271,12 @@ export class PurgeScheduler {
 
   async #work(stream: StreamRecord, slot: Slot): Promise<void> {
     const { incarnation } = stream;
+    let look: PurgeAttempt | undefined;
     if (stream.state === 'DELETED') {
-      if (needsLook(this.#env, stream) && !(await this.#passesLook(stream, slot))) return;
+      if (needsLook(this.#env, stream)) {
+        look = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
+        if (!(await this.#passesLook(look, slot))) return;
+      }
       this.heldBack.forget(incarnation);
     }
     const purging = await this.#begun(stream);
@@ -280,6 +284,7 @@ export class PurgeScheduler {
     if (purging === 'refused' || purging === 'draining') return;
     const isFirst = lifecycleStateOf(stream) !== 'PURGING';
     const attempt = new PurgeAttempt(this.#env, purging, isFirst, () => this.#slots.size);
+    if (look !== undefined) attempt.deletion.verifier.reuseReadsOf(look.deletion.verifier);
     slot.attempt = attempt;
     try {
       this.#settle(incarnation, await runPurge(attempt));
@@ -289,8 +294,8 @@ export class PurgeScheduler {
   }
 
   /** P14. The attempt only lists: the gate refuses every delete of a DELETED stream. */
-  async #passesLook(stream: StreamRecord, slot: Slot): Promise<boolean> {
-    const attempt = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
+  async #passesLook(attempt: PurgeAttempt, slot: Slot): Promise<boolean> {
+    const { stream } = attempt.deletion;
     slot.attempt = attempt;
     try {
       await lastLook(attempt.deletion);
