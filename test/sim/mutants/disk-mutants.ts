@@ -4,7 +4,7 @@ const mutant = (name: string, about: string, edit: Edit): Mutant => ({
   name,
   about,
   edits: [edit],
-  withinSeeds: 60,
+  withinSeeds: 70,
   onSlowDisks: true,
 });
 

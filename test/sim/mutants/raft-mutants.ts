@@ -125,6 +125,14 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
     withinSeeds: 20,
   },
   {
+    name: 'removal-leaves-reads-waiting',
+    about:
+      'After a removal, the leader does not count the answers that it already has (R22), and serves no more reads.',
+    edits: [{ file: 'src/raft/leader.ts', find: 'confirmReads(state, role);', replace: '' }],
+    withinSeeds: 14,
+    onSlowDisks: true,
+  },
+  {
     name: 'snapshot-forgets-membership',
     about: 'Breaks R32: an installed snapshot does not change the configuration (openraft #1808).',
     edits: [

@@ -96,6 +96,21 @@ async function slowSnapshot(oracle: ProgressOracle): Promise<void> {
   await Promise.all([oracle.keepsWriting(10_000, 20), needsOneSnapshot()]);
 }
 
+/** R22: two of four voters fall silent. The removal of one makes the answers that the leader already has a majority. */
+async function removalDuringReads(oracle: ProgressOracle): Promise<void> {
+  const { leader, leading, world } = oracle;
+  const [hung, removed, cutOff] = oracle.followers();
+  hung!.disk.stall(3_000);
+  await leading.cluster.removeMember(hung!.member, CALL);
+  for (const { host } of [removed!, cutOff!]) world.network.cut(host, leader.host);
+  // Each read opens a round, until the leader may open no more.
+  const reads = [0, 20, 40, 60, 80, 100].map((afterMs) =>
+    oracle.sleep(afterMs).then(() => leading.cluster.linearizableRead({ ...CALL, deadlineMs: 2_000 })),
+  );
+  const removal = oracle.sleep(200).then(() => leading.cluster.removeMember(removed!.member, CALL));
+  await Promise.all([...reads, removal]);
+}
+
 export const STORIES: readonly Story[] = [
   { title: 'all disks are slow', lastsMs: 40_000, play: allSlow },
   { title: 'an election on slow disks', lastsMs: 90_000, play: slowElection },
@@ -107,5 +122,11 @@ export const STORIES: readonly Story[] = [
     lastsMs: 35_000,
     plan: { voters: 3, snapshotEntries: 8, keepEntries: 2, maxMessageBytes: 1, networkLatencyMs: 10 },
     play: slowSnapshot,
+  },
+  {
+    title: 'members are removed while reads wait',
+    lastsMs: 11_000,
+    plan: { voters: 5, networkLatencyMs: 2 },
+    play: removalDuringReads,
   },
 ];
