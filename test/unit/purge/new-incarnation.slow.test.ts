@@ -60,6 +60,8 @@ describe('a purge that finds a new incarnation', () => {
     world.onRequest = (request) => {
       if (request.kind === 'listObjects')
         order.push(request.prefix === 'app/.stream' ? 'look' : `list ${request.prefix}`);
+      if (request.kind === 'get' && request.key.startsWith('app/') && order.at(-1) !== 'read')
+        order.push('read');
       if (request.kind === 'delete') order.push('send');
       return undefined;
     };
@@ -82,7 +84,7 @@ describe('a purge that finds a new incarnation', () => {
       return confirm();
     };
     await world.until(dead, 'PURGED');
-    expect(order.slice(0, 6)).toEqual(['list app/', 'look', 'prepare', 'round trip', 'look', 'send']);
+    expect(order.slice(0, 6)).toEqual(['list app/', 'read', 'prepare', 'round trip', 'look', 'send']);
     await world.assertClean();
   });
 
