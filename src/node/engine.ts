@@ -44,6 +44,7 @@ import { FeatureLevels } from './monitoring/feature-levels.js';
 import { LostEntries } from './monitoring/lost-entries.js';
 import { MemberDisks } from './monitoring/member-disks.js';
 import { PeerReports } from './monitoring/peer-reports.js';
+import { watchParseable } from './parseable/parseable-watch.js';
 import { CatchUps } from './snapshots/catch-ups.js';
 import { SnapshotReceiver } from './snapshots/receiver.js';
 import { SnapshotSender } from './snapshots/sender.js';
@@ -339,6 +340,7 @@ function buildParts(deps: EngineDeps): EngineParts {
   // What works only on a leader: purges, sessions, and the uid of a new cluster.
   const leadership: LeadershipServices = new LeadershipServices({
     clusterId: options.clusterId,
+    watchNodes: watchParseable(),
     storage,
     driver,
     proposals,

@@ -59,8 +59,6 @@ export interface PurgeEnvironment {
   /** P12: what to do with a stream that its writer has created again below a purged prefix. */
   readonly recreatedPolicy: RecreatedPolicy;
   readonly recreated: RecreatedStreams;
-  /** P3: false delays `beginPurge` of a stream that is DRAINING. */
-  readonly readyToBegin: (stream: StreamRecord) => boolean;
   /** The result of the last probe. Nothing starts before the first probe has succeeded. */
   capabilities(): Capabilities;
 }

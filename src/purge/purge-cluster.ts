@@ -25,16 +25,12 @@ export interface PurgeCluster {
   /** S7: members differ and no majority shows which state is right. This node's catalog may be the wrong one. */
   inDoubt(): boolean;
   /**
-   * P3: whether every session that the drain of this stream waits for has drained it or has ended. When the answer changes
-   * from false to true, the listeners of {@link onStreamChanged} are called.
+   * True: this due purge has to wait for sessions, namely for their consent (P14), drain (P3) or confirmation (P15). The leader
+   * notes the wait: it times it, and calls the listeners of {@link onStreamChanged} when a report ends it.
    */
-  sessionsDrained(stream: StreamRecord): boolean;
-  /**
-   * Why an open session asks that this DELETED stream does not begin to drain, as a sentence without a full stop. A session of
-   * the helper objects unless a fresh report says that its node is up and uses Sexton's store. When an objection ends,
-   * the listeners of {@link onStreamChanged} are called with undefined.
-   */
-  sessionObjection(stream: StreamRecord): string | undefined;
+  noteSessionWait(stream: StreamRecord): boolean;
+  /** Whether an alarm already says why purges wait for sessions. */
+  hasSessionAlarm(): boolean;
   nodesVerdict(stream: StreamRecord): NodesVerdict;
   /**
    * DELETED and PURGING streams in (purgeAfterMs, incarnation) order. Each record is read when its turn comes. Keys are read

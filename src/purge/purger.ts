@@ -60,8 +60,6 @@ export interface PurgerDeps {
   readonly identity?: CatalogIdentity;
   /** What to do with a stream that was re-created outside Sexton below a purged prefix (P12). Default: adopt. */
   readonly recreatedPolicy?: RecreatedPolicy;
-  /** Whether an alarm already says why purges wait for nodes. Default: false. */
-  readonly hasSessionAlarm?: () => boolean;
 }
 
 export interface Purger {
@@ -149,7 +147,6 @@ export function startPurger(deps: PurgerDeps): Purger {
     sweepAfterMs: resolveSweepAfter(deps.sweepAfterMs),
     recreatedPolicy: deps.recreatedPolicy ?? 'adopt',
     recreated: new RecreatedStreams(clock),
-    readyToBegin: (stream) => cluster.sessionsDrained(stream),
     capabilities: () => readiness.capabilities,
   };
 
@@ -169,7 +166,6 @@ export function startPurger(deps: PurgerDeps): Purger {
         scheduler,
         sweeps,
         isStopped: () => stopOf(env, readiness) !== undefined,
-        hasSessionAlarm: deps.hasSessionAlarm ?? (() => false),
       }).catch(onUnrecoverable);
       await Promise.all([scheduler.run(), sweeps.run(), watch, stalls]);
     } finally {

@@ -6,7 +6,6 @@ import { purgeObstacleOf } from '../catalog/guards/rules.js';
 import { lifecycleStateOf } from '../catalog/lifecycle.js';
 import { sweepTimeOf } from '../catalog/purges/sweeps.js';
 import { reliesOnClock, tombstoneOf } from '../catalog/streams/milestones.js';
-import type { StreamRecord } from '../catalog/types.js';
 import { sleep } from '../shared/clock.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import { MINUTE_MS } from '../shared/time-units.js';
@@ -25,7 +24,6 @@ export interface StallWatchDeps {
   readonly sweeps: SweepLane;
   /** All purges are stopped, which has an alarm of its own. */
   readonly isStopped: () => boolean;
-  readonly hasSessionAlarm: () => boolean;
 }
 
 /** Runs until `env.leading` aborts. Throws only bugs and fatal errors. */
@@ -44,9 +42,9 @@ export async function watchStalls(deps: StallWatchDeps): Promise<void> {
   }
 }
 
-async function duePurges({ env, scheduler, hasSessionAlarm }: StallWatchDeps): Promise<DueWork[]> {
+async function duePurges({ env, scheduler }: StallWatchDeps): Promise<DueWork[]> {
   const due: DueWork[] = [];
-  const nodesWait = hasSessionAlarm() ? 'alarm' : 'nodes';
+  const nodesWait = env.cluster.hasSessionAlarm() ? 'alarm' : 'nodes';
   for await (const stream of env.cluster.pendingPurges()) {
     const { incarnation, state, purge } = stream;
     if (state === 'ACTIVE' || state === 'PURGED') continue;
@@ -58,16 +56,10 @@ async function duePurges({ env, scheduler, hasSessionAlarm }: StallWatchDeps): P
     if (isBlocked || purgeObstacleOf(stream) !== undefined) continue;
     const lastError = purge.phase === 'RETRYING' ? purge.lastError : look?.lastError;
     const ownWait = lastError === undefined && !scheduler.isTrying(incarnation) ? 'turn' : 'nothing';
-    const waitsFor = waitsForNodes(env, stream) ? nodesWait : ownWait;
+    const waitsFor = env.cluster.noteSessionWait(stream) ? nodesWait : ownWait;
     due.push({ stream, step: lifecycleStateOf(stream), waitsFor, lastError });
   }
   return due;
-}
-
-function waitsForNodes({ cluster }: PurgeEnvironment, stream: StreamRecord): boolean {
-  if (stream.state === 'DELETED') return cluster.sessionObjection(stream) !== undefined;
-  if (stream.purge.phase === 'DRAINING') return !cluster.sessionsDrained(stream);
-  return stream.purge.emptied !== undefined && cluster.nodesVerdict(stream) === 'awaited';
 }
 
 async function dueSweeps({ env, sweeps }: StallWatchDeps): Promise<DueWork[]> {

@@ -13,7 +13,6 @@ import type { ProcessAlarm } from '../node/api/alarm.js';
 import type { DiskSpace } from '../node/api/cluster-api.js';
 import { type NodeSettings, resolveNodeOptions } from '../node/api/options.js';
 import { SextonNode } from '../node/node.js';
-import { hasSessionAlarm } from '../node/parseable/session-alarms.js';
 import { ClusterClock } from '../node/time/cluster-clock.js';
 import {
   type ObjectStoreConfig,
@@ -377,7 +376,6 @@ class RunningNode {
             takeOverBucketFrom: settings.takeOverBucketFrom,
             bucketReplaces: settings.bucketReplaces,
             identity: catalogIdentity(cluster, () => node.cluster.clusterUid(), systemClock, signal),
-            hasSessionAlarm: () => hasSessionAlarm(node.sessions.asLeader()),
           });
           await this.#purger.done;
         };

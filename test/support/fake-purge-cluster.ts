@@ -24,6 +24,7 @@ import type {
   StreamEvent,
   StreamRecord,
 } from '../../src/catalog/types.js';
+import { needOf } from '../../src/node/leader/purge-waits.js';
 import type { PurgeCluster } from '../../src/purge/purge-cluster.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
@@ -44,6 +45,7 @@ export class FakeCatalog {
   sessionsDrained: (stream: StreamRecord) => boolean = () => true;
   /** Why a session keeps a stream DELETED. */
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
+  hasSessionAlarm = false;
   nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
@@ -207,16 +209,19 @@ export class FakeLeader implements PurgeCluster {
     return this.#catalog.inDoubt;
   }
 
-  sessionsDrained(stream: StreamRecord): boolean {
-    return this.#catalog.sessionsDrained(stream);
+  noteSessionWait(stream: StreamRecord): boolean {
+    const need = needOf(stream);
+    if (need === 'consent') return this.#catalog.sessionObjection(stream) !== undefined;
+    if (need === 'drain') return !this.#catalog.sessionsDrained(stream);
+    return need === 'confirmation' && this.nodesVerdict(stream) === 'awaited';
   }
 
   nodesVerdict(stream: StreamRecord) {
     return this.#catalog.nodesVerdict(stream);
   }
 
-  sessionObjection(stream: StreamRecord): string | undefined {
-    return this.#catalog.sessionObjection(stream);
+  hasSessionAlarm(): boolean {
+    return this.#catalog.hasSessionAlarm;
   }
 
   async *pendingPurges(): AsyncIterable<StreamRecord> {

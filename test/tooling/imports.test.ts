@@ -1,6 +1,8 @@
 /**
  * No file of `src/` imports itself through others, types included: a cycle has no first file to read. The compiler
  * accepts one, and a program fails on it only when a value is used before its file has run.
+ *
+ * The lint keeps the layers between the top folders (`layers.js`). This file also keeps Parseable in its folder within `node/`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -53,13 +55,38 @@ function findCycle(graph: ReadonlyMap<string, readonly string[]>): string[] | un
 }
 
 describe('imports', () => {
+  const names = readdirSync(SRC, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.split(path.sep).join('/'))
+    .filter((name) => name.endsWith('.ts') && !name.startsWith('generated/'));
+  const sources = new Map(names.map((name) => [name, readFileSync(SRC + name, 'utf8')]));
+  const graph = importsOf(sources);
+
   it('form no cycle', () => {
-    const names = readdirSync(SRC, { recursive: true, encoding: 'utf8' })
-      .map((name) => name.split(path.sep).join('/'))
-      .filter((name) => name.endsWith('.ts') && !name.startsWith('generated/'));
-    const sources = new Map(names.map((name) => [name, readFileSync(SRC + name, 'utf8')]));
     expect(sources.size).toBeGreaterThan(100);
-    expect(findCycle(importsOf(sources))).toBeUndefined();
+    expect(findCycle(graph)).toBeUndefined();
+  });
+
+  it('enter node/parseable/ only where a member is put together', () => {
+    const entrances = [...graph]
+      .filter(([file]) => !file.startsWith('node/parseable/'))
+      .flatMap(([file, targets]) =>
+        targets.filter((target) => target.startsWith('node/parseable/')).map((target) => [file, target]),
+      );
+    expect(entrances).toEqual([['node/engine.ts', 'node/parseable/parseable-watch.ts']]);
+  });
+
+  it('let the rest of node/ recognise the helper and the gateway only for reports and leases', () => {
+    const files = [...graph]
+      .filter(
+        ([file, targets]) =>
+          /^node\/(?!parseable\/)/.test(file) && targets.includes('shared/session-holders.ts'),
+      )
+      .map(([file]) => file);
+    expect(files.toSorted()).toEqual([
+      'node/api/session-api.ts',
+      'node/leader/session-leases.ts',
+      'node/leader/session-service.ts',
+    ]);
   });
 
   it.each([

@@ -110,48 +110,6 @@ export interface WaitingSessions {
   readonly takenUp: readonly { readonly nodeId: string; readonly lastSeenTimeMs: number }[];
 }
 
-export interface UnusableNode {
-  /** It names the node. */
-  readonly problem: string;
-  readonly nodeId: string;
-  /** Undefined: the node answers, and the problem is another one. */
-  readonly fault: NodeFault | undefined;
-  /** Only the end of a purge waits for the node. */
-  readonly isQueryNode: boolean;
-  /** A gateway reports only one problem: that it reaches no ingest node. */
-  readonly isGateway: boolean;
-}
-
-export interface OverduePurge {
-  readonly tenant: string;
-  readonly name: string;
-  /** The node that the purge waits for. */
-  readonly nodeId: string;
-  readonly waitedMs: number;
-  /** Undefined: the holder of the session gives no cause. */
-  readonly problem: string | undefined;
-  /** Present if nobody holds the session any more: the time until the wait ends by itself. */
-  readonly endsInMs?: number;
-}
-
-export interface ReportedRefusal extends RefusedEvents {
-  /** Of the session that reports it. */
-  readonly scope: StreamScope | undefined;
-}
-
-/** The facts for the alarms about sessions. */
-export interface SessionTroubles {
-  readonly unusableNodes: readonly UnusableNode[];
-  /** Nodes with an open session that the helper no longer renews. Sorted. */
-  readonly unreportedNodeIds: readonly string[];
-  /** How long the helper has been silent about all nodes. Undefined: it reports, or this leader knows no helper. */
-  readonly helperSilentMs: number | undefined;
-  /** The same for all gateways. */
-  readonly gatewaySilentMs: number | undefined;
-  /** Purges that wait too long for a reason that is not among the above. The longest wait comes first. */
-  readonly overdue: readonly OverduePurge[];
-}
-
 export interface LeaderSessions {
   /**
    * Takes a report, and grants another TTL once a majority has confirmed that this node leads. SESSION_EXPIRED,
@@ -163,12 +121,15 @@ export interface LeaderSessions {
   /** Ordered by node id, then session id. */
   list(): readonly SessionView[];
   totals(): SessionTotals;
-  troubles(): SessionTroubles;
-  refusedEvents(): readonly ReportedRefusal[];
   /** The sessions that the purge of a draining or emptied stream waits for. */
   waitingFor(stream: StreamRecord): WaitingSessions;
   /** Why a DELETED stream may not begin to drain. */
   objectionTo(stream: StreamRecord): string | undefined;
+  readonly releases: NodeReleases;
+}
+
+/** How a caller ends the wait for a node. */
+export interface NodeReleases {
   /**
    * The command that carries out this close. Throws INVALID_ARGUMENT for a node that uses another store, and PERMISSION_DENIED.
    */

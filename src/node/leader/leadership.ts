@@ -30,6 +30,7 @@ import type { Driver } from '../driver/driver.js';
 import { proposalSpan } from '../driver/proposal-span.js';
 import type { Proposals } from '../driver/proposals.js';
 import type { Reads } from '../driver/reads.js';
+import type { WatchNodes } from './node-watch.js';
 import { SessionService } from './session-service.js';
 
 /** Queue entries read in one step. It limits memory for a queue of any length. */
@@ -57,6 +58,7 @@ export interface LeadershipDeps {
   readonly commitIndex: () => LogIndex;
   /** Whether this node's catalog may be wrong (S7). Purges then stop. */
   readonly inDoubt: () => boolean;
+  readonly watchNodes: WatchNodes;
   readonly startService: (cluster: PurgeCluster, signal: AbortSignal) => LeaderService;
   readonly fatal: (error: unknown) => void;
 }
@@ -141,13 +143,14 @@ export class LeadershipServices {
   }
 
   #newTenure(term: Term): LeaderTenure {
-    const { clock, storage, logger, commitIndex } = this.#deps;
+    const { clock, storage, logger, commitIndex, watchNodes } = this.#deps;
     const abort = new AbortController();
     const sessions = new SessionService({
       storage,
       clock,
       logger,
       commitIndex,
+      watchNodes,
       propose: (command) => this.#propose(tenure, command),
       confirm: () => this.#confirm(tenure),
       freed: (streams) => {
@@ -229,9 +232,9 @@ export class LeadershipServices {
         return () => this.#listeners.delete(listener);
       },
       propose: (command, span) => this.#propose(tenure, command, span),
-      sessionsDrained: (stream) => tenure.sessions.readyToBegin(stream),
-      sessionObjection: (stream) => tenure.sessions.objectionTo(stream),
-      nodesVerdict: (stream) => tenure.sessions.nodesVerdict(stream),
+      noteSessionWait: (stream) => tenure.sessions.noteWait(stream),
+      hasSessionAlarm: () => tenure.sessions.hasAlarm(),
+      nodesVerdict: (stream) => tenure.sessions.nodes.verdict(stream),
       confirmLeadership: () => this.#confirm(tenure),
     };
   }

@@ -1,103 +1,124 @@
-/** Finds the purges that wait too long for a session, and for which no alarm about the session gives the reason. Pure. */
-import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
-import type { SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import { CONFIRMING_LIBRARY_LEVEL, holderOf } from '../../shared/session-holders.js';
-import type { OverduePurge } from '../api/session-api.js';
-import type { Confirmations, WaitingStream } from '../parseable/confirmations.js';
-import type { PurgeWait, SessionBarrier } from './session-barrier.js';
-import type { SessionHealth } from '../parseable/session-health.js';
+/**
+ * Raises PURGE_OVERDUE, unless another alarm gives the cause. It keeps no state, and reads two measurements:
+ *
+ *   how long a wait for sessions has lasted (`purge-waits.ts`)      the alarm names the node
+ *   how long work has made no progress (`purge/idle-times.ts`)      the alarm names the last error, or catches repeated waits
+ */
+import type { SessionRecord } from '../../catalog/types.js';
+import type { PurgeStatus, StalledWork } from '../../purge/purge-status.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import type { AlarmView } from '../api/alarm.js';
+import { durationText, nameOf, some } from './alarm-text.js';
+import type { NodeAnswers, SessionCondition } from './node-watch.js';
+import type { PurgeWait } from './purge-waits.js';
 import type { SessionLeases } from './session-leases.js';
 
 /** A drain or a confirmation takes up to one upload deadline. It is overdue after two deadlines and this much more. */
 const OVERDUE_SLACK_MS = 60_000;
 /** A wait for an objection, or for a session that nobody holds any more, is shown after this time. */
 const SHOWN_AFTER_MS = 60_000;
-/** Limit of waiting purges of each kind that are examined for the status. */
-export const OVERDUE_MAX = 100;
+const UNREPORTED = 'its session has not reported that it is done with the stream; see the log of its program';
 
-export interface SessionFacts {
-  readonly barrier: SessionBarrier;
-  readonly confirmations: Confirmations;
-  readonly health: SessionHealth;
+export interface WaitFacts {
+  readonly waits: readonly PurgeWait[];
+  readonly nodes: NodeAnswers;
   readonly leases: SessionLeases;
-  /** Due streams that an objection keeps DELETED. */
-  readonly objectedTo: Iterable<WaitingStream>;
   readonly nowMs: number;
 }
 
-export function overduePurges(facts: SessionFacts): readonly OverduePurge[] {
-  const { barrier, confirmations, health, objectedTo } = facts;
-  const unconfirmed = confirmations.waiting.slice(0, OVERDUE_MAX).map(({ stream, sinceMs }) => ({
-    purge: stream,
-    sinceMs,
-    sessions: confirmations
-      .missing(stream)
-      .map((session) => ({ ...session, problem: whyUnconfirmed(health, session, stream) })),
-  }));
-  return [
-    ...[...barrier.longestWaits(OVERDUE_MAX), ...unconfirmed].flatMap(
-      (wait) => lateSession(facts, wait) ?? [],
-    ),
-    ...[...objectedTo].flatMap((wait) => lastingObjection(facts, wait) ?? []),
+interface Awaited extends SessionCondition {
+  readonly record: SessionRecord;
+  /** Why the session delays this stream. Undefined: its holder gives no cause. */
+  readonly problem: string | undefined;
+}
+
+interface Cause {
+  readonly nodeId: string;
+  readonly text: string;
+}
+
+export function overdueAlarms(facts: WaitFacts, { stopKind, stalled }: PurgeStatus): readonly AlarmView[] {
+  // While all purges are stopped, the alarm about that has the cause.
+  if (stopKind !== undefined) return [];
+  const hidesWaits = stalled.length > 0 && areWaitsExplained(facts);
+  const texts = [
+    ...lateWaits(facts),
+    ...stalled.filter(({ waitsForNodes }) => !(waitsForNodes && hidesWaits)).map(stalledText),
   ];
+  if (texts.length === 0) return [];
+  return [{ kind: 'PURGE_OVERDUE', memberId: undefined, message: some(texts), raisedMs: undefined }];
 }
 
-function whyUnconfirmed(
-  health: SessionHealth,
-  { id, nodeId }: SessionRecord,
-  stream: StreamRecord,
-): string | undefined {
-  const { libraryLevel = CONFIRMING_LIBRARY_LEVEL, takenUp = [] } = health.reportOf(id) ?? {};
-  if (libraryLevel < CONFIRMING_LIBRARY_LEVEL)
-    return `an older helper has resumed the session of a newer one. Upgrade it, or run 'sexton parseable release ${nodeId}'`;
-  return takenUp.find(({ incarnation }) => incarnation === stream.incarnation)?.problem;
+/** Whether this alarm or another one names a node that purges wait for. */
+export function areWaitsExplained(facts: WaitFacts): boolean {
+  return facts.nodes.explainsWaits() || lateWaits(facts).length > 0;
 }
 
-function lastingObjection(
-  { health, nowMs }: SessionFacts,
-  { stream, sinceMs }: WaitingStream,
-): OverduePurge | undefined {
-  const objection = health.objectionTo(stream, nowMs);
-  if (objection === undefined) return undefined;
-  const { id, nodeId, problem } = objection;
-  const waitedMs = nowMs - sinceMs;
-  if (Math.min(waitedMs, health.workingForMs(id, nowMs)) < SHOWN_AFTER_MS) return undefined;
-  return { tenant: stream.tenant, name: stream.name, waitedMs, nodeId, problem };
-}
-
-function lateSession(facts: SessionFacts, { purge, sinceMs, sessions }: PurgeWait): OverduePurge | undefined {
-  const { health, leases, nowMs } = facts;
-  const waitedMs = nowMs - sinceMs;
-  const isExplained = sessions.some(({ id }) => health.isStalled(id, nowMs));
-  const late = sessions.find(({ id, problem }) => {
-    const workingMs = health.workingForMs(id, nowMs);
-    const deadlineMs = leases.get(id)?.uploadDeadlineMs ?? Infinity;
-    // A node that has recovered needs its time again, unless this stream still fails.
-    const lateMs = problem === undefined ? Math.min(waitedMs, workingMs) : waitedMs;
-    return (
-      workingMs > 0 && lateMs > 2 * deadlineMs + OVERDUE_SLACK_MS && (problem !== undefined || !isExplained)
-    );
+function lateWaits(facts: WaitFacts): readonly string[] {
+  return facts.waits.flatMap((wait) => {
+    const { stream, need, waitedMs } = wait;
+    if (waitedMs < SHOWN_AFTER_MS) return [];
+    const sessions = awaitedBy(facts, wait);
+    const cause =
+      need === 'consent'
+        ? lastingObjection(sessions)
+        : (lateSession(sessions, waitedMs) ?? abandonedSession(facts, sessions));
+    if (cause === undefined) return [];
+    return `the purge of ${nameOf(stream)} has waited ${durationText(waitedMs)} for ${cause.nodeId}: ${cause.text}`;
   });
-  const wait = { tenant: purge.tenant, name: purge.name, waitedMs };
-  if (late !== undefined)
-    return { ...wait, nodeId: late.nodeId, problem: late.problem ?? health.reportOf(late.id)?.objection };
-  const abandoned = waitedMs < SHOWN_AFTER_MS || isExplained ? undefined : lastAbandoned(facts, sessions);
-  return abandoned && { ...wait, problem: undefined, ...abandoned };
+}
+
+function awaitedBy({ nodes, leases }: WaitFacts, { stream, sessions }: PurgeWait): readonly Awaited[] {
+  return sessions.flatMap(({ id, problem }) => {
+    const record = leases.get(id);
+    if (record === undefined) return [];
+    const condition = nodes.conditionOf(record, stream);
+    return { record, problem: problem ?? condition.whyUnconfirmed, ...condition };
+  });
+}
+
+function lastingObjection(sessions: readonly Awaited[]): Cause | undefined {
+  const objector = sessions.find(({ workingMs }) => workingMs >= SHOWN_AFTER_MS);
+  return objector && causeOf(objector);
+}
+
+function lateSession(sessions: readonly Awaited[], waitedMs: number): Cause | undefined {
+  const isExplained = sessions.some(({ isStalled }) => isStalled);
+  const late = sessions.find(({ record, problem, workingMs }) => {
+    const limitMs = 2 * record.uploadDeadlineMs + OVERDUE_SLACK_MS;
+    if (waitedMs <= limitMs) return false;
+    // A node that has recovered needs its time again, unless this stream still fails.
+    return problem === undefined ? workingMs > limitMs && !isExplained : workingMs > 0;
+  });
+  return late && causeOf(late);
 }
 
 /** The session without a holder that ends last. */
-function lastAbandoned(
-  { health, leases, nowMs }: SessionFacts,
-  sessions: readonly { readonly id: SessionId }[],
-): { readonly nodeId: string; readonly endsInMs: number } | undefined {
-  // A release leaves an expired session behind on purpose, and a gateway's orderly stop leaves one with the shortest TTL.
-  const isAbandoned = (record: SessionRecord): boolean =>
-    record.state === 'OPEN'
-      ? health.isSilentGateway(record.id, nowMs)
-      : holderOf(record) !== 'helper' && record.ttlMs > SESSION_TTL_MS_MIN;
-  return sessions
-    .flatMap(({ id }) => leases.get(id) ?? [])
-    .filter(isAbandoned)
-    .map(({ id, nodeId }) => ({ nodeId, endsInMs: leases.goneInMs(id, nowMs) }))
-    .sort((a, b) => b.endsInMs - a.endsInMs)[0];
+function abandonedSession({ leases, nowMs }: WaitFacts, sessions: readonly Awaited[]): Cause | undefined {
+  if (sessions.some(({ isStalled }) => isStalled)) return undefined;
+  const [last] = sessions
+    .filter(({ isAbandoned }) => isAbandoned)
+    .map(({ record: { id, nodeId } }) => ({ nodeId, endsInMs: leases.goneInMs(id, nowMs) }))
+    .sort((a, b) => b.endsInMs - a.endsInMs);
+  return last && { nodeId: last.nodeId, text: abandonedText(last.endsInMs) };
+}
+
+function causeOf({ record, problem, objection }: Awaited): Cause {
+  return { nodeId: record.nodeId, text: problem ?? objection ?? UNREPORTED };
+}
+
+function abandonedText(endsInMs: number): string {
+  const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
+  return (
+    'that program has left a session open, after a crash or a lost connection, and its last writes may still arrive. ' +
+    `This wait ends by itself in about ${minutes} min`
+  );
+}
+
+function stalledText({ stream, idleMs, waitsForNodes, lastError }: StalledWork): string {
+  const work = stream.state === 'PURGED' ? 'sweep' : 'purge';
+  const cause = waitsForNodes
+    ? "it waits for nodes, which 'sexton purge list' names; check whether one of them keeps restarting"
+    : (lastError ?? 'the object store may not be answering; see the log of the leader');
+  return `the ${work} of ${nameOf(stream)} has made no progress for ${durationText(idleMs)}: ${cause}`;
 }

@@ -32,18 +32,17 @@ interface Naming extends TakenUpStream {
   readonly nodeId: string;
 }
 
-export interface PurgeWait {
-  readonly purge: Pick<DrainingPurge, 'tenant' | 'name'>;
-  readonly sinceMs: number;
-  /** The sessions that have not drained the stream. Those that give a cause come first. */
-  readonly sessions: readonly Pick<Naming, 'id' | 'nodeId' | 'problem'>[];
+export interface AwaitedSession {
+  readonly id: SessionId;
+  /** Why it delays the stream, if its holder knows. */
+  readonly problem?: string | undefined;
 }
 
 export class SessionBarrier {
   /** By the scope and the meaning of reports. No group is empty. */
   readonly #groups = new Map<string, SessionGroup>();
   readonly #members = new Map<SessionId, { readonly key: string; readonly group: SessionGroup }>();
-  readonly #waiting = new Map<Incarnation, DrainingPurge & { sinceMs: number }>();
+  readonly #waiting = new Map<Incarnation, DrainingPurge>();
   /** The sessions that name each stream. */
   readonly #takenUp = new Map<Incarnation, Map<SessionId, Naming>>();
   /** What the waiting purges need from a group, ascending. Computed when it is asked for. */
@@ -103,8 +102,8 @@ export class SessionBarrier {
     this.#needed.delete(group);
   }
 
-  /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. `nowMs` is only for {@link longestWaits}. */
-  readyToBegin(stream: StreamRecord, nowMs = 0): boolean {
+  /** True if the purge of a DRAINING stream may begin. If not, {@link takeFreed} returns the stream later. */
+  readyToBegin(stream: StreamRecord): boolean {
     const { incarnation } = stream;
     const wanted = drainingPurge(stream);
     if (this.#isFree(incarnation, wanted)) {
@@ -114,7 +113,7 @@ export class SessionBarrier {
     const known = this.#waiting.get(incarnation);
     if (known?.discardNewWrites === wanted.discardNewWrites) return false;
     if (this.#waiting.size < WAITING_PURGES_MAX || known !== undefined) {
-      this.#waiting.set(incarnation, { ...wanted, sinceMs: nowMs });
+      this.#waiting.set(incarnation, wanted);
       this.#needed.clear();
       this.#latestDrain = Math.max(this.#latestDrain, wanted.drainRevision);
     }
@@ -126,25 +125,15 @@ export class SessionBarrier {
     this.#forget(incarnation);
   }
 
-  /** All purges were paused or resumed. The time before that does not count as a wait for sessions. */
-  restartWaits(nowMs: number): void {
-    for (const waiting of this.#waiting.values()) waiting.sinceMs = nowMs;
-  }
-
-  /** The purges that have waited longest, at most `max`. */
-  longestWaits(max: number): readonly PurgeWait[] {
-    const waits: PurgeWait[] = [];
-    for (const [incarnation, purge] of this.#waiting) {
-      if (waits.length === max) break;
-      const sessions: PurgeWait['sessions'][number][] = this.#undrained(incarnation, purge);
-      for (const [id, { group }] of this.#members) {
-        const session = group.get(id);
-        if (session !== undefined && session.drainWatermark < group.needs(purge))
-          sessions.push({ id, nodeId: session.nodeId });
-      }
-      waits.push({ purge, sinceMs: purge.sinceMs, sessions });
+  /** The sessions that have not drained a DRAINING stream. Those that give a cause come first. */
+  undrainedBy(stream: StreamRecord): readonly AwaitedSession[] {
+    const purge = drainingPurge(stream);
+    const sessions: AwaitedSession[] = this.#undrained(stream.incarnation, purge);
+    for (const [id, { group }] of this.#members) {
+      const session = group.get(id);
+      if (session !== undefined && session.drainWatermark < group.needs(purge)) sessions.push({ id });
     }
-    return waits;
+    return sessions;
   }
 
   /** Returns the purges that no longer have to wait. Each is returned once. */

@@ -13,24 +13,20 @@
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { sessionRange } from '../../catalog/keys.js';
-import { givenUpNodeIds } from '../../catalog/purges/given-up-nodes.js';
 import { decodeSession, readSession, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
-import { readAbsences } from '../../catalog/sessions/absences.js';
 import { refuseForeign } from '../../catalog/sessions/commands.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type {
   CatalogReader,
-  CloseSession,
   Command,
   CommandResult,
-  ExpireSession,
   Incarnation,
   Revision,
   SessionId,
   SessionRecord,
   StreamRecord,
 } from '../../catalog/types.js';
-import type { NodesVerdict } from '../../purge/purge-cluster.js';
+import type { PurgeStatus } from '../../purge/purge-status.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import type { LogIndex } from '../../shared/ids.js';
@@ -38,23 +34,22 @@ import type { Logger } from '../../shared/logger.js';
 import { holderOf } from '../../shared/session-holders.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
+import type { AlarmView } from '../api/alarm.js';
 import {
   compareSessions,
   type LeaderSessions,
-  type ReportedRefusal,
+  type NodeReleases,
   type SessionLease,
   type SessionReport,
   type SessionTotals,
-  type SessionTroubles,
   type SessionView,
   type WaitingSessions,
 } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
-import { Confirmations, type WaitingStream } from '../parseable/confirmations.js';
-import { NodeRoster } from '../parseable/node-roster.js';
-import { OVERDUE_MAX, overduePurges } from './overdue-purges.js';
-import { NODE_IDS_MAX, SessionBarrier } from './session-barrier.js';
-import { SessionHealth } from '../parseable/session-health.js';
+import type { NodeAnswers, NodeWatch, WatchNodes } from './node-watch.js';
+import { areWaitsExplained, overdueAlarms, type WaitFacts } from './overdue-purges.js';
+import { PurgeWaits } from './purge-waits.js';
+import { SessionBarrier } from './session-barrier.js';
 import { SessionLeases } from './session-leases.js';
 
 /** Interval between checks of the leases. A purge waits up to this much longer for a node that has died. */
@@ -77,6 +72,7 @@ export interface SessionServiceDeps {
   readonly confirm: () => Promise<void>;
   /** The purges of these streams no longer have to wait. Undefined: any stream may be affected. */
   readonly freed: (streams: readonly (StreamRecord | undefined)[]) => void;
+  readonly watchNodes: WatchNodes;
   /** Fires when this node stops leading. */
   readonly signal: AbortSignal;
 }
@@ -85,9 +81,8 @@ export class SessionService implements LeaderSessions {
   readonly #deps: SessionServiceDeps;
   readonly #barrier = new SessionBarrier();
   readonly #leases = new SessionLeases();
-  readonly #health = new SessionHealth();
-  readonly #confirmations = new Confirmations();
-  readonly #roster: NodeRoster;
+  readonly #nodes: NodeWatch;
+  readonly #waits: PurgeWaits;
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
   /** From the last keep-alive, also one that only renewed the lease. */
@@ -100,14 +95,29 @@ export class SessionService implements LeaderSessions {
   readonly #rounds: SharedRound<void>;
   #loaded = false;
   #freeing = false;
-  /** The first streams that have met an objection. While there is one, the purger must be notified when an objection ends. */
-  readonly #objectedTo = new Map<Incarnation, WaitingStream>();
 
   constructor(deps: SessionServiceDeps) {
     this.#deps = deps;
     const { clock, signal } = deps;
     this.#rounds = new SharedRound(() => deps.confirm(), { clock, gatherMs: GATHER_MS, signal });
-    this.#roster = new NodeRoster({ ...deps, leases: this.#leases, health: this.#health });
+    this.#nodes = deps.watchNodes({
+      ...deps,
+      leases: this.#leases,
+      isAwaited: (id) => this.#barrier.waitingOn(id) > 0,
+      onObjectionEnded: () => {
+        if (this.#waits.isConsentAwaited) deps.freed([undefined]);
+      },
+      onConfirmed: (revisions) => this.#free(this.#waits.confirmedAmong(revisions)),
+    });
+    this.#waits = new PurgeWaits(this.#barrier, this.#nodes, clock);
+  }
+
+  get nodes(): NodeAnswers {
+    return this.#nodes;
+  }
+
+  get releases(): NodeReleases {
+    return this.#nodes.releases;
   }
 
   /**
@@ -119,7 +129,7 @@ export class SessionService implements LeaderSessions {
     const { storage } = this.#deps;
     for await (const [, value] of storage.iterateCatalog(sessionRange()))
       this.#refresh(decodeSession(value).id);
-    this.#health.inherit(readAbsences(storage.catalog), this.#nowMs());
+    this.#nodes.loaded();
     // Until this call no purge was allowed to begin, whatever was applied.
     this.#barrier.cover(appliedIndex());
     this.#loaded = true;
@@ -131,7 +141,7 @@ export class SessionService implements LeaderSessions {
     try {
       while (!signal.aborted) {
         await this.#endDue();
-        await this.#recordAbsences();
+        await this.#nodes.tick();
         await delay(clock, LEASE_CHECK_MS, signal);
       }
     } catch (error) {
@@ -149,55 +159,20 @@ export class SessionService implements LeaderSessions {
   }
 
   streamsChanged(streams: readonly (StreamRecord | undefined)[]): void {
-    for (const stream of streams) {
-      this.#confirmations.streamChanged(stream);
-      if (stream === undefined) {
-        this.#barrier.restartWaits(this.#nowMs());
-        this.#objectedTo.clear();
-      } else {
-        this.#barrier.streamChanged(stream);
-        this.#objectedTo.delete(stream.incarnation);
-      }
-    }
+    for (const stream of streams) this.#waits.streamChanged(stream);
   }
 
-  /** Whether every session that the purge waits for has drained the stream (P3). */
-  readyToBegin(stream: StreamRecord): boolean {
-    return this.#barrier.readyToBegin(stream, this.#nowMs());
+  /** See `PurgeCluster.noteSessionWait`. */
+  noteWait(stream: StreamRecord): boolean {
+    return this.#waits.note(stream);
   }
 
   objectionTo(stream: StreamRecord): string | undefined {
-    const sinceMs = this.#nowMs();
-    const objection = this.#health.objectionTo(stream, sinceMs);
-    const waiting = this.#objectedTo;
-    if (objection === undefined) waiting.delete(stream.incarnation);
-    else if (!waiting.has(stream.incarnation) && waiting.size < OVERDUE_MAX)
-      waiting.set(stream.incarnation, { stream, sinceMs });
-    return objection?.problem;
-  }
-
-  nodesVerdict(stream: StreamRecord): NodesVerdict {
-    return this.#confirmations.verdict(stream, this.#nowMs());
+    return this.#nodes.objectionTo(stream)?.problem;
   }
 
   waitingFor(stream: StreamRecord): WaitingSessions {
-    if (stream.purge.emptied === undefined) return this.#barrier.waitingFor(stream);
-    const missing = this.#confirmations.missing(stream);
-    const nodeIds = [...new Set(missing.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
-    return { count: missing.length, nodeIds, silentNodeIds: [], takenUp: [] };
-  }
-
-  endingOf(close: CloseSession): CloseSession | ExpireSession {
-    return this.#roster.endingOf(close);
-  }
-
-  releasedNodeIds(): readonly string[] {
-    return givenUpNodeIds(this.#deps.storage.catalog);
-  }
-
-  releaseGateways(): Promise<void> {
-    this.#health.releaseGateways();
-    return this.#roster.recordAbsences();
+    return this.#waits.waitingFor(stream);
   }
 
   async keepAlive(report: SessionReport): Promise<SessionLease> {
@@ -212,12 +187,11 @@ export class SessionService implements LeaderSessions {
       if (isOutdatedSession(this.#deps.storage.catalog, held))
         throw mustReopen(sessionId, 'before the catalog was found outdated');
       if (!report.renewOnly) this.#take(held, report);
-      this.#changeHealth(sessionId, () => this.#health.heard(held, report, this.#nowMs()));
+      this.#nodes.heard(held, report);
       this.#libraryLevels.set(sessionId, report.libraryLevel);
-      this.#free(this.#confirmations.heard(report));
       return held;
     });
-    if (holderOf(record) === 'helper') await this.#roster.replaceOthers(record, report.by);
+    await this.#nodes.replaceOthers(record, report);
     await this.renew(sessionId);
     return {
       leaseMs: record.ttlMs,
@@ -270,13 +244,14 @@ export class SessionService implements LeaderSessions {
 
   list(): readonly SessionView[] {
     const nowMs = this.#nowMs();
+    const confirmations = this.#waits.awaitedConfirmations();
     const views: SessionView[] = [];
     for (const record of this.#leases.all) {
       views.push({
         record,
         drainedRevision: this.#reports.get(record.id)?.drainedRevision,
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
-        waitingPurges: this.#barrier.waitingOn(record.id) + this.#confirmations.waitingOn(record.id),
+        waitingPurges: this.#barrier.waitingOn(record.id) + (confirmations.get(record.id) ?? 0),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
         libraryLevel: this.#libraryLevels.get(record.id),
       });
@@ -294,23 +269,13 @@ export class SessionService implements LeaderSessions {
     return { lagMax, awaited, waitingPurges, stillSentTo };
   }
 
-  refusedEvents(): readonly ReportedRefusal[] {
-    return this.#health.refusedEvents(this.#nowMs());
+  overdueAlarms(purges: PurgeStatus): readonly AlarmView[] {
+    return overdueAlarms(this.#waitFacts(), purges);
   }
 
-  troubles(): SessionTroubles {
-    const nowMs = this.#nowMs();
-    if (readSummary(this.#deps.storage.catalog).pausedByRestore) this.#health.excuseGateways(nowMs);
-    const troubles = this.#health.troubles(nowMs, (id) => this.#barrier.waitingOn(id) > 0);
-    const overdue = overduePurges({
-      barrier: this.#barrier,
-      confirmations: this.#confirmations,
-      health: this.#health,
-      leases: this.#leases,
-      objectedTo: this.#objectedTo.values(),
-      nowMs,
-    });
-    return { ...troubles, overdue };
+  /** See `PurgeCluster.hasSessionAlarm`. Clients that still send have an alarm too. */
+  hasAlarm(): boolean {
+    return this.#barrier.stillSentTo > 0 || areWaitsExplained(this.#waitFacts());
   }
 
   // ------------------------------------------------------------------------------------- private
@@ -352,8 +317,7 @@ export class SessionService implements LeaderSessions {
   /** Updates a session from applied state. */
   #refresh(id: SessionId): void {
     const record = readSession(this.#deps.storage.catalog, id);
-    this.#changeHealth(id, () => this.#health.learn(id, record, this.#nowMs()));
-    this.#confirmations.learn(id, record);
+    this.#nodes.learn(id, record);
     if (record === undefined) {
       this.#leases.forget(id);
       this.#barrier.delete(id);
@@ -369,10 +333,8 @@ export class SessionService implements LeaderSessions {
     return this.#deps.clock.monotonicMs();
   }
 
-  #changeHealth(id: SessionId, change: () => void): void {
-    const objected = this.#objectedTo.size > 0 && this.#health.objects(id, this.#nowMs());
-    change();
-    if (objected && !this.#health.objects(id, this.#nowMs())) this.#deps.freed([undefined]);
+  #waitFacts(): WaitFacts {
+    return { waits: this.#waits.longest(), nodes: this.#nodes, leases: this.#leases, nowMs: this.#nowMs() };
   }
 
   /** Runs once for all changes of one turn. */
@@ -381,7 +343,7 @@ export class SessionService implements LeaderSessions {
     this.#freeing = true;
     queueMicrotask(() => {
       this.#freeing = false;
-      if (!this.#deps.signal.aborted) this.#free(this.#barrier.takeFreed());
+      if (!this.#deps.signal.aborted) this.#free(this.#waits.takeDrained());
     });
   }
 
@@ -389,15 +351,6 @@ export class SessionService implements LeaderSessions {
     const { storage, freed } = this.#deps;
     const streams = incarnations.flatMap((each) => readStreamByIncarnation(storage.catalog, each) ?? []);
     if (streams.length > 0) freed(streams);
-  }
-
-  async #recordAbsences(): Promise<void> {
-    try {
-      await this.#roster.recordAbsences();
-    } catch (error) {
-      if (!(error instanceof SextonError)) throw error;
-      this.#deps.logger.debug({ err: error }, 'the missing parts are not recorded yet; trying again');
-    }
   }
 
   async #endDue(): Promise<void> {

@@ -5,7 +5,7 @@
  * Answers exist only in the memory of the leader, and each report replaces those of its session. Pure bookkeeping without a clock.
  */
 import { isInScope } from '../../catalog/sessions/scope.js';
-import type { Incarnation, Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
+import type { Revision, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import type { NodesVerdict } from '../../purge/purge-cluster.js';
 import type { SessionReport } from '../api/session-api.js';
 
@@ -15,17 +15,8 @@ interface Answers {
   occupied: ReadonlySet<Revision>;
 }
 
-export interface WaitingStream {
-  readonly stream: StreamRecord;
-  readonly sinceMs: number;
-}
-
-/** Limit of waiting purges that are remembered. Further ones wait too; the purger's regular poll checks them again. */
-const WAITING_MAX = 10_000;
-
 export class Confirmations {
   readonly #sessions = new Map<SessionId, Answers>();
-  readonly #waiting = new Map<Incarnation, WaitingStream>();
 
   /** Records the applied state of a session. `record` undefined: the session is gone. */
   learn(id: SessionId, record: SessionRecord | undefined): void {
@@ -36,30 +27,19 @@ export class Confirmations {
       this.#sessions.set(id, { record, forgotten: new Set(), occupied: new Set() });
   }
 
-  /** Returns the streams that no longer have to wait. */
-  heard({ sessionId, forgotten, occupied }: SessionReport): readonly Incarnation[] {
+  /** Returns the revisions that the session's previous report did not answer. */
+  heard({ sessionId, forgotten = [], occupied = [] }: SessionReport): readonly Revision[] {
     const answers = this.#sessions.get(sessionId);
     if (answers === undefined) return [];
-    const before = { ...answers };
+    const added = [...forgotten, ...occupied].filter((revision) => !hasAnswered(answers, revision));
     answers.forgotten = new Set(forgotten);
     answers.occupied = new Set(occupied);
-    const freed: Incarnation[] = [];
-    for (const [incarnation, { stream }] of this.#waiting) {
-      const isNew = isAwaited(before, stream) && !isAwaited(answers, stream);
-      if (isNew && this.missing(stream).length === 0) freed.push(incarnation);
-    }
-    return freed;
+    return added;
   }
 
   /** A stream that is not emptied yet gets `awaited` if any node will have to confirm it. */
-  verdict(stream: StreamRecord, nowMs: number): NodesVerdict {
-    const { incarnation, purge } = stream;
-    if (this.missing(stream).length > 0) {
-      if (purge.emptied !== undefined && !this.#waiting.has(incarnation) && this.#waiting.size < WAITING_MAX)
-        this.#waiting.set(incarnation, { stream, sinceMs: nowMs });
-      return 'awaited';
-    }
-    this.#waiting.delete(incarnation);
+  verdict(stream: StreamRecord): NodesVerdict {
+    if (this.missing(stream).length > 0) return 'awaited';
     const isOccupied = [...this.#sessions.values()].some(
       ({ record, occupied }) => isInScope(record.scope, stream) && occupied.has(revisionOf(stream)),
     );
@@ -70,28 +50,14 @@ export class Confirmations {
   missing(stream: StreamRecord): readonly SessionRecord[] {
     return [...this.#sessions.values()].filter((each) => isAwaited(each, stream)).map(({ record }) => record);
   }
-
-  /** If the purge still has to wait, the purger asks again. Undefined: all purges were paused or resumed. */
-  streamChanged(stream: StreamRecord | undefined): void {
-    if (stream === undefined) this.#waiting.clear();
-    else this.#waiting.delete(stream.incarnation);
-  }
-
-  /** The longest wait comes first. */
-  get waiting(): readonly WaitingStream[] {
-    return [...this.#waiting.values()];
-  }
-
-  /** The number of purges that wait for a session. */
-  waitingOn(id: SessionId): number {
-    const answers = this.#sessions.get(id);
-    return answers === undefined ? 0 : this.waiting.filter(({ stream }) => isAwaited(answers, stream)).length;
-  }
 }
 
-function isAwaited({ record, forgotten, occupied }: Answers, stream: StreamRecord): boolean {
-  const revision = revisionOf(stream);
-  return isInScope(record.scope, stream) && !forgotten.has(revision) && !occupied.has(revision);
+function isAwaited(answers: Answers, stream: StreamRecord): boolean {
+  return isInScope(answers.record.scope, stream) && !hasAnswered(answers, revisionOf(stream));
+}
+
+function hasAnswered({ forgotten, occupied }: Answers, revision: Revision): boolean {
+  return forgotten.has(revision) || occupied.has(revision);
 }
 
 /** No report can contain the value of a stream that is not emptied. */

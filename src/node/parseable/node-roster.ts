@@ -4,39 +4,27 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
+import { givenUpNodeIds } from '../../catalog/purges/given-up-nodes.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import { refuseForeign } from '../../catalog/sessions/commands.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
-import type {
-  CloseSession,
-  Command,
-  CommandResult,
-  ExpireSession,
-  SessionRecord,
-} from '../../catalog/types.js';
-import type { Clock } from '../../shared/clock.js';
+import type { CloseSession, ExpireSession, SessionRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
-import type { Logger } from '../../shared/logger.js';
 import { holderOf } from '../../shared/session-holders.js';
 import { SECOND_MS } from '../../shared/time-units.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
+import type { NodeReleases } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
+import type { NodeWatchDeps } from '../leader/node-watch.js';
 import { type SessionHealth, SILENT_AFTER_MS } from './session-health.js';
-import type { SessionLeases } from '../leader/session-leases.js';
 
 /** An opening with an unknown outcome can leave a session that nobody holds. It is closed before it would raise an alarm. */
 const ORPHANED_AFTER_MS = SILENT_AFTER_MS / 2;
 
-export interface NodeRosterDeps {
-  readonly storage: Pick<NodeStorage, 'catalog'>;
-  readonly leases: SessionLeases;
+export interface NodeRosterDeps extends NodeWatchDeps {
   readonly health: SessionHealth;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly propose: (command: Command) => Promise<CommandResult>;
 }
 
-export class NodeRoster {
+export class NodeRoster implements NodeReleases {
   readonly #deps: NodeRosterDeps;
 
   constructor(deps: NodeRosterDeps) {
@@ -49,6 +37,7 @@ export class NodeRoster {
    */
   async replaceOthers(held: SessionRecord, by: string | undefined): Promise<void> {
     const { health, leases, clock, logger, propose } = this.#deps;
+    if (holderOf(held) !== 'helper') return;
     // Two sessions must never close each other. A revoked one stays so even if the outcome of its closing is unknown.
     if (!leases.isHeld(held.id, clock.monotonicMs())) return;
     const replaced = health
@@ -68,7 +57,6 @@ export class NodeRoster {
     }
   }
 
-  /** See `LeaderSessions.endingOf`. */
   endingOf(close: CloseSession): CloseSession | ExpireSession {
     const { health, leases, clock, storage } = this.#deps;
     const { sessionId, settled, by } = close;
@@ -93,6 +81,15 @@ export class NodeRoster {
       hasFeature(storage.catalog, 'finishRecovery');
     // An unsettled close would add the TTL to the wait, although the node knows nothing of a lease.
     return { kind: 'expireSession', sessionId, ...(keepsNoData && { keepsNoData }) };
+  }
+
+  releasedNodeIds(): readonly string[] {
+    return givenUpNodeIds(this.#deps.storage.catalog);
+  }
+
+  releaseGateways(): Promise<void> {
+    this.#deps.health.releaseGateways();
+    return this.recordAbsences();
   }
 
   /** Proposes nothing while nothing has changed. Rejects with SextonError. */

@@ -1,44 +1,26 @@
-/** Alarms about the programs that hold sessions, and about purges that take too long. Pure. */
+/** Alarms about Parseable's nodes, their helper and the gateways. Pure. */
 import { isInScope } from '../../catalog/sessions/scope.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
-import type { StalledWork } from '../../purge/purge-status.js';
 import { REFUSAL_SHOWN_MS } from '../../shared/refused-events.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { quoted } from '../../shared/text.js';
-import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
-import type { LeaderSessions, OverduePurge, ReportedRefusal, SessionTroubles } from '../api/session-api.js';
+import { durationText, NAMED_MAX, nameOf, some } from '../leader/alarm-text.js';
+import type { ReportedRefusal, SessionTroubles } from './session-health.js';
 
-const NAMED_MAX = 5;
 /** No other report shows these streams, so the alarm names more of them, without their commands. */
 const REFUSED_NAMED_MAX = 50;
 /** Events that arrive so soon after a delete may come from a shipper that is just being stopped. */
 const LAST_EVENTS_MS = MINUTE_MS;
 
-/** Whether an alarm says why purges wait for nodes. */
-export function hasSessionAlarm(sessions: Pick<LeaderSessions, 'troubles' | 'totals'> | undefined): boolean {
-  return sessions !== undefined && (explainsWaits(sessions.troubles()) || sessions.totals().stillSentTo > 0);
-}
-
-function explainsWaits({ unusableNodes, unreportedNodeIds, overdue }: SessionTroubles): boolean {
-  return unusableNodes.length + unreportedNodeIds.length + overdue.length > 0;
-}
-
-export function sessionAlarms(
-  troubles: SessionTroubles,
-  stalled: readonly StalledWork[] = [],
-): readonly AlarmView[] {
-  const overdue = [
-    ...troubles.overdue.map(overdueText),
-    ...stalled.filter(({ waitsForNodes }) => !waitsForNodes || !explainsWaits(troubles)).map(stalledText),
-  ];
+export function sessionAlarms(troubles: SessionTroubles): readonly AlarmView[] {
   const messages: readonly (readonly [AlarmKind, string | undefined])[] = [
     ['INGEST_NODE_DOWN', unusableText(troubles)],
     ['HELPER_GONE', helperText(troubles)],
     ['GATEWAY_GONE', gatewayText(troubles)],
     ['GATEWAY_WITHOUT_NODES', cutOffText(troubles)],
-    ['PURGE_OVERDUE', overdue.length === 0 ? undefined : some(overdue)],
   ];
   return messages.flatMap(([kind, message]) =>
     message === undefined ? [] : [{ kind, memberId: undefined, message, raisedMs: undefined }],
@@ -124,34 +106,6 @@ function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
   return `no ingest node accepts events from ${some(gateways, ', ')}; the alarm about the nodes has the cause`;
 }
 
-function overdueText(purge: OverduePurge): string {
-  const { nodeId, waitedMs, problem, endsInMs } = purge;
-  const unreported =
-    'its session has not reported that it is done with the stream; see the log of its program';
-  const cause = endsInMs === undefined ? (problem ?? unreported) : abandonedText(endsInMs);
-  return `the purge of ${nameOf(purge)} has waited ${durationText(waitedMs)} for ${nodeId}: ${cause}`;
-}
-
-function abandonedText(endsInMs: number): string {
-  const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
-  return (
-    'that program has left a session open, after a crash or a lost connection, and its last writes may still arrive. ' +
-    `This wait ends by itself in about ${minutes} min`
-  );
-}
-
-function stalledText({ stream, idleMs, waitsForNodes, lastError }: StalledWork): string {
-  const work = stream.state === 'PURGED' ? 'sweep' : 'purge';
-  const cause = waitsForNodes
-    ? "it waits for nodes, which 'sexton purge list' names; check whether one of them keeps restarting"
-    : (lastError ?? 'the object store may not be answering; see the log of the leader');
-  return `the ${work} of ${nameOf(stream)} has made no progress for ${durationText(idleMs)}: ${cause}`;
-}
-
-function nameOf({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
-  return tenant === '' ? name : `${tenant}/${name}`;
-}
-
 function undeleteCommand(stream: StreamRecord): string {
   return `sexton stream undelete ${quoted(nameOf(stream))} --incarnation ${stream.incarnation}`;
 }
@@ -159,15 +113,4 @@ function undeleteCommand(stream: StreamRecord): string {
 function releaseCommand(nodeIds: readonly string[]): string {
   const words = nodeIds.map((nodeId) => (/^[\w:/.-]+$/.test(nodeId) ? nodeId : quoted(nodeId)));
   return `'sexton parseable release ${words.join(' ')}'`;
-}
-
-function some(texts: readonly string[], separator = '; ', namedMax = NAMED_MAX): string {
-  const more = texts.length > namedMax ? `${separator}and ${texts.length - namedMax} more` : '';
-  return texts.slice(0, namedMax).join(separator) + more;
-}
-
-/** Coarse, so that the text of an alarm does not change with every request. */
-function durationText(ms: number): string {
-  if (ms < MINUTE_MS) return `${Math.floor(ms / (30 * SECOND_MS)) * 30} s`;
-  return `${Math.floor(ms / MINUTE_MS)} min`;
 }

@@ -2,10 +2,13 @@
  * What the holders of open sessions last said about their nodes, and when. It exists only in the memory of the leader. A new leader
  * begins with the absences that its predecessor has recorded, and only a report ends one. Pure: the monotonic time is an argument.
  */
-import { isInScope } from '../../catalog/sessions/scope.js';
+import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
+import { isInScope, type StreamScope } from '../../catalog/sessions/scope.js';
 import type { Absences, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import { faultOf, holderOf, type NodeFault } from '../../shared/session-holders.js';
-import type { ReportedRefusal, SessionReport, SessionTroubles, UnusableNode } from '../api/session-api.js';
+import type { RefusedEvents } from '../../shared/refused-events.js';
+import { CONFIRMING_LIBRARY_LEVEL, faultOf, holderOf, type NodeFault } from '../../shared/session-holders.js';
+import type { SessionReport } from '../api/session-api.js';
+import type { Objection, SessionCondition } from '../leader/node-watch.js';
 
 /** The helper and the gateway report every 5 s, whatever the TTL of their sessions is. */
 export const SILENT_AFTER_MS = 30_000;
@@ -25,10 +28,32 @@ interface Health {
   readonly recoveredMs: number;
 }
 
-export interface Objection {
-  readonly id: SessionId;
-  readonly nodeId: string;
+interface UnusableNode {
+  /** It names the node. */
   readonly problem: string;
+  readonly nodeId: string;
+  /** Undefined: the node answers, and the problem is another one. */
+  readonly fault: NodeFault | undefined;
+  /** Only the end of a purge waits for the node. */
+  readonly isQueryNode: boolean;
+  /** A gateway reports only one problem: that it reaches no ingest node. */
+  readonly isGateway: boolean;
+}
+
+export interface ReportedRefusal extends RefusedEvents {
+  /** Of the session that reports it. */
+  readonly scope: StreamScope | undefined;
+}
+
+/** The facts for the alarms about sessions. */
+export interface SessionTroubles {
+  readonly unusableNodes: readonly UnusableNode[];
+  /** Nodes with an open session that the helper no longer renews. Sorted. */
+  readonly unreportedNodeIds: readonly string[];
+  /** How long the helper has been silent about all nodes. Undefined: it reports, or this leader knows no helper. */
+  readonly helperSilentMs: number | undefined;
+  /** The same for all gateways. */
+  readonly gatewaySilentMs: number | undefined;
 }
 
 export class SessionHealth {
@@ -91,9 +116,8 @@ export class SessionHealth {
 
   objectionTo(stream: Pick<StreamRecord, 'tenant' | 'name'>, nowMs: number): Objection | undefined {
     for (const [id, health] of this.#watched) {
-      const { scope, nodeId } = health.record;
       const problem = objectionOf(health, nowMs);
-      if (problem !== undefined && isInScope(scope, stream)) return { id, nodeId, problem };
+      if (problem !== undefined && isInScope(health.record.scope, stream)) return { id, problem };
     }
     return undefined;
   }
@@ -117,34 +141,28 @@ export class SessionHealth {
     return health.report === undefined && health.problem !== undefined ? 'unknown' : health.fault;
   }
 
-  /** For how long an open session has been able to work. 0: it is stalled. */
-  workingForMs(id: SessionId, nowMs: number): number {
-    const health = this.#open.get(id);
-    if (health === undefined || this.isStalled(id, nowMs)) return 0;
-    return nowMs - health.recoveredMs;
-  }
-
-  /** An open session cannot work, and an alarm of its own says so. */
-  isStalled(id: SessionId, nowMs: number): boolean {
-    const health = this.#open.get(id);
-    if (health === undefined) return false;
-    const { fault, problem, report } = health;
+  conditionOf(record: SessionRecord, stream: StreamRecord, nowMs: number): SessionCondition {
+    const health = this.#open.get(record.id);
+    if (health === undefined) {
+      // A release leaves an expired session behind on purpose, and a gateway's orderly stop leaves one with the shortest TTL.
+      const isAbandoned = holderOf(record) !== 'helper' && record.ttlMs > SESSION_TTL_MS_MIN;
+      return { workingMs: 0, isStalled: false, isAbandoned, objection: undefined, whyUnconfirmed: undefined };
+    }
+    const { fault, problem, report, heardMs, recoveredMs } = health;
     const isInDoubt = problem !== undefined && report?.objection !== undefined;
-    return fault !== undefined || isInDoubt || isSilent(health, nowMs);
-  }
-
-  /** A gateway never resumes a session, so the session of a crashed one stays open until its lease ends. */
-  isSilentGateway(id: SessionId, nowMs: number): boolean {
-    const health = this.#open.get(id);
-    return (
-      health !== undefined &&
-      holderOf(health.record) === 'gateway' &&
-      nowMs - health.heardMs >= SILENT_AFTER_MS
-    );
+    const isStalled = fault !== undefined || isInDoubt || isSilent(health, nowMs);
+    return {
+      workingMs: isStalled ? 0 : nowMs - recoveredMs,
+      isStalled,
+      // A gateway never resumes a session, so the session of a crashed one stays open until its lease ends.
+      isAbandoned: nowMs - heardMs >= SILENT_AFTER_MS && holderOf(record) === 'gateway',
+      objection: report?.objection,
+      whyUnconfirmed: stream.purge.emptied && whyUnconfirmed(health, stream),
+    };
   }
 
   /** `isAwaited`: whether a purge waits for the session. */
-  troubles(nowMs: number, isAwaited: (id: SessionId) => boolean): Omit<SessionTroubles, 'overdue'> {
+  troubles(nowMs: number, isAwaited: (id: SessionId) => boolean): SessionTroubles {
     const unusable = new Map<string, UnusableNode>();
     const silent = new Set<string>();
     let helperHeardMs = -Infinity;
@@ -220,6 +238,13 @@ function objectionOf(health: Health, nowMs: number): string | undefined {
     return `waits for a report of the helper about ${record.nodeId}`;
   const isWriterDown = fault !== undefined && record.nodeKind !== 'QUERY';
   return report.objection ?? (isWriterDown ? problem : undefined);
+}
+
+function whyUnconfirmed({ record, report }: Health, stream: StreamRecord): string | undefined {
+  const { libraryLevel = CONFIRMING_LIBRARY_LEVEL, takenUp = [] } = report ?? {};
+  if (libraryLevel < CONFIRMING_LIBRARY_LEVEL)
+    return `an older helper has resumed the session of a newer one. Upgrade it, or run 'sexton parseable release ${record.nodeId}'`;
+  return takenUp.find(({ incarnation }) => incarnation === stream.incarnation)?.problem;
 }
 
 function downText({ nodeId }: SessionRecord): string {

@@ -21,7 +21,6 @@ import { handOver, transferLeadership, type LeadershipTransferDeps } from '../le
 import { atCurrentAddresses } from '../membership/addresses.js';
 import { memberOf } from '../membership/identity.js';
 import type { NodePhase } from '../node-phase.js';
-import { HotTierAlarm } from '../parseable/hot-tier-alarm.js';
 import { PendingPurgeReader } from './pending-purges.js';
 import { whileChecking } from './recovery-alarms.js';
 import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';
@@ -40,7 +39,6 @@ export class ClusterCalls implements ClusterApi {
   readonly #deps: ClusterCallsDeps;
   readonly #startedMs: number;
   readonly #pendingPurges: PendingPurgeReader;
-  readonly #hotTier = new HotTierAlarm();
 
   constructor(deps: ClusterCallsDeps) {
     this.#deps = deps;
@@ -89,7 +87,7 @@ export class ClusterCalls implements ClusterApi {
     await reads.read(this.#deps.options.proposalTimeoutMs);
     const pending = await this.#pendingPurges.read(term);
     if (core.role !== 'leader' || core.term !== term) return undefined;
-    const view = leaderView({ ...this.#deps, engine, hotTier: this.#hotTier }, pending);
+    const view = leaderView({ ...this.#deps, engine }, pending);
     return this.#isChecking() ? whileChecking(view, this.#deps.recoveryNote?.()) : view;
   }
 
@@ -104,7 +102,7 @@ export class ClusterCalls implements ClusterApi {
     const { engine } = phase;
     const pending =
       engine?.leadership.isServing === true ? await this.#pendingPurges.read(engine.core.term) : undefined;
-    return knownAlarms({ ...this.#deps, engine: phase.engine, hotTier: this.#hotTier }, space, pending);
+    return knownAlarms({ ...this.#deps, engine: phase.engine }, space, pending);
   }
 
   nodeView(): Promise<NodeView> {

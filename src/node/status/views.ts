@@ -1,7 +1,7 @@
 /** The status of the cluster and of this node, from the core, the storage and the purger. */
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
-import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { readSummary } from '../../catalog/queries.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
@@ -23,17 +23,14 @@ import {
   timeAlarms,
   type TimeView,
 } from './alarms.js';
-import type { HotTierAlarm } from '../parseable/hot-tier-alarm.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms } from './recovery-alarms.js';
-import { refusalAlarms, sessionAlarms } from '../parseable/session-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;
 
 export interface ViewSources {
   readonly clock: Clock;
-  readonly hotTier?: HotTierAlarm;
   readonly options: NodeOptions;
   readonly storage: NodeStorage;
   readonly engine: Engine;
@@ -99,8 +96,8 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   });
   const summary = readSummary(storage.catalog);
   const purge = sources.purgeStatus();
-  const clientsStillSending = engine.leadership.sessions?.totals().stillSentTo ?? 0;
-  const troubles = engine.leadership.sessions?.troubles();
+  const { sessions } = engine.leadership;
+  const clientsStillSending = sessions?.totals().stillSentTo ?? 0;
   const links = engine.reports.links();
   const leaderSinceMs = engine.leadership.leaderSinceMs ?? 0;
   const awayForMs = 2 * electionTimeoutMs(options);
@@ -145,21 +142,13 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...recoveryAlarms(summary, sources.recoveryNote?.()),
       ...timeAlarms(time, options.clockOffsetAlarmMs),
       ...guardAlarms(readGuards(storage.catalog), pending?.shortGrace),
-      ...refusalAlarms(
-        engine.leadership.sessions?.refusedEvents() ?? [],
-        (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
-        engine.clusterClock.wallMs(),
-      ),
       ...alarms(facts),
-      ...(sources.hotTier?.alarms(storage.catalog, engine.clusterClock.wallMs()) ?? []),
       // If the leader fails too, the cause is not with a follower.
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
         ? []
         : followerStoreAlarms(engine.reports.storeProblems())),
-      // While all purges are stopped, the alarm about that has the cause.
-      ...(troubles ? sessionAlarms(troubles, purge.stalled) : []).filter(
-        ({ kind }) => kind !== 'PURGE_OVERDUE' || purge.stopKind === undefined,
-      ),
+      ...(sessions?.nodes.alarms() ?? []),
+      ...(sessions?.overdueAlarms(purge) ?? []),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),

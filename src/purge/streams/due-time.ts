@@ -20,10 +20,8 @@ export type DueTime =
 export interface DueTimeContext {
   /** The leader's wall clock. The catalog checks `purge_after` again by the time of the log entry. */
   readonly nowMs: number;
-  /** P3: whether all sessions have drained a stream that is DRAINING. */
-  readonly readyToBegin: (stream: StreamRecord) => boolean;
-  /** Whether a session objects to the drain of a DELETED stream (P14), or has not confirmed an emptied one (P15). */
-  readonly waitsForNodes: (stream: StreamRecord) => boolean;
+  /** See `PurgeCluster.noteSessionWait`. It is called only for a stream whose grace period is over. */
+  readonly noteSessionWait: (stream: StreamRecord) => boolean;
   /** How soon to ask again about a stream that waits for sessions. */
   readonly barrierPollMs: number;
   /**
@@ -46,14 +44,10 @@ export function dueTimeOf(stream: StreamRecord, context: DueTimeContext): DueTim
     case 'DELETED':
       if (stream.purgeAfterMs !== undefined && stream.purgeAfterMs > nowMs)
         return { kind: 'at', timeMs: stream.purgeAfterMs };
-      return context.waitsForNodes(stream) ? nextPoll : { kind: 'now', lane: 'fresh' };
+      return context.noteSessionWait(stream) ? nextPoll : { kind: 'now', lane: 'fresh' };
     case 'PURGING': {
       const { phase, nextAttemptTimeMs } = stream.purge;
-      if (phase === 'DRAINING') {
-        if (!context.readyToBegin(stream)) return nextPoll;
-        return { kind: 'now', lane: 'fresh' };
-      }
-      if (stream.purge.emptied !== undefined && context.waitsForNodes(stream)) return nextPoll;
+      if (context.noteSessionWait(stream)) return nextPoll;
       const failedBefore = phase === 'RETRYING' || phase === 'BLOCKED';
       if (failedBefore && nextAttemptTimeMs !== undefined) {
         const waitMs = nextAttemptTimeMs - nowMs;

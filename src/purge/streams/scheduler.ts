@@ -171,7 +171,7 @@ export class PurgeScheduler {
 
   #dueTimeOf(stream: StreamRecord): DueTime {
     const nowMs = this.#env.clock.wallMs();
-    const { options, readyToBegin } = this.#env;
+    const { options, cluster } = this.#env;
     const deferredUntilMs = this.#deferred.get(stream.incarnation);
     if (deferredUntilMs !== undefined) {
       if (deferredUntilMs > nowMs) return { kind: 'at', timeMs: deferredUntilMs };
@@ -182,8 +182,7 @@ export class PurgeScheduler {
     const longestBackoffMs = Math.max(options.blockedBackoffMaxMs, options.transientBackoffMaxMs);
     const due = dueTimeOf(stream, {
       nowMs: nowMs - aheadMs,
-      readyToBegin,
-      waitsForNodes: (record) => this.#waitsForNodes(record),
+      noteSessionWait: (record) => cluster.noteSessionWait(record),
       barrierPollMs: BARRIER_POLL_MS,
       longestBackoffMs,
     });
@@ -301,7 +300,7 @@ export class PurgeScheduler {
       await lastLook(attempt.deletion);
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
-      return isSame && !this.#waitsForNodes(stream);
+      return isSame && !this.#env.cluster.noteSessionWait(stream);
     } catch (error) {
       if (!(error instanceof PurgeFailure)) throw error;
       this.heldBack.note(stream, error);
@@ -313,11 +312,6 @@ export class PurgeScheduler {
     }
   }
 
-  #waitsForNodes(stream: StreamRecord): boolean {
-    if (stream.state === 'DELETED') return this.#env.cluster.sessionObjection(stream) !== undefined;
-    return this.#env.cluster.nodesVerdict(stream) === 'awaited';
-  }
-
   /** Passes the point of no return and the session barrier. `draining`: the stream waits for sessions, without a slot. */
   async #begun(stream: StreamRecord): Promise<StreamRecord | 'refused' | 'draining'> {
     let record: StreamRecord | undefined = stream;
@@ -326,7 +320,7 @@ export class PurgeScheduler {
       if (record === undefined) return 'refused';
     }
     if (lifecycleStateOf(record) !== 'DRAINING') return record;
-    if (!this.#env.readyToBegin(record)) return 'draining';
+    if (this.#env.cluster.noteSessionWait(record)) return 'draining';
     return (await beginPurge(this.#env, record)) ?? 'refused';
   }
 

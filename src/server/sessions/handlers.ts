@@ -89,7 +89,7 @@ async function closeSession(
   if (sessionId === undefined) return { session: null };
   const write = toWrite(closing(sessionId, settled, context.principal), request);
   const { signal, deadlineMs, span } = context;
-  const command = held.endingOf(write.command);
+  const command = held.releases.endingOf(write.command);
   const { session } = await sessions.propose(command, {
     // The repetition of a release finds the session expired, and would be another command under the same id.
     requestId: command === write.command ? write.requestId : undefined,
@@ -110,12 +110,12 @@ async function release(
 ): Promise<void> {
   if (nodeId === ALL_GATEWAYS) {
     if (sessionOwner(principal) !== undefined) throw denied(principal, 'may not release the gateways');
-    return held.releaseGateways();
+    return held.releases.releaseGateways();
   }
   const commands = held
     .list()
     .filter(({ record }) => record.nodeId === nodeId && record.state === 'OPEN')
-    .map(({ record }) => held.endingOf(closing(record.id, false, principal)));
+    .map(({ record }) => held.releases.endingOf(closing(record.id, false, principal)));
   for (const command of commands)
     await sessions.propose(command, { requestId: undefined, signal, deadlineMs, span });
 }
@@ -159,7 +159,7 @@ export async function listSessions(
     ),
     nextPageToken: last === undefined || page.length === found.length ? '' : nextToken(last.record, revision),
     revision,
-    releasedNodeIds: held
+    releasedNodeIds: held.releases
       .releasedNodeIds()
       .filter((id) => (nodeId === undefined ? principal.streams === undefined : id === nodeId)),
   };

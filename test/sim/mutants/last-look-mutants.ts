@@ -65,8 +65,8 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'purge-on-a-copy',
     'A purge begins although a session has reported that its node uses another store.',
     {
-      file: 'src/purge/streams/scheduler.ts',
-      find: 'this.#env.cluster.sessionObjection(stream)',
+      file: 'src/node/leader/purge-waits.ts',
+      find: 'this.#nodes.objectionTo(stream)',
       replace: 'undefined',
     },
   ),

@@ -3,6 +3,7 @@ import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import type { ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
 import type { LeaderSessions, SessionsApi } from '../../../src/node/api/session-api.js';
 import { SessionService } from '../../../src/node/leader/session-service.js';
+import { watchParseable } from '../../../src/node/parseable/parseable-watch.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import type { FakeNodeState } from './state.js';
 
@@ -43,6 +44,7 @@ export class FakeSessions implements SessionsApi {
       confirm: async () => {
         await this.#node.read('linearizable', { signal, deadlineMs: Infinity });
       },
+      watchNodes: watchParseable(),
       freed: () => undefined,
       signal,
     });
@@ -56,6 +58,6 @@ export class FakeSessions implements SessionsApi {
 
   /** The purger's question (P3). */
   askBarrier(stream: StreamRecord): boolean | undefined {
-    return this.#sessions?.readyToBegin(stream);
+    return this.#sessions && !this.#sessions.noteWait(stream);
   }
 }

@@ -176,7 +176,7 @@ describe('the leader, of streams that live on', () => {
     const calm = await leader.cluster.leaderView();
     expect(calm?.alarms.filter(({ kind }) => kind === 'CLIENTS_STILL_SENDING')).toEqual([]);
     const draining = await nodes.until(() => purger?.stream(incarnation));
-    expect(purger?.sessionsDrained(draining)).toBe(false);
+    expect(purger?.noteSessionWait(draining)).toBe(true);
     const view = await leader.cluster.leaderView();
     expect(view?.clientsStillSending).toBe(1);
     const alarm = view?.alarms.find(({ kind }) => kind === 'CLIENTS_STILL_SENDING');

@@ -121,12 +121,12 @@ describe('a purge', () => {
   });
 
   it('is overdue after an hour of waiting for nodes, not counting the time of another alarm', async () => {
-    let hasSessionAlarm = true;
+    world.catalog.hasSessionAlarm = true;
     deleted('web');
     world.catalog.sessionsDrained = () => false;
-    world.lead({}, { hasSessionAlarm: () => hasSessionAlarm });
+    world.lead();
     expect(await alarmsAfter(90)).toBe('');
-    hasSessionAlarm = false;
+    world.catalog.hasSessionAlarm = false;
     expect(await alarmsAfter(59)).toBe('');
     expect(await alarmsAfter(2)).toMatch(/^PURGE_OVERDUE: .* it waits for nodes/);
     world.catalog.sessionsDrained = () => true;

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import type { PurgeProgress, StreamRecord } from '../../../src/catalog/types.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
+import { needOf } from '../../../src/node/leader/purge-waits.js';
 import { cutText, failureOf } from '../../../src/purge/failure.js';
 import { resolvePurgeOptions } from '../../../src/purge/options.js';
 import { ProgressCount } from '../../../src/purge/pass/progress.js';
@@ -127,8 +128,7 @@ describe('messages', () => {
 describe('dueTimeOf', () => {
   const context: DueTimeContext = {
     nowMs: 5_000,
-    readyToBegin: () => true,
-    waitsForNodes: () => false,
+    noteSessionWait: () => false,
     barrierPollMs: 10,
     longestBackoffMs: 60_000,
   };
@@ -150,7 +150,7 @@ describe('dueTimeOf', () => {
       [record({}, { phase: 'BLOCKED', nextAttemptTimeMs: 500_000 }), { kind: 'now', lane: 'retry' }],
     ];
     for (const [stream, expected] of cases) expect(dueTimeOf(stream, context)).toEqual(expected);
-    const barred = { ...context, readyToBegin: () => false };
+    const barred = { ...context, noteSessionWait: (stream: StreamRecord) => needOf(stream) === 'drain' };
     expect(dueTimeOf(record({}, { phase: 'DRAINING' }), barred)).toEqual({ kind: 'at', timeMs: 5_010 });
     // The barrier applies only between the drain and the purge. If the drain itself waited, it could never end.
     expect(dueTimeOf(record({ state: 'DELETED' }), barred)).toEqual({ kind: 'now', lane: 'fresh' });

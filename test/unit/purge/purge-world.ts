@@ -153,7 +153,6 @@ export class PurgeWorld {
         | 'clock'
         | 'committedAheadMs'
         | 'tracer'
-        | 'hasSessionAlarm'
       >
     > = {},
   ): Term {

@@ -23,7 +23,7 @@ describe("a report of the tombstone's revision", () => {
   it('lets the purge begin if it counts deletes', async () => {
     const id = world.open();
     const dead = world.draining('app');
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     const behind = await world.keepAlive(id, dead.tombstoneRevision! - 1, { countsDeletes: true });
     expect([behind.awaitedRevision, world.freed]).toEqual([dead.tombstoneRevision, []]);
     const drained = await world.keepAlive(id, dead.tombstoneRevision!, { countsDeletes: true });
@@ -37,7 +37,7 @@ describe("a report of the tombstone's revision", () => {
     const id = world.open({ coversEarlier });
     const dead = world.draining('app');
     await world.keepAlive(id, dead.tombstoneRevision!, { countsDeletes });
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.keepAlive(id, dead.drainRevision!, { countsDeletes });
     expect(world.freed).toEqual(['app']);
   });
@@ -55,7 +55,7 @@ describe("a report of the tombstone's revision", () => {
     world.apply(beginDrain(readCurrent(world.catalog.store, '', 'second')!.incarnation));
     const third = world.draining('third');
     for (const name of ['first', 'second', 'third'])
-      expect(world.service.readyToBegin(readCurrent(world.catalog.store, '', name)!)).toBe(false);
+      expect(world.mayProceed(readCurrent(world.catalog.store, '', name)!)).toBe(false);
     await world.keepAlive(id, reported, { countsDeletesUpTo });
     expect(world.freed).toEqual(['first']);
     const answer = await world.keepAlive(id, reported, { countsDeletesUpTo: third.drainRevision! });
@@ -71,7 +71,7 @@ describe("a report of the tombstone's revision", () => {
     await world.keepAlive(id, world.catalog.index, { countsDeletes: true });
     world.apply(markDeleted('app'));
     world.apply(beginDrain(incarnation));
-    expect(world.service.readyToBegin(readCurrent(world.catalog.store, '', 'app')!)).toBe(false);
+    expect(world.mayProceed(readCurrent(world.catalog.store, '', 'app')!)).toBe(false);
   });
 });
 
@@ -82,10 +82,10 @@ describe('a session of a limited principal', () => {
     const id = world.open({ scope });
     const [own, foreign] = [world.draining('web-a'), world.draining('db')];
     await world.lead();
-    expect([own, foreign].map((stream) => world.service.readyToBegin(stream))).toEqual([false, true]);
+    expect([own, foreign].map((stream) => world.mayProceed(stream))).toEqual([false, true]);
     const takenUp = [own, foreign].map(({ incarnation }) => ({ incarnation, lastSeenTimeMs: 1 }));
     await world.keepAlive(id, world.catalog.index, { scope, takenUp });
-    expect([own, foreign].map((stream) => world.service.readyToBegin(stream))).toEqual([false, true]);
+    expect([own, foreign].map((stream) => world.mayProceed(stream))).toEqual([false, true]);
   });
 
   it('is not renewed after the limits were widened', async () => {

@@ -5,9 +5,10 @@ import { readStreamByIncarnation, readSummary } from '../../../../src/catalog/qu
 import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { GATHER_MS } from '../../../../src/node/leader/session-service.js';
 import { SessionService } from '../../../../src/node/leader/session-service.js';
+import { watchParseable } from '../../../../src/node/parseable/parseable-watch.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { closeSession, create, pause, RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
+import { closeSession, pause, RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
 import { DEADLINE_MS, report, TTL_MS, World } from './session-world.js';
 
 let world: World;
@@ -24,7 +25,7 @@ describe('a purge', () => {
     const { service } = await start();
     const id = world.open();
     const dead = world.draining('app');
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     expect(service.waitingFor(dead)).toMatchObject({
       count: 1,
       nodeIds: ['node'],
@@ -32,7 +33,7 @@ describe('a purge', () => {
       takenUp: [],
     });
     expect(await world.keepAlive(id, id)).toMatchObject({ awaitedRevision: dead.drainRevision });
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     expect(await world.keepAlive(id, dead.drainRevision!)).toEqual({
       leaseMs: TTL_MS,
       drainedRevision: dead.drainRevision,
@@ -41,31 +42,31 @@ describe('a purge', () => {
       knowsNodeKinds: false,
     });
     expect(world.freed).toEqual(['app']);
-    expect(service.readyToBegin(dead)).toBe(true);
+    expect(world.mayProceed(dead)).toBe(true);
   });
 
   it('does not wait for a session that was opened after the drain began', async () => {
-    const { service } = await start();
+    await start();
     const dead = world.draining('app');
     world.open();
-    expect(service.readyToBegin(dead)).toBe(true);
+    expect(world.mayProceed(dead)).toBe(true);
   });
 
   it('is released at once by a session that is closed settled, and after its lease and its deadline by one that is not', async () => {
     await start();
     const settled = world.open();
     const first = world.draining('a');
-    expect(world.service.readyToBegin(first)).toBe(false);
+    expect(world.mayProceed(first)).toBe(false);
     world.apply(closeSession(settled, true));
     await world.clock.advance(0);
     expect(world.freed).toEqual(['a']);
 
     const unsettled = world.open();
     const second = world.draining('b');
-    expect(world.service.readyToBegin(second)).toBe(false);
+    expect(world.mayProceed(second)).toBe(false);
     world.apply(closeSession(unsettled, false));
     await world.clock.advance(TTL_MS + DEADLINE_MS);
-    expect(world.service.readyToBegin(second)).toBe(false);
+    expect(world.mayProceed(second)).toBe(false);
     await world.clock.advance((TTL_MS + DEADLINE_MS) * 0.1 + 500);
     expect(world.freed).toEqual(['a', 'b']);
     expect(world.stateOf(unsettled)).toBe('gone');
@@ -75,7 +76,7 @@ describe('a purge', () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     world.apply(closeSession(id, false));
     // Granted right before. Committed time is over; a clock that is a tenth slower says 30 s and then 60 s only now.
     await world.clock.advance(1.1 * (TTL_MS + DEADLINE_MS) - 300);
@@ -91,7 +92,7 @@ describe('a purge', () => {
     world.apply(closeSession(id, false));
     world.clock.wallOffsetMs = 24 * 3_600_000;
     await world.lead();
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.clock.advance(1.1 * (TTL_MS + DEADLINE_MS) - 300);
     expect([world.stateOf(id), world.freed]).toEqual(['EXPIRED', []]);
     await world.clock.advance(800);
@@ -103,23 +104,21 @@ describe('a purge', () => {
     const id = world.open();
     const dead = world.draining('app');
     await world.keepAlive(id, dead.drainRevision!);
-    expect(world.service.readyToBegin(dead)).toBe(true);
+    expect(world.mayProceed(dead)).toBe(true);
     await world.lead();
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined, waitingPurges: 0 }]);
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined, waitingPurges: 1 }]);
     await world.keepAlive(id, dead.drainRevision!);
-    expect(world.service.readyToBegin(dead)).toBe(true);
+    expect(world.mayProceed(dead)).toBe(true);
   });
 
   it('that was asked about before its drain was covered is freed as soon as it is', async () => {
     const { service } = await start();
-    world.apply(create('app'));
+    const stream = world.draining('app');
     const { index } = world.catalog;
-    const stream = readStreamByIncarnation(world.catalog.store, index);
-    if (stream === undefined) throw new Error('no stream');
     // The purger reads the store, which is a moment ahead of the notifications.
-    expect(service.readyToBegin({ ...stream, drainRevision: index + 1 })).toBe(false);
+    expect(world.mayProceed({ ...stream, drainRevision: index + 1 })).toBe(false);
     service.applied(index + 1, []);
     await world.clock.advance(0);
     expect(world.freed).toEqual(['app']);
@@ -135,13 +134,14 @@ describe('a purge', () => {
       commitIndex: () => world.catalog.index,
       propose: () => Promise.reject(new Error('nothing to propose')),
       confirm: () => Promise.resolve(),
+      watchNodes: watchParseable(),
       freed: () => undefined,
       signal: new AbortController().signal,
     });
     unloaded.applied(world.catalog.index, []);
-    expect(unloaded.readyToBegin(dead)).toBe(false);
+    expect(unloaded.noteWait(dead)).toBe(true);
     await unloaded.load(() => world.catalog.index);
-    expect(unloaded.readyToBegin(dead)).toBe(true);
+    expect(unloaded.noteWait(dead)).toBe(false);
   });
 });
 
@@ -150,7 +150,7 @@ describe('a lease', () => {
     await start();
     const id = world.open();
     const dead = world.draining('app');
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.clock.advance(TTL_MS);
     expect(world.stateOf(id)).toBe('OPEN');
     // A tenth more, for a holder whose clock is slower.
@@ -158,7 +158,7 @@ describe('a lease', () => {
     expect(world.stateOf(id)).toBe('EXPIRED');
     expect(await world.reasonOf(id, id)).toBe('SESSION_EXPIRED');
     await world.clock.advance(DEADLINE_MS);
-    expect([world.stateOf(id), world.service.readyToBegin(dead)]).toEqual(['EXPIRED', false]);
+    expect([world.stateOf(id), world.mayProceed(dead)]).toEqual(['EXPIRED', false]);
     await world.clock.advance(DEADLINE_MS * 0.1 + 500);
     expect([world.stateOf(id), world.freed]).toEqual(['gone', ['app']]);
     expect(world.proposed).toHaveLength(2);
@@ -313,7 +313,7 @@ describe('a report of streams that a node has taken up again', () => {
     const [one, two] = [world.open({}, 'a'), world.open({}, 'b')];
     const busy = world.draining('busy');
     const calm = world.draining('calm');
-    for (const dead of [busy, calm]) expect(service.readyToBegin(dead)).toBe(false);
+    for (const dead of [busy, calm]) expect(world.mayProceed(dead)).toBe(false);
     await world.keepAlive(one, calm.drainRevision!, { takenUp: [seen(busy, 5_000)] });
     await world.keepAlive(two, calm.drainRevision!, { takenUp: [seen(busy, 7_000)] });
     expect(world.freed).toEqual(['calm']);
@@ -338,21 +338,21 @@ describe('a report of streams that a node has taken up again', () => {
   });
 
   it('counts from the moment that it moves the revision: nothing is free in between', async () => {
-    const { service } = await start();
+    await start();
     const id = world.open();
     const dead = world.draining('app');
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     await world.clock.advance(1_000);
-    expect([world.freed, service.readyToBegin(dead)]).toEqual([[], false]);
+    expect([world.freed, world.mayProceed(dead)]).toEqual([[], false]);
   });
 
   it('is given up by an operator for one stream, and frees it at once', async () => {
-    const { service } = await start();
+    await start();
     const id = world.open();
     const dead = world.draining('app');
     await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     world.apply({
       kind: 'retryPurge',
       tenant: '',
@@ -362,27 +362,27 @@ describe('a report of streams that a node has taken up again', () => {
     });
     const discarded = readStreamByIncarnation(world.catalog.store, dead.incarnation);
     expect(discarded?.purge.discardNewWrites).toBe(true);
-    expect(service.readyToBegin(discarded ?? dead)).toBe(true);
+    expect(world.mayProceed(discarded ?? dead)).toBe(true);
   });
 
   it('ends with its session', async () => {
-    const { service } = await start();
+    await start();
     const id = world.open();
     const dead = world.draining('app');
     await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     world.apply(closeSession(id, true));
     await world.clock.advance(0);
     expect(world.freed).toEqual(['app']);
   });
 
   it('that is refused for its revision changes nothing of what was named', async () => {
-    const { service } = await start();
+    await start();
     const id = world.open();
     const dead = world.draining('app');
     await world.keepAlive(id, dead.drainRevision!, { takenUp: [seen(dead)] });
     expect(await world.reasonOf(id, id)).toBe('INVALID_ARGUMENT');
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
   });
 });
 
@@ -394,7 +394,7 @@ describe('a frame that only renews', () => {
     const named = { incarnation: busy.incarnation, lastSeenTimeMs: 1_000 };
     await world.keepAlive(id, busy.drainRevision!, { takenUp: [named] });
     const later = world.draining('later');
-    service.readyToBegin(later);
+    world.mayProceed(later);
     await world.clock.advance(TTL_MS / 2);
     const lease = await world.keepAlive(id, 0, { renewOnly: true });
     expect(lease).toMatchObject({
@@ -402,7 +402,7 @@ describe('a frame that only renews', () => {
       awaitedRevision: later.drainRevision,
     });
     expect(service.list()).toMatchObject([{ drainedRevision: busy.drainRevision, takenUpStreams: 1 }]);
-    expect([service.readyToBegin(busy), service.readyToBegin(later)]).toEqual([false, false]);
+    expect([world.mayProceed(busy), world.mayProceed(later)]).toEqual([false, false]);
     await world.clock.advance(TTL_MS * 0.75);
     expect(world.stateOf(id)).toBe('OPEN');
   });
@@ -415,7 +415,7 @@ describe('a frame that only renews', () => {
     await world.lead();
     await world.keepAlive(id, dead.drainRevision!, { renewOnly: true });
     expect(world.service.list()).toMatchObject([{ drainedRevision: undefined }]);
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.keepAlive(id, dead.drainRevision!);
     expect(world.freed).toEqual(['app']);
   });
@@ -423,15 +423,15 @@ describe('a frame that only renews', () => {
 
 describe('a session that covers earlier drains', () => {
   it('holds up what drained before it opened, under a new leader too, until it says otherwise', async () => {
-    const { service } = await start();
+    await start();
     const dead = world.draining('app');
-    expect(service.readyToBegin(dead)).toBe(true);
+    expect(world.mayProceed(dead)).toBe(true);
     const id = world.open({ coversEarlier: true });
-    expect(service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.lead();
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     expect(await world.keepAlive(id, 0)).toMatchObject({ drainedRevision: 0 });
-    expect(world.service.readyToBegin(dead)).toBe(false);
+    expect(world.mayProceed(dead)).toBe(false);
     await world.keepAlive(id, dead.drainRevision!);
     expect(world.freed).toEqual(['app']);
   });
@@ -442,7 +442,7 @@ describe('the list', () => {
     await start();
     const ids = [world.open({}, 'b'), world.open({}, 'a'), world.open({}, 'b')];
     const dead = world.draining('app');
-    world.service.readyToBegin(dead);
+    world.mayProceed(dead);
     await world.clock.advance(10_000);
     await world.keepAlive(ids[1] ?? 0, dead.drainRevision!);
     world.apply(closeSession(ids[2] ?? 0, false));
@@ -479,5 +479,5 @@ it("P10: a writer's session from before a recovery is never renewed, and purges 
   const dead = world.draining('app');
   for (const id of others) expect(await world.reasonOf(id, dead.drainRevision!)).toBe('ok');
   expect(await world.reasonOf(writer, dead.drainRevision!)).toBe('SESSION_EXPIRED');
-  expect(world.service.readyToBegin(dead)).toBe(false);
+  expect(world.mayProceed(dead)).toBe(false);
 });

@@ -3,6 +3,7 @@ import { readSession, readStreamByIncarnation } from '../../../../src/catalog/qu
 import type { Command, StreamRecord } from '../../../../src/catalog/types.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { SessionService } from '../../../../src/node/leader/session-service.js';
+import { watchParseable } from '../../../../src/node/parseable/parseable-watch.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -48,12 +49,27 @@ export class World {
     return this.catalog.index;
   }
 
-  /** A stream that is deleted at once, and drains. */
-  draining(name: string): StreamRecord {
+  /** A stream whose purge is due. */
+  deleted(name: string): StreamRecord {
     this.apply(create(name));
     const incarnation = this.catalog.index;
     this.apply(markDeleted(name));
+    return this.#stream(incarnation);
+  }
+
+  /** A stream that is deleted at once, and drains. */
+  draining(name: string): StreamRecord {
+    const { incarnation } = this.deleted(name);
     this.apply({ kind: 'beginDrain', incarnation });
+    return this.#stream(incarnation);
+  }
+
+  /** Asks as the purger does. */
+  mayProceed(stream: StreamRecord): boolean {
+    return !this.service.noteWait(stream);
+  }
+
+  #stream(incarnation: number): StreamRecord {
     const stream = readStreamByIncarnation(this.catalog.store, incarnation);
     if (stream === undefined) throw new Error('no stream');
     return stream;
@@ -92,6 +108,7 @@ export class World {
         await Promise.resolve();
         if (this.confirmFails !== undefined) throw this.confirmFails;
       },
+      watchNodes: watchParseable(),
       freed: (streams) => this.freed.push(...streams.map((stream) => stream?.name ?? '(any)')),
       signal: tenure.signal,
     });

@@ -18,7 +18,9 @@ afterEach(() => world.depose());
 const open = (nodeKind: NodeKind | undefined, nodeId = NODE, fields: Partial<OpenSession> = {}) =>
   world.open({ coversEarlier: true, nodeKind, ...fields }, nodeId);
 const release = (sessionId: number, fields = {}) =>
-  world.apply(world.service.endingOf({ kind: 'closeSession', sessionId, settled: false, ...fields }));
+  world.apply(
+    world.service.releases.endingOf({ kind: 'closeSession', sessionId, settled: false, ...fields }),
+  );
 
 describe('a session of the helper', () => {
   it.each(['INGEST', 'QUERY', 'STANDALONE', undefined] as const)(
@@ -36,7 +38,7 @@ describe('a session of the helper', () => {
     await world.keepAlive(older, 0);
     await world.keepAlive(newer, 0);
     expect([older, client, other].map((id) => world.stateOf(id))).toEqual(['gone', 'OPEN', 'OPEN']);
-    expect(world.service.releasedNodeIds()).toEqual([]);
+    expect(world.service.releases.releasedNodeIds()).toEqual([]);
   });
 
   it('replaces a newer one only when nobody has reported for it', async () => {
@@ -53,7 +55,7 @@ describe('a session of the helper', () => {
     await world.clock.advance(15_000);
     await world.keepAlive(held, 0);
     release(held);
-    expect(world.service.releasedNodeIds()).toEqual([NODE]);
+    expect(world.service.releases.releasedNodeIds()).toEqual([NODE]);
   });
 
   it('and another one never close each other', async () => {
@@ -79,11 +81,11 @@ describe('a release', () => {
     const web = world.draining('web');
     release(open('INGEST', NODE, { ttlMs: 3_600_000 }));
     await world.clock.advance(DEADLINE_MS - 1_000);
-    expect(world.service.readyToBegin(web)).toBe(false);
+    expect(world.mayProceed(web)).toBe(false);
     await world.clock.advance(10_000);
-    expect([world.service.readyToBegin(web), world.service.releasedNodeIds()]).toEqual([true, [NODE]]);
+    expect([world.mayProceed(web), world.service.releases.releasedNodeIds()]).toEqual([true, [NODE]]);
     open('INGEST');
-    expect(world.service.releasedNodeIds()).toEqual([]);
+    expect(world.service.releases.releasedNodeIds()).toEqual([]);
   });
 
   it.each([
@@ -119,11 +121,12 @@ describe('an emptied stream', () => {
 
   it.each(['forgotten', 'occupied'])('waits for every node, also when the first says %s', async (answer) => {
     const [ingest, query, web] = [open('INGEST'), open('QUERY', 'http://query'), emptied()];
+    expect(world.mayProceed(web)).toBe(false);
     await world.keepAlive(ingest, 0, { [answer]: [web.revision] });
-    expect([world.service.nodesVerdict(web), world.freed]).toEqual(['awaited', []]);
+    expect([world.service.nodes.verdict(web), world.freed]).toEqual(['awaited', []]);
     expect(world.service.waitingFor(web).nodeIds).toEqual(['http://query']);
     await world.keepAlive(query, 0, { forgotten: [web.revision] });
-    expect([world.service.nodesVerdict(web), world.freed]).toEqual([answer, ['web']]);
+    expect([world.service.nodes.verdict(web), world.freed]).toEqual([answer, ['web']]);
   });
 
   it.each<[string, (id: number, web: StreamRecord) => unknown]>([
@@ -135,7 +138,7 @@ describe('an emptied stream', () => {
     const [id, web] = [open('QUERY'), emptied()];
     await world.keepAlive(id, 0, { forgotten: [web.revision] });
     await change(id, web);
-    expect(world.service.nodesVerdict(readStreamByIncarnation(world.catalog.store, web.incarnation)!)).toBe(
+    expect(world.service.nodes.verdict(readStreamByIncarnation(world.catalog.store, web.incarnation)!)).toBe(
       'awaited',
     );
   });
@@ -144,6 +147,6 @@ describe('an emptied stream', () => {
     for (const kind of ['STANDALONE', 'GATEWAY', undefined] as const) open(kind);
     open('INGEST', NODE, { by: 'team', scope: { namePrefixes: ['api'] } });
     release(open('QUERY'));
-    expect(world.service.nodesVerdict(emptied())).toBe('forgotten');
+    expect(world.service.nodes.verdict(emptied())).toBe('forgotten');
   });
 });

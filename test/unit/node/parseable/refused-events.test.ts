@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
-import { refusalAlarms } from '../../../../src/node/parseable/session-alarms.js';
 import { RecentRefusals } from '../../../../src/parseable/gateway/recent-refusals.js';
 import { HOUR_MS } from '../../../../src/shared/time-units.js';
 import { create, markDeleted, undelete } from '../../catalog/support/memory-catalog.js';
@@ -25,7 +24,7 @@ beforeEach(async () => {
 afterEach(() => world.depose());
 
 const streamOf = (incarnation: number) => readStreamByIncarnation(world.catalog.store, incarnation);
-const alarm = () => refusalAlarms(world.service.refusedEvents(), streamOf, world.clock.wallMs())[0]?.message;
+const alarm = () => world.service.nodes.alarms()[0]?.message;
 
 async function refuseAfter(ms: number, fields: Partial<SessionReport> = {}): Promise<void> {
   await world.clock.advance(ms);

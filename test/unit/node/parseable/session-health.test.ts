@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
-import { sessionAlarms } from '../../../../src/node/parseable/session-alarms.js';
 import type { SessionReport } from '../../../../src/node/api/session-api.js';
+import { IDLE_PURGES, type StalledWork } from '../../../../src/purge/purge-status.js';
 import { RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
 import { World } from '../leader/session-world.js';
 
@@ -16,9 +16,10 @@ afterEach(() => world.depose());
 
 describe('objections', () => {
   it('last until the helper has reported to this leader that it has none', async () => {
-    const stream = world.draining('web');
+    const stream = world.deleted('web');
     const id = world.open({ coversEarlier: true }, NODE);
     expect(world.service.objectionTo(stream)).toContain(`waits for a report of the helper about ${NODE}`);
+    expect(world.mayProceed(stream)).toBe(false);
     await world.keepAlive(id, 0, { renewOnly: true, objection: 'another store' });
     expect([world.service.objectionTo(stream), world.freed]).toEqual(['another store', []]);
     await world.keepAlive(id, 0);
@@ -28,12 +29,13 @@ describe('objections', () => {
   });
 
   it('begin again when the helper has been silent for 30 s', async () => {
-    const stream = world.draining('web');
+    const stream = world.deleted('web');
     const id = world.open({ coversEarlier: true }, NODE);
     await world.keepAlive(id, 0);
     await world.clock.advance(29_000);
     expect(world.service.objectionTo(stream)).toBeUndefined();
     await world.clock.advance(1_000);
+    expect(world.mayProceed(stream)).toBe(false);
     expect(world.service.objectionTo(stream)).toContain('waits for a report');
     await world.keepAlive(id, 0);
     expect([world.service.objectionTo(stream), world.freed]).toEqual([undefined, ['(any)']]);
@@ -50,9 +52,10 @@ describe('objections', () => {
   });
 
   it('end with the session', async () => {
-    const stream = world.draining('web');
+    const stream = world.deleted('web');
     const sessionId = world.open({ coversEarlier: true }, NODE);
     await world.keepAlive(sessionId, 0, { objection: 'another store' });
+    expect(world.mayProceed(stream)).toBe(false);
     expect(world.service.objectionTo(stream)).toBe('another store');
     world.apply({ kind: 'closeSession', sessionId, settled: false });
     expect([world.service.objectionTo(stream), world.freed]).toEqual([undefined, ['(any)']]);
@@ -69,8 +72,11 @@ describe('objections', () => {
 
 describe('alarms', () => {
   const HELPER = { coversEarlier: true, ttlMs: 120_000, uploadDeadlineMs: 1_000 };
-  const alarms = () =>
-    sessionAlarms(world.service.troubles()).map(({ kind, message }) => `${kind}: ${message}`);
+  const alarms = (stalled: StalledWork[] = []) =>
+    [
+      ...world.service.nodes.alarms(),
+      ...world.service.overdueAlarms({ ...IDLE_PURGES, stopKind: undefined, stalled }),
+    ].map(({ kind, message }) => `${kind}: ${message}`);
 
   async function reportFor(ms: number, id: number, revision = 0, fields: Partial<SessionReport> = {}) {
     for (let passedMs = 0; passedMs < ms; passedMs += 10_000) {
@@ -131,19 +137,22 @@ describe('alarms', () => {
     expect(alarms()).toEqual([]);
   });
 
-  it('blame a gateway only for its silence after a restore', async () => {
-    world.apply(RAISE_LEVEL);
-    const id = world.open({ nodeKind: 'GATEWAY' });
-    await world.keepAlive(id, id);
-    const outdated = markOutdated('a backup is newer');
-    world.apply(outdated);
-    await world.clock.advance(120_000);
-    expect(alarms()).toEqual([]);
-    world.apply({ ...outdated, paused: false, isOutdated: undefined, reason: undefined });
-    expect(alarms()).toEqual([]);
-    await world.clock.advance(31_000);
-    expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
-  });
+  it.each([true, false])(
+    'blame a gateway only for its silence after a restore (status read: %s)',
+    async (isRead) => {
+      world.apply(RAISE_LEVEL);
+      const id = world.open({ nodeKind: 'GATEWAY' });
+      await world.keepAlive(id, id);
+      const outdated = markOutdated('a backup is newer');
+      world.apply(outdated);
+      await world.clock.advance(120_000);
+      expect(isRead ? alarms() : []).toEqual([]);
+      world.apply({ ...outdated, paused: false, isOutdated: undefined, reason: undefined });
+      expect(alarms()).toEqual([]);
+      await world.clock.advance(31_000);
+      expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
+    },
+  );
 
   it('show a gateway that reaches no ingest node, until it reaches one', async () => {
     const id = world.open({ nodeKind: 'GATEWAY' }, 'front');
@@ -163,7 +172,7 @@ describe('alarms', () => {
     await world.clock.advance(120_000);
     await world.lead();
     expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE: .* 'sexton parseable release gateway'/)]);
-    await world.service.releaseGateways();
+    await world.service.releases.releaseGateways();
     await world.lead();
     await world.clock.advance(31_000);
     expect(alarms()).toEqual([]);
@@ -171,11 +180,36 @@ describe('alarms', () => {
 
   it('explain an objection that has no alarm of its own after a minute', async () => {
     const id = world.open(HELPER, NODE);
-    world.service.objectionTo(world.draining('web'));
+    world.mayProceed(world.deleted('web'));
     await reportFor(50_000, id, 0, { objection: 'an upgrade' });
     expect(alarms()).toEqual([]);
     await reportFor(20_000, id, 0, { objection: 'an upgrade' });
     expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: an upgrade`]);
+  });
+
+  it('do not time a wait that only the status has asked about', async () => {
+    const id = world.open(HELPER, NODE);
+    expect(world.service.objectionTo(world.deleted('web'))).toBeDefined();
+    await reportFor(70_000, id, 0, { objection: 'an upgrade' });
+    expect(alarms()).toEqual([]);
+  });
+
+  it('name a wait once, and by its node as soon as that is late', async () => {
+    const id = world.open(HELPER, NODE);
+    const stream = world.draining('web');
+    const stalled = [{ stream, idleMs: 3_600_000, waitsForNodes: true, lastError: undefined }];
+    world.mayProceed(stream);
+    expect([world.service.hasAlarm(), ...alarms(stalled)]).toEqual([
+      false,
+      expect.stringContaining('no progress for 60 min'),
+    ]);
+    await reportFor(70_000, id);
+    expect([world.service.hasAlarm(), ...alarms()]).toEqual([
+      true,
+      expect.stringContaining(`1 min for ${NODE}`),
+    ]);
+    expect(alarms(stalled)).toEqual(alarms());
+    expect(world.service.overdueAlarms({ ...IDLE_PURGES, stopKind: 'paused', stalled })).toEqual([]);
   });
 
   it('show that the last gateway is gone, however it has ended', async () => {
@@ -196,7 +230,7 @@ describe('alarms', () => {
     const named = { incarnation: web.incarnation, lastSeenTimeMs: 0, isUndrained: true };
     const failing = { takenUp: [{ ...named, problem: 'answered 500' }] };
     await world.keepAlive(id, revision, failing);
-    expect([discarding, api].map((stream) => world.service.readyToBegin(stream))).toEqual([false, true]);
+    expect([discarding, api].map((stream) => world.mayProceed(stream))).toEqual([false, true]);
     expect(world.service.waitingFor(web)).toMatchObject({ count: 1, nodeIds: [NODE], takenUp: [] });
     await reportFor(60_000, id, revision, failing);
     expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], 0]);
@@ -210,7 +244,7 @@ describe('alarms', () => {
 
   it('explain the wait for a crashed gateway, before and after its session expires', async () => {
     world.open({ ttlMs: 120_000, uploadDeadlineMs: 300_000 }, 'gateway a');
-    expect(world.service.readyToBegin(world.draining('web'))).toBe(false);
+    expect(world.mayProceed(world.draining('web'))).toBe(false);
     const overdue = () => alarms().filter((alarm) => alarm.startsWith('PURGE_OVERDUE'));
     await world.clock.advance(59_000);
     expect(overdue()).toEqual([]);
@@ -225,7 +259,7 @@ describe('alarms', () => {
   it('are silent about the upload deadline after a release', async () => {
     const sessionId = world.open({ ...HELPER, ttlMs: 5_000, uploadDeadlineMs: 300_000 }, NODE);
     world.apply({ kind: 'closeSession', sessionId, settled: false });
-    expect(world.service.readyToBegin(world.draining('web'))).toBe(false);
+    expect(world.mayProceed(world.draining('web'))).toBe(false);
     await world.clock.advance(120_000);
     expect(alarms()).toEqual([]);
   });

@@ -1,0 +1,145 @@
+/**
+ * Answers which sessions a purge waits for, and since when. The stream's record decides what the sessions must give:
+ *
+ *   DELETED    consent       no session objects to the drain (P14)
+ *   DRAINING   drain         every session has drained the stream, or has ended (P3)
+ *   emptied    confirmation  every node has answered that it has forgotten the stream, or cannot (P15)
+ *
+ * Only the purger starts a wait, with `note`. Reading the status changes nothing.
+ */
+import type { Incarnation, Revision, SessionId, StreamRecord } from '../../catalog/types.js';
+import type { Clock } from '../../shared/clock.js';
+import type { WaitingSessions } from '../api/session-api.js';
+import type { NodeAnswers } from './node-watch.js';
+import { type AwaitedSession, NODE_IDS_MAX, type SessionBarrier } from './session-barrier.js';
+
+/** In the order in which the alarm names them. */
+const NEEDS = ['drain', 'confirmation', 'consent'] as const;
+type Need = (typeof NEEDS)[number];
+
+/** Limits on the waits that are timed. Further purges wait too, and the purger's regular poll checks them again. */
+const TIMED_MAX: Readonly<Record<Need, number>> = { drain: 10_000, confirmation: 10_000, consent: 100 };
+/** Limit on the waits of each kind that are examined for the status. */
+const EXAMINED_MAX = 100;
+
+export interface PurgeWait {
+  readonly stream: StreamRecord;
+  readonly need: Need;
+  readonly waitedMs: number;
+  readonly sessions: readonly AwaitedSession[];
+}
+
+/** Undefined: the purge needs nothing from sessions at this step. */
+export function needOf({ state, purge }: StreamRecord): Need | undefined {
+  if (state === 'DELETED') return 'consent';
+  if (purge.phase === 'DRAINING') return 'drain';
+  return purge.emptied === undefined ? undefined : 'confirmation';
+}
+
+/** The longest wait comes first. */
+type Waiting = Map<Incarnation, { readonly stream: StreamRecord; readonly sinceMs: number }>;
+
+export class PurgeWaits {
+  readonly #barrier: SessionBarrier;
+  readonly #nodes: NodeAnswers;
+  readonly #clock: Clock;
+  readonly #waiting: Readonly<Record<Need, Waiting>> = {
+    drain: new Map(),
+    confirmation: new Map(),
+    consent: new Map(),
+  };
+
+  constructor(barrier: SessionBarrier, nodes: NodeAnswers, clock: Clock) {
+    this.#barrier = barrier;
+    this.#nodes = nodes;
+    this.#clock = clock;
+  }
+
+  /** Starts, continues or ends the wait of a due purge. True: it has to wait. */
+  note(stream: StreamRecord): boolean {
+    const need = needOf(stream);
+    if (need === undefined) return false;
+    const waiting = this.#waiting[need];
+    const mustWait = !this.#request(need, stream);
+    if (!mustWait) waiting.delete(stream.incarnation);
+    else if (!waiting.has(stream.incarnation) && waiting.size < TIMED_MAX[need])
+      waiting.set(stream.incarnation, { stream, sinceMs: this.#clock.monotonicMs() });
+    return mustWait;
+  }
+
+  /** Ends the wait. If it has to begin again, the purger notes that. Undefined: all purges were paused or resumed. */
+  streamChanged(stream: StreamRecord | undefined): void {
+    if (stream === undefined) {
+      for (const need of NEEDS) this.#waiting[need].clear();
+      return;
+    }
+    this.#barrier.streamChanged(stream);
+    for (const need of NEEDS) this.#waiting[need].delete(stream.incarnation);
+  }
+
+  /** Ends the waits for drains that are complete, and returns their streams. */
+  takeDrained(): readonly Incarnation[] {
+    const drained = this.#barrier.takeFreed();
+    for (const incarnation of drained) this.#waiting.drain.delete(incarnation);
+    return drained;
+  }
+
+  /** The waiting streams that were emptied at one of these revisions, and that every node has confirmed. */
+  confirmedAmong(revisions: ReadonlySet<Revision>): readonly Incarnation[] {
+    return Array.from(this.#waiting.confirmation.values(), ({ stream }) => stream)
+      .filter(({ purge }) => purge.emptied !== undefined && revisions.has(purge.emptied.revision))
+      .filter((stream) => this.#nodes.unconfirmed(stream).length === 0)
+      .map(({ incarnation }) => incarnation);
+  }
+
+  get isConsentAwaited(): boolean {
+    return this.#waiting.consent.size > 0;
+  }
+
+  /** For each session, the number of purges that wait for its confirmation. */
+  awaitedConfirmations(): ReadonlyMap<SessionId, number> {
+    const counts = new Map<SessionId, number>();
+    for (const { stream } of this.#waiting.confirmation.values())
+      for (const { id } of this.#nodes.unconfirmed(stream)) counts.set(id, (counts.get(id) ?? 0) + 1);
+    return counts;
+  }
+
+  /** See `LeaderSessions.waitingFor`. */
+  waitingFor(stream: StreamRecord): WaitingSessions {
+    if (needOf(stream) !== 'confirmation') return this.#barrier.waitingFor(stream);
+    const missing = this.#nodes.unconfirmed(stream);
+    const nodeIds = [...new Set(missing.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
+    return { count: missing.length, nodeIds, silentNodeIds: [], takenUp: [] };
+  }
+
+  /** The longest waits of each kind. */
+  longest(): readonly PurgeWait[] {
+    const nowMs = this.#clock.monotonicMs();
+    return NEEDS.flatMap((need) =>
+      [...this.#waiting[need].values()].slice(0, EXAMINED_MAX).map(({ stream, sinceMs }) => ({
+        stream,
+        need,
+        waitedMs: nowMs - sinceMs,
+        sessions: this.#awaited(need, stream),
+      })),
+    );
+  }
+
+  /** True: the need is met. The barrier remembers a drain that is not, and the answers to keep-alives ask the sessions for it. */
+  #request(need: Need, stream: StreamRecord): boolean {
+    return need === 'drain' ? this.#barrier.readyToBegin(stream) : this.#awaited(need, stream).length === 0;
+  }
+
+  #awaited(need: Need, stream: StreamRecord): readonly AwaitedSession[] {
+    switch (need) {
+      case 'consent': {
+        const objection = this.#nodes.objectionTo(stream);
+        return objection === undefined ? [] : [objection];
+      }
+      case 'drain':
+        return this.#barrier.undrainedBy(stream);
+      case 'confirmation':
+        return this.#nodes.unconfirmed(stream);
+    }
+  }
+}

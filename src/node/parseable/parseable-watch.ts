@@ -1,0 +1,70 @@
+/** The `NodeWatch` for Parseable's nodes, their helper and the gateways. It is the only entrance to this folder. */
+import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { readAbsences } from '../../catalog/sessions/absences.js';
+import type { SessionId } from '../../catalog/types.js';
+import { SextonError } from '../../shared/errors.js';
+import type { NodeWatch, NodeWatchDeps, WatchNodes } from '../leader/node-watch.js';
+import { Confirmations } from './confirmations.js';
+import { HotTierAlarm } from './hot-tier-alarm.js';
+import { NodeRoster } from './node-roster.js';
+import { refusalAlarms, sessionAlarms } from './session-alarms.js';
+import { SessionHealth } from './session-health.js';
+
+/** Call it once for a member: the receipts that the alarm about hot tiers has read stay valid in later terms. */
+export function watchParseable(): WatchNodes {
+  const hotTier = new HotTierAlarm();
+  return (deps) => watchForOneTerm(deps, hotTier);
+}
+
+function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch {
+  const { clock, storage, logger, isAwaited } = deps;
+  const health = new SessionHealth();
+  const confirmations = new Confirmations();
+  const roster = new NodeRoster({ ...deps, health });
+  const nowMs = (): number => clock.monotonicMs();
+  const changeHealth = (id: SessionId, change: () => void): void => {
+    const objected = health.objects(id, nowMs());
+    change();
+    if (objected && !health.objects(id, nowMs())) deps.onObjectionEnded();
+  };
+  return {
+    releases: roster,
+    learn: (id, record) => {
+      changeHealth(id, () => health.learn(id, record, nowMs()));
+      confirmations.learn(id, record);
+    },
+    loaded: () => health.inherit(readAbsences(storage.catalog), nowMs()),
+    heard: (record, report) => {
+      changeHealth(record.id, () => health.heard(record, report, nowMs()));
+      const revisions = confirmations.heard(report);
+      if (revisions.length > 0) deps.onConfirmed(new Set(revisions));
+    },
+    replaceOthers: (record, { by }) => roster.replaceOthers(record, by),
+    tick: async () => {
+      if (readSummary(storage.catalog).pausedByRestore) health.excuseGateways(nowMs());
+      try {
+        await roster.recordAbsences();
+      } catch (error) {
+        if (!(error instanceof SextonError)) throw error;
+        logger.debug({ err: error }, 'the missing parts are not recorded yet; trying again');
+      }
+    },
+    objectionTo: (stream) => health.objectionTo(stream, nowMs()),
+    unconfirmed: (stream) => confirmations.missing(stream),
+    verdict: (stream) => confirmations.verdict(stream),
+    conditionOf: (session, stream) => health.conditionOf(session, stream, nowMs()),
+    alarms: () => [
+      ...refusalAlarms(
+        health.refusedEvents(nowMs()),
+        (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
+        clock.wallMs(),
+      ),
+      ...hotTier.alarms(storage.catalog, clock.wallMs()),
+      ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
+    ],
+    explainsWaits: () => {
+      const { unusableNodes, unreportedNodeIds } = health.troubles(nowMs(), isAwaited);
+      return unusableNodes.length + unreportedNodeIds.length > 0;
+    },
+  };
+}
