@@ -74,12 +74,19 @@ export class NodeProblem extends Error {
   readonly fault: NodeFault;
   /** It may end without a change of any setting. */
   readonly isTemporary: boolean;
+  /** The message without `flagAdvice`, for a command that has other flags. */
+  readonly problem: string;
 
   constructor(
-    message: string,
-    options: ErrorOptions & { readonly fault?: NodeFault; readonly isTemporary?: boolean } = {},
+    problem: string,
+    options: ErrorOptions & {
+      readonly fault?: NodeFault;
+      readonly isTemporary?: boolean;
+      readonly flagAdvice?: string | undefined;
+    } = {},
   ) {
-    super(message, options);
+    super(options.flagAdvice === undefined ? problem : `${problem}; ${options.flagAdvice}`, options);
+    this.problem = problem;
     this.fault = options.fault ?? 'AWAY';
     this.isTemporary = options.isTemporary ?? false;
   }
@@ -190,14 +197,14 @@ export class ParseableNode {
     const kind = KIND_OF_MODE.get(identity.mode);
     this.#reportedKind = kind;
     if (kind !== this.kind) {
-      const advice =
+      const flagAdvice =
         kind === undefined
-          ? ''
-          : `; name it in --${kind}-node, or in --${kind === 'standalone' ? 'node' : kind} of 'sexton parseable run'`;
+          ? undefined
+          : `name it in --${kind}-node, or in --${kind === 'standalone' ? 'node' : kind} of 'sexton parseable run'`;
       const mode = excerpt(identity.mode);
-      throw new NodeProblem(
-        `is not a node of the kind '${this.kind}': it says that its mode is ${mode}${advice}`,
-      );
+      throw new NodeProblem(`is not a node of the kind '${this.kind}': it says that its mode is ${mode}`, {
+        flagAdvice,
+      });
     }
     const { deploymentId } = this.#settings;
     if (deploymentId !== undefined && identity.deploymentId !== deploymentId) {

@@ -103,8 +103,7 @@ async function awaitNode(
       return (await node.identify(signal)).deploymentId;
     } catch (error) {
       if (!(error instanceof NodeProblem)) throw error;
-      // The advice in the message is about the helper's flags.
-      const problem = error.message.replace(/; name it in .*/, '');
+      const { problem } = error;
       const flag = node.kind === 'query' ? '--query' : '--node';
       const advice = certificateAdvice(error.cause, node.url, flag);
       if (advice !== undefined) throw invalidArgument(node.url, `${problem}. ${advice}`);
