@@ -32,7 +32,7 @@ export interface NodeWatch extends NodeAnswers {
   tick(): Promise<void>;
 }
 
-/** Queries. No answer depends on what was asked before. */
+/** Queries. They start no timer, and affect no purge. */
 export interface NodeAnswers {
   /** P14: why a DELETED stream may not begin to drain. */
   objectionTo(stream: StreamRecord): Objection | undefined;

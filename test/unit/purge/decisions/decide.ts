@@ -192,6 +192,5 @@ function environmentOf(listing: Listing, bucket: MemoryObjectStore, cluster: Fak
     sweepAfterMs: [DAY_MS],
     recreatedPolicy: 'alarm',
     recreated: new RecreatedStreams(clock),
-    readyToBegin: () => true,
   };
 }
