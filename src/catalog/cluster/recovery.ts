@@ -39,7 +39,8 @@ const PAUSE_REASON = "the catalog may have lost an undelete or a hold; see 'sext
 
 export const NOT_RESUMED: Refusal = {
   reason: 'PURGE_PENDING',
-  message: "a recovery can be finished only after 'sexton purge resume --all' has admitted the writers",
+  message:
+    "a recovery can be finished only after 'sexton purge resume --all' has admitted the writers. If you have run that, they were stopped again, and 'sexton status' says why",
   metadata: {},
 };
 

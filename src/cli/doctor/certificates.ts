@@ -55,7 +55,12 @@ export async function lookAtCertificate(endpoint: string, ca: Buffer | undefined
     socket.setTimeout(CONNECT_MS_MAX, () =>
       end({ kind: 'unreachable', problem: nameLookups.delayOf(host) ?? 'no answer in time' }),
     );
-    socket.on('error', (cause) => end({ kind, problem: errorText(cause) }));
+    socket.on('error', (cause: NodeJS.ErrnoException) =>
+      end({
+        kind,
+        problem: cause.code === 'ERR_SSL_WRONG_VERSION_NUMBER' ? 'it answers without TLS' : errorText(cause),
+      }),
+    );
     socket.on('secureConnect', () => {
       const certificate = socket.getPeerCertificate(true);
       end({

@@ -32,10 +32,12 @@ export function whileChecking(view: LeaderView, backupNote: string | undefined):
     (backupNote === undefined
       ? ''
       : `; ${backupNote}. If this lasts, repair that place, or restart the members with another --backup-to`);
+  const { purgesPaused, pausedByRestore } = view.summary;
+  const pause = purgesPaused && !pausedByRestore ? 'all purges are paused, and ' : '';
   const alarm = {
     kind,
     memberId: undefined,
-    message: `nothing is purged: ${notReadyReason}`,
+    message: `nothing is purged: ${pause}${notReadyReason}`,
     raisedMs: undefined,
   } as const;
   return {
