@@ -1,4 +1,5 @@
 /** Opens the place of scheduled backups for `serve`, and connects their schedule with a node that leads. */
+import { isAbsolute } from 'node:path';
 import { markOutdated, recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import type { CatalogReader, CatalogSummary, Command } from '../catalog/types.js';
 import type { AlarmView } from '../node/api/alarm.js';
@@ -15,6 +16,7 @@ import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
 import { type BackupPlace, openBackupPlace } from './backup-place.js';
 import { type BackupDoubt, compareWithBackups, notCompared } from './better-backup.js';
+import { knownDirectory } from './known-directory.js';
 import { NewerBackups } from './newer-backups.js';
 import { type BackupMetrics, type BackupScheduleDeps, RecentBackups, runBackupSchedule } from './schedule.js';
 
@@ -81,6 +83,7 @@ function depsOf(
 export interface ScheduledBackupSettings {
   /** A directory or `s3://BUCKET/PREFIX`. */
   readonly location: string;
+  readonly dataDirectory: string;
   readonly everyMs: number;
   readonly keepCount: number;
 }
@@ -124,8 +127,10 @@ export async function openScheduledBackups(
   settings: ScheduledBackupSettings,
   env: Environment,
 ): Promise<ScheduledBackups> {
+  const place = await openBackupPlace(settings.location, env, '--backup-to');
+  const isDirectory = isAbsolute(place.description);
   return scheduledBackups(
-    await openBackupPlace(settings.location, env, '--backup-to'),
+    isDirectory ? knownDirectory(place, settings.dataDirectory) : place,
     settings,
     systemRandom,
   );
@@ -133,7 +138,7 @@ export async function openScheduledBackups(
 
 export function scheduledBackups(
   place: BackupPlace,
-  { everyMs, keepCount }: Omit<ScheduledBackupSettings, 'location'>,
+  { everyMs, keepCount }: Pick<ScheduledBackupSettings, 'everyMs' | 'keepCount'>,
   random: Random,
 ): ScheduledBackups {
   let term: Term | undefined;
@@ -212,7 +217,7 @@ async function checkUntil(isEnough: () => boolean, place: BackupPlace, term: Ter
     // The schedule repeats the check too, and ends the process if the error calls for that.
     const cause = await withTimeLimit({ clock, limitMs: CHECK_MS_MAX, error, signal }, () =>
       newer.check(signal),
-    ).then(() => newer.doubt, errorText);
+    ).then(() => undefined, errorText);
     if (signal.aborted) return;
     if (cause !== undefined && term.failedCheck === undefined)
       logger.warn({ cause }, 'could not check yet whether a backup is newer than the catalog');

@@ -65,16 +65,21 @@ export class NewerBackups {
     this.#deps = deps;
   }
 
-  /** Must succeed before this leader saves a backup. Each call tries again to read the backups that could not be read before. */
+  /**
+   * Must succeed before this leader saves a backup, because the next leader trusts the latest one. Each call tries again to read the
+   * backups that could not be read before.
+   */
   check(signal: AbortSignal): Promise<void> {
     this.#running ??= this.#check(signal).finally(() => (this.#running = undefined));
     return this.#running;
   }
 
-  /** After a check: why it proves nothing. Only the latest backup counts, because older ones may have been archived. */
-  get doubt(): string | undefined {
+  /** Why the check has proved nothing. Only the latest backup counts, because older ones may have been archived. */
+  get #doubt(): string | undefined {
     const name = this.#earlierNames.at(-1);
-    return name !== undefined && this.#suspects?.has(name) === true ? this.#unreadable.get(name) : undefined;
+    if (name === undefined || this.#suspects?.has(name) !== true) return undefined;
+    const cause = this.#unreadable.get(name);
+    return cause && `${name} cannot be read: ${cause}`;
   }
 
   /** Whether a backup must be neither removed nor replaced. `names`: a listing of the place. */
@@ -107,7 +112,8 @@ export class NewerBackups {
       await place.save(name + KEEP_SUFFIX, Readable.from([Buffer.from(KEEP_TEXT)]), signal);
       suspects.delete(name);
     }
-    if (this.doubt !== undefined) await this.#forgetRemoved(suspects);
+    if (this.#doubt !== undefined) await this.#forgetRemoved(suspects);
+    if (this.#doubt !== undefined) throw new Error(this.#doubt);
   }
 
   /** The previous leader or a person may remove a backup after it was listed. The next leader would not wait for it either. */

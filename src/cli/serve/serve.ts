@@ -48,7 +48,7 @@ export const serveCommand = localCommand({
     const settings = serveSettings(flags);
     // Loaded here, so that client commands load neither the database nor the object store SDK.
     const { runServe } = await import('../../server/serve.js');
-    const backups = await scheduledBackups(flags, io.env);
+    const backups = await scheduledBackups(flags, settings.dataDirectory, io.env);
     const status = await runServe(settings, { stop: io.interrupt, env: io.env, backups });
     const next = nextForNode(status, settings.dataDirectory, flags.objectStore);
     if (next !== undefined) io.stderr(`Next: ${next}\n`);
@@ -59,9 +59,10 @@ export const serveCommand = localCommand({
 /** Returns undefined if `--backup-to` is not set. */
 async function scheduledBackups(
   { backupTo: location, backupEvery: everyMs, backupKeep: keepCount }: ServeFlags,
+  dataDirectory: string,
   env: CliIo['env'],
 ): Promise<ServeHooks['backups']> {
   if (location === undefined) return undefined;
   const { openScheduledBackups } = await import('../../backup/leader-backups.js');
-  return openScheduledBackups({ location, everyMs, keepCount }, env);
+  return openScheduledBackups({ location, dataDirectory, everyMs, keepCount }, env);
 }

@@ -45,6 +45,16 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
       replace: 'return true;',
     },
   ),
+  mutant(
+    'backup-saved-before-the-check',
+    'A rolled-back catalog hides an unreadable backup behind its own.',
+    300,
+    {
+      file: 'src/backup/schedule.ts',
+      find: 'await this.#deps.newer.check(signal);',
+      replace: 'await this.#deps.newer.check(signal).catch(() => undefined);',
+    },
+  ),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {
     file: 'src/node/status/cluster-calls.ts',
     find: 'this.#deps.isCatalogChecked?.() === false &&',

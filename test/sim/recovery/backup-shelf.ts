@@ -6,6 +6,7 @@ import { failure } from '../object-store-wire.js';
 
 export class BackupShelf {
   isDown = false;
+  readonly unreadable = new Set<string>();
   readonly #latencyMs: number;
   #files = new Map<string, Buffer>();
 
@@ -31,6 +32,7 @@ export class BackupShelf {
       if (this.isDown) throw failure('TRANSIENT', 'ServiceUnavailable', 'the place is down');
       return this.#files;
     };
+    const { unreadable } = this;
     return {
       description: 'simulated backups',
       list: async () => [...(await reach()).keys()],
@@ -41,6 +43,7 @@ export class BackupShelf {
       read: async function* (name) {
         const bytes = (await reach()).get(name);
         if (bytes === undefined) throw failure('INVALID', 'NoSuchKey', `${name} does not exist`);
+        if (unreadable.has(name)) throw failure('TRANSIENT', 'InternalError', `${name} cannot be read`);
         yield bytes;
       },
       remove: async ({ scope: name }) => void (await reach()).delete(name),

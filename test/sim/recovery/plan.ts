@@ -24,6 +24,8 @@ export interface RecoveryPlan {
   readonly overtakesBackups: boolean;
   /** After a rollback, the place of the backups is down for a while. */
   readonly hidesBackups: boolean;
+  /** That outage refuses only to read the backups from before it. */
+  readonly refusesOnlyReads: boolean;
 }
 
 /** Share of the seeds that are recovery worlds. */
@@ -59,5 +61,6 @@ export function recoveryPlanOf(seed: number): RecoveryPlan {
     backupLatencyMs: random.pick([5, 200, 600]),
     overtakesBackups: random.chance(0.25),
     hidesBackups: random.chance(0.2),
+    refusesOnlyReads: random.chance(0.5),
   };
 }

@@ -122,21 +122,34 @@ export class RecoveryWorld {
     await stage.wait(isQuick ? OUTAGE_MS_MIN : GRACE_MS);
     this.#oracle.outdated();
     stage.bucket.faults.lockedPrefixes.clear();
-    this.#shelf.isDown = cause === 'rollback' && this.#plan.hidesBackups;
+    const hidesBackups = cause === 'rollback' && this.#plan.hidesBackups;
+    if (hidesBackups) this.#breakShelf();
     await goBack();
     this.#oracle.evidenceShown();
     for (const { name, wish } of streams) if (wish === 'live' && name !== NAME) this.#writers.hand(name);
     this.#writers.start();
     this.#site?.helper.start();
     if (cause === 'rollback' && this.#plan.overtakesBackups) await this.#incidents.overtakeBackups();
-    if (this.#shelf.isDown) await this.#repairShelf();
+    if (hidesBackups) await this.#repairShelf();
     await this.#disturb();
     await this.#operator.noticeAlarm();
     for (const { state } of (await this.#owners.records()).values()) this.#count(`inherited ${state}`);
   }
 
+  #breakShelf(): void {
+    const shelf = this.#shelf;
+    if (this.#plan.refusesOnlyReads) for (const name of shelf.backups.keys()) shelf.unreadable.add(name);
+    else shelf.isDown = true;
+  }
+
   async #repairShelf(): Promise<void> {
     await this.#stage.wait(SHELF_DOWN_MS);
+    // The next leader must not trust a backup that was saved meanwhile.
+    if (this.#plan.refusesOnlyReads) {
+      await this.#stage.restartLeader();
+      await this.#stage.wait(LINGER_MS);
+    }
+    this.#shelf.unreadable.clear();
     this.#shelf.isDown = false;
   }
 

@@ -377,7 +377,8 @@ describe('a backup that is newer than the catalog', () => {
     expect(names).toEqual([OLD]);
   });
 
-  it('stays while it cannot be read, does not stop new backups, and is found later', async () => {
+  it('stays while it cannot be read, and is found later; only the latest one stops new backups', async () => {
+    names.push('logs-20210101T000000Z.backup');
     others.set(OLD, new Error('slow down'));
     lead(runBackupSchedule, checkAt(1));
     await hours(5);
@@ -396,10 +397,21 @@ describe('a backup that is newer than the catalog', () => {
     const doubts = [];
     for (const left of [names, [OLD], []]) {
       names = left;
-      await check.check(leading.signal);
-      doubts.push(check.doubt);
+      doubts.push(await check.check(leading.signal).catch(({ message }) => message));
     }
-    expect(doubts).toEqual(['no such file', 'archived', undefined]);
+    expect(doubts).toEqual([
+      `${latest} cannot be read: no such file`,
+      `${OLD} cannot be read: archived`,
+      undefined,
+    ]);
+  });
+
+  it('is not hidden behind a new backup while it cannot be read', async () => {
+    others.set(OLD, new Error('access denied'));
+    lead(runBackupSchedule, checkAt(1));
+    await hours(2);
+    expect(names).toEqual([OLD]);
+    expect(failures).toBeGreaterThan(0);
   });
 
   it('is not replaced when the clock repeats its time', async () => {

@@ -158,7 +158,10 @@ it('a stream that cannot be listed does not hide the new events of the next one'
 
 it('backups are overdue while their place cannot be written', async () => {
   const location = join(nodes.directory, 'backups');
-  backups = await openScheduledBackups({ location, everyMs: HOUR_MS, keepCount: 2 }, {});
+  backups = await openScheduledBackups(
+    { location, dataDirectory: nodes.directory, everyMs: HOUR_MS, keepCount: 2 },
+    {},
+  );
   await writeFile(location, 'not a directory');
   const backupMetrics = { saved: () => undefined, failed: () => undefined };
   const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };

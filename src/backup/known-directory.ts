@@ -1,0 +1,47 @@
+/**
+ * A directory whose volume is not mounted looks like one that never had a backup. That is likely just when the backups matter: on a
+ * machine that was restored from a snapshot. A member therefore notes in its data directory where it has seen backups.
+ */
+import { resolve } from 'node:path';
+import { LocalDurableFiles } from '../storage/files/local-durable-files.js';
+import { isScheduledBackup } from './backup-names.js';
+import type { BackupPlace } from './backup-place.js';
+
+const NOTE_FILE = 'backups-seen';
+const NOTE_VERSION = 1;
+
+/** Like `place`, but listing it fails if all its backups have vanished while the member was stopped. */
+export function knownDirectory(place: BackupPlace, dataDirectory: string): BackupPlace {
+  const files = new LocalDurableFiles(dataDirectory);
+  const note = Buffer.from(`${NOTE_VERSION} ${place.description}\n`);
+  const isNoted = async (): Promise<boolean> => note.equals((await files.read(NOTE_FILE)) ?? Buffer.of());
+  let hasSeenBackups = false;
+
+  async function keepNote(): Promise<void> {
+    hasSeenBackups = true;
+    try {
+      if (!(await isNoted())) await files.replace(NOTE_FILE, note);
+    } catch (error) {
+      hasSeenBackups = false;
+      throw error;
+    }
+  }
+
+  return {
+    description: place.description,
+    async list() {
+      const names = await place.list();
+      if (hasSeenBackups) return names;
+      if (names.some(isScheduledBackup)) await keepNote();
+      else if ((await isNoted()) && !hasSeenBackups)
+        throw new Error(
+          `it had backups before the leader's process started, and has none now. Mount it; if they are lost, remove ${resolve(dataDirectory, NOTE_FILE)} on the leader`,
+        );
+      return names;
+    },
+    save: (name, content, signal) => place.save(name, content, signal),
+    read: (name, onSize) => place.read(name, onSize),
+    remove: (clearance) => place.remove(clearance),
+    close: () => place.close(),
+  };
+}

@@ -1,0 +1,48 @@
+/** A directory of backups that is not mounted does not count as an empty one. */
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { openBackupPlace } from '../../../src/backup/backup-place.js';
+import { knownDirectory } from '../../../src/backup/known-directory.js';
+
+const NAME = 'logs-20200101T000000Z.backup';
+let root: string;
+const start = async (folder = 'backups') =>
+  knownDirectory(await openBackupPlace(join(root, folder), {}, '--backup-to'), root);
+const unmount = () => renameSync(join(root, 'backups'), join(root, 'away'));
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'sexton-test-'));
+  mkdirSync(join(root, 'backups'));
+  writeFileSync(join(root, 'backups', NAME), '');
+  const place = await start();
+  await Promise.all([place.list(), place.list()]);
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+it('fails after a restart until the backups are back', async () => {
+  unmount();
+  const place = await start();
+  await expect(place.list()).rejects.toThrow('has none now');
+  mkdirSync(join(root, 'backups'));
+  await expect(place.list()).rejects.toThrow('has none now');
+  renameSync(join(root, 'away'), join(root, 'backups'));
+  expect(await place.list()).toEqual([NAME]);
+});
+
+it('accepts the loss when the file that the error names is removed', async () => {
+  unmount();
+  const place = await start();
+  await expect(place.list()).rejects.toThrow(`remove ${join(root, 'backups-seen')}`);
+  rmSync(join(root, 'backups-seen'));
+  expect(await place.list()).toEqual([]);
+});
+
+it('accepts another directory, and one that is emptied while the member runs', async () => {
+  expect(await (await start('other')).list()).toEqual([]);
+  const place = await start();
+  await place.list();
+  unmount();
+  expect(await place.list()).toEqual([]);
+});
