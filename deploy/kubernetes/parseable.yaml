@@ -1,8 +1,8 @@
 # The helper and the gateway for a Parseable that you run. Before you add this file to kustomization.yaml:
 #
 # - Create the Secret sexton-parseable (secret.example.yaml).
-# - Put the URLs of your nodes into both `args`. Name each ingest pod, and not a Service that balances between them: the helper
-#   must reach every one. For a Parseable that runs as one process, use --standalone-node=URL and --node=URL instead.
+# - Put the URLs of your nodes into both `args`. The helper finds each ingest pod by its P_INGESTOR_ENDPOINT, and must reach every
+#   one. For a Parseable that runs as one process, use --standalone-node=URL and --node=URL instead.
 #
 # Clients and the console then use the Service sexton-gateway. Let only these pods and Parseable's own reach its nodes: a delete
 # that reaches a node directly cannot be undone.
@@ -47,8 +47,7 @@ spec:
             - parseable
             - sync
             - --output=json
-            - --ingest-node=http://ingest-0.ingest.parseable.svc:8000,http://ingest-1.ingest.parseable.svc:8000
-            - --query-node=http://query.parseable.svc:8000
+            - --discover=http://query.parseable.svc:8000
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false

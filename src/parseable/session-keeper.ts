@@ -6,7 +6,7 @@
  *   helper at a time therefore works on a node.
  * - A helper stands by if its session was replaced, or if it could not do the work of a running one. It takes over when nobody renews
  *   the other session.
- * - A released node gets a new session only when it answers again, also after a restart of the helper.
+ * - A released node gets a new session only when it answers again, also after a restart of the helper; but see `outlastsRelease`.
  * - A session that was opened before the cluster could record the kind of its node is replaced when the cluster can.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -110,6 +110,8 @@ export interface RepresentedNode {
   isReady(): boolean;
   isDown(): boolean;
   hasAnsweredSince(sinceMs: number): boolean;
+  /** The session also stands for other nodes, so the release of this node cannot end the wait. */
+  outlastsRelease(): boolean;
   /** The session has replaced all others by this revision. */
   sessionBegan(revision: number): void;
   sessionEnded(): void;
@@ -290,6 +292,7 @@ export class SessionKeeper {
     let sinceMs = hasLostOne ? clock.monotonicMs() : -Infinity;
     for (;;) {
       const { openIds, isRenewed, isReleased } = await this.#retried(() => node.sessions(signal), signal);
+      const obeysRelease = openIds.length === 0 && (isReleased || wasClosed) && !node.outlastsRelease();
       if (hasLostOne && isRenewed) {
         this.#enter('STANDBY', 'another helper has taken over the node; this one stands by');
         await delay(clock, REPORT_EVERY_MS, signal);
@@ -304,7 +307,7 @@ export class SessionKeeper {
             'STANDBY',
             'this helper cannot work on the node yet, and leaves it to the previous one',
           );
-      } else if (openIds.length === 0 && (isReleased || wasClosed) && !node.hasAnsweredSince(sinceMs)) {
+      } else if (obeysRelease && !node.hasAnsweredSince(sinceMs)) {
         this.#enter('RELEASED', 'the node is released until it answers');
         await this.#until(() => node.hasAnsweredSince(sinceMs), signal);
       } else return;

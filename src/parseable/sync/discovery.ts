@@ -20,7 +20,10 @@ import { whileAnswering } from './while-answering.js';
 const AFTER_FAILURE_MS = 5_000;
 /** The list also fails for a moment whenever a node shuts down. */
 const ALARM_AFTER_MS = 30_000;
-const NO_QUERIER_LEFT = 'is released, and no other query node answers. Start one, and name it in --discover';
+const NO_QUERIER_ADVICE =
+  "Start that node ('sexton check' finds streams that prevent its start), or put another query node into --discover, " +
+  'or replace that flag by --ingest-node and --query-node for all nodes';
+const NO_QUERIER_LEFT = `is released, and no other query node answers. ${NO_QUERIER_ADVICE}`;
 /** Parseable's own call refuses to remove a node while anything answers at its address. */
 const REMOVE_ROW =
   "remove the file with that address from the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
@@ -75,6 +78,10 @@ export class Discovery {
   /** The helper depends on the list, and its first request has not ended. */
   get isStarting(): boolean {
     return this.#deps.addsNodes && !this.#hasListed && this.#doubt === undefined;
+  }
+
+  get hasListed(): boolean {
+    return this.#hasListed;
   }
 
   get hasTried(): boolean {
@@ -160,7 +167,7 @@ export class Discovery {
     } else if (areQueriersReleased()) this.#setProblem(node, NO_QUERIER_LEFT);
     // A query node that is away delays no drain. The confirmations wait for the next list.
     else if (this.#hasListed && isTemporary) this.#error = message;
-    else this.#setProblem(node, message);
+    else this.#setProblem(node, isTemporary ? `${message}. ${NO_QUERIER_ADVICE}` : message);
   }
 
   #setProblem({ url }: ParseableNode, problem: string | undefined): void {

@@ -305,7 +305,8 @@ export class ParseableSync {
         sessions: (signal) => sessions.list(url, signal),
         isKnown: () => worker.state !== 'UNKNOWN',
         isReady: () => this.#isReady(worker),
-        isDown: () => worker.state === 'DOWN' && !worker.usesOtherStore,
+        isDown: () => worker.state === 'DOWN' && !worker.usesOtherStore && !this.#standsForAll(member),
+        outlastsRelease: () => this.#standsForAll(member),
         hasAnsweredSince: (sinceMs) =>
           isSurplus ? member.listedMs > sinceMs : worker.hasAnsweredSince(sinceMs),
         sessionBegan: (revision) => worker.sessionBegan(revision),
@@ -316,6 +317,14 @@ export class ParseableSync {
     const member: Member = { worker, keeper, origin, stop: new AbortController(), listedMs };
     this.#members.set(url, member);
     this.#start?.(member);
+  }
+
+  /**
+   * Until the first list, the session of the URL in `--discover` stands for all the nodes that the helper cannot find. Without it,
+   * purges might wait for nobody. A release therefore does not last, and the node is not reported as away, which would advise one.
+   */
+  #standsForAll({ origin }: Member): boolean {
+    return origin === 'entry' && !this.#discovery.hasListed && this.#queryWorkers.length === 1;
   }
 
   #doubtAboutNodes({ kind }: ParseableNode): NodeProblems | undefined {
@@ -366,6 +375,8 @@ export class ParseableSync {
   #problemsOf(member: Member): NodeProblems {
     const own = member.worker.problems;
     const doubt = this.#doubtOf(member);
+    if (own.nodeFault === 'AWAY' && this.#standsForAll(member))
+      return { nodeProblem: own.nodeProblem, ...doubt };
     return {
       nodeFault: own.nodeFault,
       keepsNoData: member.worker.keepsNoData || undefined,

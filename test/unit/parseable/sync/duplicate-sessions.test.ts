@@ -77,6 +77,7 @@ async function startHelper(isKnown = () => true, isReady = () => true) {
       isReady,
       isDown: () => true,
       hasAnsweredSince: () => false,
+      outlastsRelease: () => false,
       sessionBegan: () => undefined,
       sessionEnded: () => undefined,
     },

@@ -224,6 +224,37 @@ describe('a helper that may not know all nodes', () => {
     expect(sessions.answer(second.url, revision)).toBe('forgotten');
   });
 
+  it.each(['before', 'after'])(
+    'keeps purges waiting until its first list, although the query node is released %s its start',
+    async (when) => {
+      const [query, ingest] = [await node('Distributed (Query)'), await node()];
+      query.clusterInfo = [row(ingest.url)];
+      await query.stop();
+      if (when === 'before') sessions.released.add(query.url);
+      const sync = run({ discover: query.url });
+      await clock.advance(10_000);
+      if (when === 'after') sessions.end(query.url);
+      await clock.advance(10_000);
+      expect(sync.status().nodes).toMatchObject([{ session: 'OPEN' }]);
+      // A fault would make the alarm advise a release.
+      expect(problemsOf(query)).toEqual(doubt(/ECONNREFUSED.*another query node into --discover/));
+      expect(sessions.holders.get(query.url)?.isNodeDown()).toBe(false);
+      await query.listen();
+      await clock.advance(MINUTE_MS);
+      expect([problemsOf(query), problemsOf(ingest)]).toEqual([{}, {}]);
+    },
+  );
+
+  it('confirms streams without its released query node once all nodes are named', async () => {
+    const [query, ingest] = [await node('Distributed (Query)'), await node()];
+    await query.stop();
+    sessions.released.add(query.url);
+    const revision = catalog.emptied('web');
+    run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
+    await clock.advance(2 * DEADLINE_MS);
+    expect([sessions.opened, sessions.answer(ingest.url, revision)]).toEqual([[ingest.url], 'forgotten']);
+  });
+
   it('says so when its only query node is released, whose own alarm ends then', async () => {
     const [query, ingest] = [await node('Distributed (Query)'), await node()];
     query.clusterInfo = [row(ingest.url)];
