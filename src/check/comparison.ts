@@ -152,7 +152,7 @@ export class Comparison {
   /** Reports what the stream has lost as a whole. Call it after {@link finish}. Throws ListingFailed. */
   async findLosses(isEmpty: boolean): Promise<void> {
     const inventory = this.#inventory;
-    if (this.hasSnapshots) await this.#schemas.findConflicts();
+    if (this.hasSnapshots) await this.#schemas.compare();
     // Without the policy, a loss cannot be distinguished from retention.
     if (this.#isAbandoned || (this.hasSnapshots && this.#withPolicy === undefined)) return;
     if (!isEmpty) await inventory.judgeSnapshots(this.#options.stream.state === 'ACTIVE');

@@ -2,6 +2,7 @@
 import { ListingFailed, type Listed, type Lister } from '../audit/lister.js';
 import type { KeyOwner } from '../bucket-layout/bucket-layout.js';
 import { UnreadableFile, type LiveFormat } from '../bucket-layout/live-format.js';
+import { STOPS_NODES_NOTE } from '../shared/verdict.js';
 import type { Share } from './budget.js';
 import type { CheckLimits } from './options.js';
 import { joinParts, type ParseAnswer, type ParsedFiles } from './parse-file.js';
@@ -49,9 +50,10 @@ export async function readMetadata<Kind extends keyof ParsedFiles>(
       const reason = `${JSON.stringify(key)} ${read.message}`;
       if (isFinal) {
         const finding = read.fault === 'corrupt' ? 'CORRUPT_METADATA' : 'OVERSIZED_METADATA';
+        const stopsNodes = read.fault === 'corrupt' && kind !== 'manifest';
         report.add({
           kind: finding,
-          file: { key, sizeBytes, note: read.message },
+          file: { key, sizeBytes, note: read.message + (stopsNodes ? STOPS_NODES_NOTE : '') },
           circumstance: kind === 'schema' ? kind : undefined,
         });
         report.incomplete.addLasting(reason);

@@ -14,6 +14,7 @@ import {
 import { addCounts } from '../objectstore/store-numbers.js';
 import { ONGOING_DAMAGE } from '../shared/ongoing-damage.js';
 import { counted } from '../shared/text.js';
+import { harmsOtherStreams } from '../shared/verdict.js';
 import {
   DAMAGE_IDS_MAX,
   type CheckFinding,
@@ -135,7 +136,11 @@ export class Report {
     sum.rows = addCounts(sum.rows, file.rows ?? 0);
     sum.surplusRows = addCounts(sum.surplusRows, surplusRows);
     if (day !== undefined) sum.days.add(day);
-    if (sum.files.length < this.#sampleMax) sum.files.push(file);
+    // The file that makes a deleted stream count must be in every sample, however short.
+    if (harmsOtherStreams({ kind, files: [file] }) && !harmsOtherStreams({ kind, files: sum.files }))
+      sum.files.unshift(file);
+    else sum.files.push(file);
+    sum.files.length = Math.min(sum.files.length, this.#sampleMax);
     if (circumstance !== undefined)
       sum.circumstances[circumstance] = (sum.circumstances[circumstance] ?? 0) + 1;
     if (SEVERITIES[kind] !== 'DAMAGE' || ONGOING_DAMAGE.has(kind)) return;

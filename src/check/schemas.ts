@@ -1,5 +1,6 @@
-/** Judges the schemas of a stream: whether they exist, and whether they agree. */
+/** Judges the schemas of a stream: whether they exist, can be parsed, and agree. */
 import type { Listed } from '../audit/lister.js';
+import { STOPS_NODES_NOTE } from '../shared/verdict.js';
 import { type CheckContext, readMetadata } from './metadata-reader.js';
 
 /** Names and types come from the bucket, and may have any length. */
@@ -11,9 +12,10 @@ export class Schemas {
   hasSettledData = false;
   readonly #context: CheckContext;
   readonly #empty: Listed[] = [];
-  readonly #withColumns: Listed[] = [];
+  readonly #toRead: Listed[] = [];
   /** -1: the stream has no schema. */
   #largestBytes = -1;
+  #hasUnusable = false;
 
   constructor(context: CheckContext) {
     this.#context = context;
@@ -24,19 +26,19 @@ export class Schemas {
     if (schema.sizeBytes === 0 && this.#empty.length < this.#context.limits.snapshotsMax)
       this.#empty.push(schema);
     const { format, limits } = this.#context;
+    const isKnownBySize = schema.sizeBytes === 0 || schema.sizeBytes === format.schema.blankBytes;
     // Each node has one snapshot and one schema, so a stream beyond this limit is reported for its snapshots.
-    if (schema.sizeBytes > format.schema.blankBytes && this.#withColumns.length < limits.snapshotsMax)
-      this.#withColumns.push(schema);
+    if (!isKnownBySize && this.#toRead.length < limits.snapshotsMax) this.#toRead.push(schema);
   }
 
-  /** Reports each schema that contradicts an earlier one. A node never changes the type of a column, so young files count too. */
-  async findConflicts(): Promise<void> {
-    if (this.#withColumns.length < 2) return;
+  /** Reports each schema that is corrupt or contradicts an earlier one. A node never changes the type of a column, so young files count too. */
+  async compare(): Promise<void> {
     const { report, share } = this.#context;
     const merged = new Map<string, { readonly type: string; readonly key: string }>();
-    for (const schema of this.#withColumns) {
+    for (const schema of this.#toRead) {
       const { key, sizeBytes } = schema;
       const columns = await readMetadata(this.#context, schema, 'schema');
+      this.#hasUnusable ||= columns === 'unusable';
       if (typeof columns === 'string') continue;
       const sizeBefore = merged.size;
       let note = '';
@@ -75,13 +77,13 @@ export class Schemas {
       report.add({ kind: 'CORRUPT_METADATA', file: { key, sizeBytes: 0, note }, circumstance: 'schema' });
     for (const { key, lastModifiedMs } of now.#empty) {
       // On a local disk a reader can see a file that is half written.
-      if (lastModifiedMs < settledMs) fault(key, 'is empty');
+      if (lastModifiedMs < settledMs) fault(key, `is empty${STOPS_NODES_NOTE}`);
       else
         report.incomplete.add(
           `${JSON.stringify(key)} is empty, and may be changing; if it stays empty, restore or delete it, or it crashes Parseable at its next start`,
         );
     }
-    if (hasSnapshot && now.#empty.length === 0 && isLost(now))
+    if (hasSnapshot && now.#empty.length === 0 && !this.#hasUnusable && isLost(now))
       fault(prefix + format.schema.key, now.#largestBytes < 0 ? 'is missing' : 'has no columns');
   }
 }

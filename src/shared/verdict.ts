@@ -44,15 +44,24 @@ export function judge(
   return { verdict, leftOut: joinNotes(Object.values(why)) ?? '' };
 }
 
+/** The end of the note of a schema or a snapshot that cannot be parsed. A starting node parses those of every stream. */
+export const STOPS_NODES_NOTE = ', which can keep Parseable from starting';
+
+interface FindingFacts {
+  readonly kind: string;
+  readonly files: readonly { readonly note?: string | undefined }[];
+}
+
 /** It keeps Parseable's nodes from starting, until the objects of the stream are gone. */
-export function harmsOtherStreams({ kind }: { readonly kind: string }): boolean {
+export function harmsOtherStreams({ kind, files }: FindingFacts): boolean {
+  if (kind === 'CORRUPT_METADATA') return files.some(({ note = '' }) => note.endsWith(STOPS_NODES_NOTE));
   return kind === 'CONFLICTING_SCHEMAS';
 }
 
 /** Whether the verdict counts in totals, alarms and exit statuses. A deleted stream counts only if it is held, or harms others. */
 export function isKept(
   { state, hold }: { readonly state: string; readonly hold?: unknown },
-  findings: readonly { readonly kind: string }[] = [],
+  findings: readonly FindingFacts[] = [],
 ): boolean {
   return (
     state === 'ACTIVE' || (state !== 'PURGED' && (hold !== undefined || findings.some(harmsOtherStreams)))

@@ -92,14 +92,15 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
       schema < objects &&
         'Queries over the day of a corrupt manifest fail. Queries omit the rows of a corrupt snapshot, or fail. The node cannot record uploads in such a file.',
       schema > 0 &&
-        'Without its schema, queries that name a column of the stream fail. An empty schema file also crashes Parseable at its next start.',
+        'Without its schema, queries that name a column of the stream fail. An empty or corrupt schema file also crashes Parseable at its next start.',
     ),
     cause: 'A write was interrupted on a local disk, or another program has changed or deleted the file.',
     remedy: sentences(
       restoreSteps('the file'),
-      schema < objects && 'Check again afterwards, because an older copy does not list the newest files.',
+      schema < objects &&
+        'Check again afterwards, because an older copy does not list the newest files. If a deleted stream that nobody needs keeps a node from starting, you can remove its whole folder instead.',
       schema > 0 &&
-        'If you have no copy of a schema, delete the file if it is empty, restart the nodes, and send one event that has every column of the stream with its usual type. Do that even if this finding ends: any event brings back its own columns, and the check cannot see that others are missing. A stream with a static schema refuses the event: create a temporary stream with the same definition, copy its .stream/.schema, and restart the nodes.',
+        'If you have no copy of a schema, delete the file if it is empty or corrupt, and restart the nodes. Unless the stream is deleted, then send one event that has every column of the stream with its usual type. Do that even if this finding ends: any event brings back its own columns, and the check cannot see that others are missing. A stream with a static schema refuses the event: create a temporary stream with the same definition, copy its .stream/.schema, and restart the nodes.',
     ),
   }),
   OVERSIZED_METADATA: () => ({

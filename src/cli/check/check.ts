@@ -15,7 +15,7 @@ import { CheckPrinter } from './printer.js';
 import { repairStreams } from './repair.js';
 
 const HELP = `  6  'check' found damage; notices alone give 0, and an incomplete check without damage gives 1
-     A deleted stream changes the status only if it is held or has CONFLICTING_SCHEMAS, or if you name it.
+     A deleted stream changes the status only if it is held or can keep Parseable from starting, or if you name it.
 
 Examples:
   sexton check

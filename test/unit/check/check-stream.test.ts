@@ -110,7 +110,8 @@ describe('checkStream', () => {
     const streams = new Streams();
     const web = streams.create('web', DAYS);
     streams.put(snapshotKey('web/', 'a'), Buffer.from('{"snapshot":'));
-    const findings = [{ kind: 'CORRUPT_METADATA', files: [{ note: 'is not valid JSON' }] }];
+    const note = 'is not valid JSON, which can keep Parseable from starting';
+    const findings = [{ kind: 'CORRUPT_METADATA', files: [{ note }] }];
     expect(await streams.checkOne(web)).toMatchObject({ findings, complete: false });
   });
 

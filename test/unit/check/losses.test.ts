@@ -257,7 +257,7 @@ describe('the schemas of a stream', () => {
     [{ '.schema': BLANK }, [], undefined],
     [{}, DAYS, 'is missing'],
     [{ '.schema': BLANK }, DAYS, 'has no columns'],
-    [{ '.schema': 300, '.ingestor.a.schema': 0 }, DAYS, 'is empty'],
+    [{ '.schema': 300, '.ingestor.a.schema': 0 }, DAYS, 'is empty, which can keep Parseable from starting'],
   ])('with the sizes %j and the days %j have the fault: %s', async (sizes, days, note) => {
     const streams = new Streams();
     const web = streams.create('web', days);
@@ -267,7 +267,8 @@ describe('the schemas of a stream', () => {
       key,
       Buffer.from(JSON.stringify({ schema_version: 'v1', snapshot: { manifest_list: entries } })),
     );
-    for (const [name, sizeBytes] of Object.entries(sizes)) streams.put(`web/.stream/${name}`, sizeBytes);
+    for (const [name, sizeBytes] of Object.entries(sizes))
+      streams.put(`web/.stream/${name}`, Buffer.from('{"fields":[]}'.padEnd(sizeBytes).slice(0, sizeBytes)));
     expect((await streams.checkOne(web)).findings).toMatchObject(
       note === undefined ? [] : [{ kind: 'CORRUPT_METADATA', files: [{ note }] }],
     );

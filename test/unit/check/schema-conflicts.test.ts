@@ -1,7 +1,8 @@
-/** Schemas that Parseable cannot merge. */
+/** Schemas that Parseable cannot parse or merge. */
 import { expect, it } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { alarmKinds, ScanWorld } from '../scan/world.js';
+import { manifestKey } from '../../sim/live/files.js';
 import { Streams } from './streams.js';
 
 const field = (name: string, type: unknown): object => ({
@@ -58,6 +59,33 @@ it('a conflict counts while the stream is deleted, and while its purge waits for
   expect((await streams.check()).at(-1)).toMatchObject(damaged);
   streams.world.node.apply({ kind: 'beginDrain', incarnation });
   expect((await streams.check()).at(-1)).toMatchObject(damaged);
+});
+
+it.each([
+  ['.schema', ''],
+  ['.schema', '{"fie'],
+  ['.schema', '{"fields":[{"name":"level","data_type":'],
+  ['.stream.json', '{"vers'],
+])('%s with the content %j counts in a deleted and in a draining stream', async (name, content) => {
+  const streams = new Streams();
+  const { incarnation } = streams.create('web', ['2026-05-31']);
+  streams.put(`web/.stream/${name}`, Buffer.from(content));
+  const damaged = { summary: { damagedStreams: 1 } };
+  streams.world.remove('web');
+  expect((await streams.check()).at(-1)).toMatchObject(damaged);
+  streams.world.node.apply({ kind: 'beginDrain', incarnation });
+  expect((await streams.check()).at(-1)).toMatchObject(damaged);
+});
+
+it('corrupt manifests of a deleted stream do not count, and do not hide its empty schema', async () => {
+  const streams = new Streams();
+  const days = Array.from({ length: 28 }, (_, at) => `2026-05-${String(at + 1).padStart(2, '0')}`);
+  streams.create('web', days);
+  for (const day of days) streams.put(manifestKey('web/', day, 'pod', 'a'), Buffer.from('{'));
+  streams.world.remove('web');
+  expect((await streams.check()).at(-1)).toMatchObject({ summary: { damagedStreams: 0 } });
+  streams.put('web/.stream/.schema', 0);
+  expect((await streams.check()).at(-1)).toMatchObject({ summary: { damagedStreams: 1 } });
 });
 
 it('the scan raises its alarm for a conflict in a draining stream, until the types agree', async () => {

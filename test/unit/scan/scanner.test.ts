@@ -282,7 +282,7 @@ describe('the alarms', () => {
     expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED', 'RESIDUE_FOUND']);
   });
 
-  it('name a stream whose folder is gone', async () => {
+  it('name a stream whose folder is gone, until it is deleted', async () => {
     const world = new ScanWorld();
     const web = world.createParseable('web', false);
     world.grow(web, 2);
@@ -294,12 +294,14 @@ describe('the alarms', () => {
       expect((await world.scan(leader)).totals).toMatchObject({ streams: 0, damagedStreams: 1 });
       expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED']);
     }
+    world.delete(web);
+    expect(alarmKinds(leader)).toEqual([]);
   });
 
-  it('end the damage of a stream with its delete', async () => {
+  it('outlast the delete of a stream that can keep Parseable from starting', async () => {
     const { world, web, leader } = await troubled();
     world.delete(web);
-    expect(alarmKinds(leader)).toEqual(['RESIDUE_FOUND']);
+    expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED', 'RESIDUE_FOUND']);
   });
 
   it.each([
