@@ -43,6 +43,7 @@ describe('with named nodes', () => {
     'runs while the named one is down',
     'has a running helper',
     'runs while one node is named twice',
+    'runs while the named one is listed as a wildcard',
   ] as const)('keeps the session of a node that %s', async (situation) => {
     const [query, ingest] = await pair();
     const ingestNodes = [ingest.url];
@@ -53,6 +54,7 @@ describe('with named nodes', () => {
       'runs while the named one is down': [ingestor(ALIAS, false), ingestor(OTHER)],
       'has a running helper': [ingestor(OTHER)],
       'runs while one node is named twice': [ingestor(ALIAS), ingestor(OTHER)],
+      'runs while the named one is listed as a wildcard': [ingestor(WILDCARD, false), ingestor(OTHER)],
     }[situation];
     if (situation === 'runs while the named one is down') await ingest.stop();
     if (situation === 'runs while one node is named twice') {
@@ -64,6 +66,25 @@ describe('with named nodes', () => {
     expect(await roster()).toContain(OTHER);
   });
 
+  it.each(['misses one list', 'has just stopped'] as const)(
+    'does not take a returning node for the named one, which %s',
+    async (situation) => {
+      const [query, ingest] = await pair();
+      const before = [ingestor(ALIAS), ingestor(OTHER, false)];
+      query.clusterInfo = before;
+      sessions.abandoned.set(OTHER, Infinity);
+      run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
+      await clock.advance(50_000);
+      query.clusterInfo = [ingestor(ALIAS, false), ingestor(OTHER)];
+      // Between the lists at 60 s and 65 s. The worker asks its node again only at 90 s.
+      await clock.advance(12_000);
+      if (situation === 'has just stopped') await ingest.stop();
+      else query.clusterInfo = before;
+      await clock.advance(DEADLINE_MS);
+      expect(await roster()).toContain(OTHER);
+    },
+  );
+
   it('waits only for the surplus node once the list shows which one that is', async () => {
     const [query, ingest] = await pair();
     query.clusterInfo = [ingestor(ALIAS), ingestor(OTHER)];
@@ -72,6 +93,15 @@ describe('with named nodes', () => {
     query.clusterInfo = [ingestor(ALIAS), ingestor(OTHER, false)];
     await clock.advance(MINUTE_MS);
     expect(await roster()).toEqual(new Set([query.url, ingest.url, OTHER]));
+  });
+
+  it('keeps the session of a wildcard for which no named node can stand', async () => {
+    const [query, ingest] = await pair();
+    query.clusterInfo = [ingestor(ingest.url), ingestor(WILDCARD, false)];
+    sessions.abandoned.set(WILDCARD, Infinity);
+    run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
+    await clock.advance(DEADLINE_MS);
+    expect(await roster()).toContain(WILDCARD);
   });
 
   it('objects at once to a list that fails, and raises an alarm if that lasts', async () => {
