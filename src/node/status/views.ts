@@ -308,7 +308,7 @@ function recreatedText({
   if (createdTimeMs === undefined)
     return `stream ${stream} was purged, and ${prefix} has objects again, which Sexton keeps: ${obstacle}`;
   const when = ` at ${new Date(createdTimeMs).toISOString()}`;
-  const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, outside Sexton`;
+  const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, outside Sexton (or the writer's clock was ahead of Sexton's, and this is the deleted stream)`;
   return adoptedAs === undefined
     ? `${what}: nothing below it is deleted; ${obstacle}`
     : `${what}: it has been adopted as incarnation ${adoptedAs}; stop its clients before you delete it again`;

@@ -140,7 +140,7 @@ describe('the leader, of streams that live on', () => {
     const alarms = view?.alarms.filter(({ kind }) => kind === 'STREAM_REBORN');
     const [adopted, other] = alarms?.map(({ message }) => message) ?? [];
     expect(adopted).toMatch(
-      /^stream acme\/web was purged, .* below acme\/web\/ at 2026-01-02T00:00:00.000Z, .* adopted as incarnation 12; stop its clients/,
+      /^stream acme\/web was purged, .* below acme\/web\/ at 2026-01-02T00:00:00.000Z, .* clock was ahead .* adopted as incarnation 12; stop its clients/,
     );
     expect(other).toMatch(/^stream web was purged, .* which Sexton keeps: says why$/);
   });
