@@ -8,6 +8,8 @@ import type { LiveFormat } from './live-format.js';
 
 export interface BucketLayout {
   readonly name: string;
+  /** The system's name in messages. Undefined: any program may write below a prefix, and `keys` are only a precaution. */
+  readonly writer: string | undefined;
   /** The prefix of a stream that is created without one. Undefined: the catalog assigns one to each incarnation. */
   defaultPrefix(tenant: string, name: string): string | undefined;
   /** The stream that the prefix denotes in this layout. Undefined: none. */
@@ -43,6 +45,16 @@ export interface KeyRules {
   makesStream(relative: string): boolean;
   /** Whether a later incarnation at the same prefix writes the same key again. */
   recurs(relative: string): boolean;
+  /** Whether the key is an index of data files. A node cannot write one once the stream's metadata is gone. */
+  isManifest(relative: string): boolean;
+  /** Whether nodes that have missed the delete write such keys. */
+  isFromLateNode(relative: string): boolean;
+  /** Whether any version of the system can have written the key. It is more lenient than `isOwnName`. */
+  isInWritersPlace(relative: string): boolean;
+  /** The earliest time at which a node accepted the events of a data file. Undefined: the key does not show it. */
+  eventTimeMs(relative: string): number | undefined;
+  /** A relative key that sorts before every data file whose `eventTimeMs` is later than this time. */
+  eventsStartAfter(timeMs: number): string;
   /** Reads an object that makes a stream. Undefined: it has no readable time of creation. */
   parseMetadata(bytes: Uint8Array): StreamMetadata | undefined;
   partOf(relative: string): KeyPart;

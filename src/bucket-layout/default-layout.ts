@@ -12,6 +12,7 @@ export const CAUTIOUS_KEYS: KeyRules = PARSEABLE_LAYOUT.keys;
 
 export const DEFAULT_LAYOUT: BucketLayout = {
   name: 'per-life',
+  writer: undefined,
   defaultPrefix: () => undefined,
   streamAt: (prefix) =>
     incarnationAt(prefix) === undefined

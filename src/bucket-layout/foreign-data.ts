@@ -24,20 +24,3 @@ export function foreignSignOf(keys: KeyRules, relative: string): string | undefi
 export function isInDotFolder(keys: KeyRules, relative: string): boolean {
   return !relative.startsWith(keys.metadataFolder) && /(?:^|\/)\.[^/]*\//.test(relative);
 }
-
-/** The files of a day. Their exact names differ between Parseable's versions. The last one is written by `sexton check --repair`. */
-const DAY_FILE = /(?:\.parquet|manifest\.json|\/sexton-repair\.txt)$/;
-/** Not, for example, `date=2026-08-08.bak/` or `date=2026-08-08/export/`. */
-const IN_DAY = /^date=[\d-]+\/(?:hour=\d+\/|[^/]*$)/;
-/** Such as `.DS_Store`. */
-const DOT_FILE = /\/\.(?!stream\.json$)[^/]*$/;
-
-/** Whether Parseable can have written the key, which is `relative` to the prefix. */
-export function isInWritersPlace(keys: KeyRules, relative: string): boolean {
-  if (!relative.startsWith(keys.dataFolderStart)) return keys.partOf(relative).kind !== 'other';
-  return (
-    (IN_DAY.test(relative) && DAY_FILE.test(relative)) ||
-    DOT_FILE.test(relative) ||
-    keys.partOf(relative).kind === 'data'
-  );
-}

@@ -4,6 +4,8 @@ import { CAUTIOUS_KEYS, DEFAULT_LAYOUT, incarnationAt } from './default-layout.j
 import { PARSEABLE_LAYOUT } from './parseable/layout.js';
 import { isHidden } from './segments.js';
 
+export { endsInIncarnation } from './default-layout.js';
+
 /** The layout of a system that chooses its own prefixes. A bucket has it if `deployment.key` exists. */
 export const WRITER_LAYOUT = PARSEABLE_LAYOUT;
 

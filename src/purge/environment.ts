@@ -14,6 +14,7 @@ import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 import type { SharedRound } from '../shared/shared-round.js';
 import type { Span, Tracer } from '../shared/tracing.js';
+import { Rules } from './evidence/rules.js';
 import { PurgeStopped } from './failure.js';
 import type { IdleTimes } from './idle-times.js';
 import type { PurgeMetrics } from './metrics.js';
@@ -83,6 +84,15 @@ export function realDeleteTimeMs(env: PurgeEnvironment, stream: StreamRecord): n
   const realMs = committedMs - env.committedAheadMs();
   if (knownMs <= realMs) return knownMs;
   return Math.max(0, Math.floor(realMs - 2 * Math.max(0, committedMs - deleteTimeMs)));
+}
+
+/** The rules about the objects of a deleted stream, by the clocks and the catalog as they are now. */
+export function rulesOf(env: PurgeEnvironment, stream: StreamRecord): Rules {
+  return new Rules(stream, {
+    deletedMs: realDeleteTimeMs(env, stream),
+    committedAheadMs: env.committedAheadMs(),
+    lostRevisions: env.cluster.lostRevisions(),
+  });
 }
 
 /** Attempts at a proposal that is refused for lack of capacity. After the last one the purge attempt fails. */

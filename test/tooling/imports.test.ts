@@ -2,7 +2,8 @@
  * No file of `src/` imports itself through others, types included: a cycle has no first file to read. The compiler
  * accepts one, and a program fails on it only when a value is used before its file has run.
  *
- * The lint keeps the layers between the top folders (`layers.js`). This file also keeps Parseable in its folder within `node/`.
+ * The lint keeps the layers between the top folders (`layers.js`). This file also keeps Parseable in its folder within `node/`,
+ * and out of `purge/`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -87,6 +88,30 @@ describe('imports', () => {
       'node/leader/session-leases.ts',
       'node/leader/session-service.ts',
     ]);
+  });
+
+  /** The files that those in `folder` import, directly or through others than `end`. */
+  const reachedFrom = (folder: string, end: string): string[] => {
+    const reached = new Set(names.filter((name) => name.startsWith(folder)));
+    expect(reached.size).toBeGreaterThan(0);
+    for (const file of reached) if (file !== end) for (const next of graph.get(file) ?? []) reached.add(next);
+    return [...reached];
+  };
+
+  it('give purge/ a layout only through `layoutOf`', () => {
+    const reached = reachedFrom('purge/', 'bucket-layout/layouts.ts');
+    expect(reached.filter((file) => /^bucket-layout\/.*\//.test(file))).toEqual([]);
+    const naming = reached.filter(
+      (file) => /\b[A-Z]+_LAYOUT\b/.test(sources.get(file) ?? '') && /^(purge|bucket-layout)\//.test(file),
+    );
+    expect(naming).toEqual(['bucket-layout/layouts.ts']);
+  });
+
+  it('keep requests and the environment out of purge/evidence/', () => {
+    const reached = reachedFrom('purge/evidence/', 'purge/failure.ts');
+    expect(
+      reached.filter((file) => /^(purge\/(?!evidence)|objectstore|shared\/clock)/.test(file)).toSorted(),
+    ).toEqual(['objectstore/key-order.ts', 'purge/command-text.ts', 'purge/failure.ts']);
   });
 
   it.each([

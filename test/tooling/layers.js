@@ -60,8 +60,17 @@ export const LAYERS = {
     packages: ['@aws-sdk/', '@smithy/', '@azure/'],
     builtins: true,
   },
+  // It knows a layout only through `BucketLayout`. `imports.test.ts` checks that these files do not lead around that interface.
   purge: {
-    values: ['shared', 'catalog', 'objectstore', 'bucket-layout'],
+    values: [
+      'shared',
+      'catalog',
+      'objectstore',
+      'bucket-layout/bucket-layout',
+      'bucket-layout/layouts',
+      'bucket-layout/foreign-data',
+      'bucket-layout/incarnation-of-metadata',
+    ],
     types: [],
     packages: [],
     builtins: true,

@@ -18,6 +18,7 @@
  */
 import type { KeyPart, KeyRules } from '../bucket-layout.js';
 import {
+  isManifest,
   isRecurringKey,
   isStreamJson,
   METADATA_FOLDER,
@@ -35,6 +36,11 @@ export const PARSEABLE_KEYS: KeyRules = {
   isDataFolder: (relative) => DATE_FOLDER.test(relative),
   makesStream: isStreamJson,
   recurs: isRecurringKey,
+  isManifest,
+  isFromLateNode,
+  isInWritersPlace,
+  eventTimeMs,
+  eventsStartAfter: folderOfMinute,
   parseMetadata: parseStreamMetadata,
   partOf,
   isOwnName,
@@ -61,6 +67,12 @@ const EARLIEST_MS = Date.UTC(2020, 0, 1);
 const NODE_METADATA = /^\.(?:ingestor|querier|indexer|prism)\.([^/]+)\.(?:stream\.json|schema)$/;
 /** A node id is the first 15 hexadecimal digits of a hash. It follows the host name directly. */
 const NODE_ID_AT_END = /[0-9a-f]{15}$/;
+/** The files of a day. Their exact names differ between Parseable's versions. The last one is written by `sexton check --repair`. */
+const DAY_FILE = /(?:\.parquet|manifest\.json|\/sexton-repair\.txt)$/;
+/** Not, for example, `date=2026-08-08.bak/` or `date=2026-08-08/export/`. */
+const IN_DAY = /^date=[\d-]+\/(?:hour=\d+\/|[^/]*$)/;
+/** Such as `.DS_Store`. */
+const DOT_FILE = /\/\.(?!stream\.json$)[^/]*$/;
 
 /** A data file is `certain` if its name contains a ULID, which no other writer of `date=` folders uses. */
 function partOf(relative: string): KeyPart {
@@ -93,7 +105,7 @@ function timeOfUlid(ulid: string): number | undefined {
 }
 
 /** The start of the minute in which a node accepted the events of a data file. Undefined: the key is not a data file. */
-export function eventTimeMs(relative: string): number | undefined {
+function eventTimeMs(relative: string): number | undefined {
   const match = MINUTE_FOLDER.exec(relative);
   if (match === null || !(DATA_FILE_END.test(relative) || partOf(relative).kind === 'data')) return undefined;
   const timeMs = Date.parse(`${match[1]}T${match[2]}:${match[3]}Z`);
@@ -103,6 +115,23 @@ export function eventTimeMs(relative: string): number | undefined {
 /** The folder of the events of this minute, without its last slash. */
 export function folderOfMinute(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/^(.+)T(\d\d):(\d\d).*$/, 'date=$1/hour=$2/minute=$3');
+}
+
+/** An ingest node uploads its staged files, and a query rewrites the schema. */
+function isFromLateNode(relative: string): boolean {
+  return (
+    eventTimeMs(relative) !== undefined ||
+    (relative.startsWith(METADATA_FOLDER) && relative.endsWith('.schema'))
+  );
+}
+
+function isInWritersPlace(relative: string): boolean {
+  if (!relative.startsWith(PARSEABLE_KEYS.dataFolderStart)) return partOf(relative).kind !== 'other';
+  return (
+    (IN_DAY.test(relative) && DAY_FILE.test(relative)) ||
+    DOT_FILE.test(relative) ||
+    partOf(relative).kind === 'data'
+  );
 }
 
 function metadataPart(file: string): KeyPart {

@@ -89,6 +89,7 @@ const PARSEABLE_LIVE_FORMAT: LiveFormat = {
 
 export const PARSEABLE_LAYOUT = {
   name: 'parseable',
+  writer: 'Parseable',
   defaultPrefix: prefixOfParseableStream,
   streamAt: (prefix) => ownerOf(prefix, prefix.slice(0, -1).split('/'), streamNameOf),
   keys: PARSEABLE_KEYS,

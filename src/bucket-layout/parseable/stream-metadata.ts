@@ -27,14 +27,16 @@ export function isStreamJson(relative: string): boolean {
   return !file.includes('/') && file.endsWith('stream.json');
 }
 
+export function isManifest(relative: string): boolean {
+  return relative.endsWith('manifest.json');
+}
+
 /**
  * Whether Parseable writes the same key, `relative` to the prefix, again in a later incarnation of the stream. Metadata, schemas and
  * the manifests of a day have the same names in every incarnation. The names of parquet files contain a ULID.
  */
 export function isRecurringKey(relative: string): boolean {
-  return (
-    relative.startsWith(METADATA_KEYS_PREFIX) || relative === '.schema' || relative.endsWith('manifest.json')
-  );
+  return relative.startsWith(METADATA_KEYS_PREFIX) || relative === '.schema' || isManifest(relative);
 }
 
 /** Undefined: not JSON, not an object, or without a readable time of creation. */

@@ -32,6 +32,7 @@ import { forEachParallel } from '../../shared/parallel.js';
 import { SharedRound } from '../../shared/shared-round.js';
 import { discardCommand, withAnswers } from '../command-text.js';
 import { realDeleteTimeMs, type PurgeEnvironment } from '../environment.js';
+import { readsMetadata } from '../evidence/rules.js';
 import { failureOf, PurgeFailure, type StoreAction, StreamRecreated } from '../failure.js';
 
 /**
@@ -92,8 +93,7 @@ export class IncarnationVerifier {
 
   /**
    * Resolves when a look that began after this call has found no incarnation other than the deleted one. Throws StreamRecreated, or
-   * PurgeFailure (for example METADATA_UNCLEAR). A default prefix is never reused, so no new incarnation can begin there. When an
-   * operator has chosen to discard new writes, a purge that has begun makes no more looks until it has emptied the prefix.
+   * PurgeFailure (for example METADATA_UNCLEAR). It makes no look where {@link readsMetadata} needs none.
    */
   assertNoNewIncarnation(): Promise<void> {
     return this.#assertNone(() => this.#round.answer());
@@ -101,9 +101,7 @@ export class IncarnationVerifier {
 
   async #assertNone(look: () => Promise<IncarnationVerdict>): Promise<void> {
     const { cluster, leading } = this.#env;
-    if (!this.#stream.prefixReusable) return;
-    const record = cluster.stream(this.#stream.incarnation);
-    if (record?.state === 'PURGING' && record.purge.discardNewWrites && !record.purge.emptied) return;
+    if (!readsMetadata(this.#stream, cluster.stream(this.#stream.incarnation))) return;
     const verdict = await abortable(look(), leading);
     switch (verdict.kind) {
       case 'none':

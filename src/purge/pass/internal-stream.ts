@@ -1,5 +1,5 @@
 /** An earlier release let the catalog own a stream that the writer keeps for itself, such as `pstats`. */
-import { internalPrefixNote, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { internalPrefixNote, layoutOf } from '../../bucket-layout/layouts.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { retried } from './request-retry.js';
 
@@ -7,8 +7,8 @@ import { retried } from './request-retry.js';
 export async function internalStreamNote(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream, stopSignal } = deletion;
   const note = internalPrefixNote(stream.prefix);
-  if (note === undefined) return undefined;
-  const { key } = WRITER_LAYOUT.deployment;
+  const key = layoutOf(stream).deployment?.key;
+  if (note === undefined || key === undefined) return undefined;
   const read = () => env.store.getObject(key, { signal: env.leading });
   const found = await retried(deletion, 'readMetadata', key, () =>
     env.requests.run('list', stopSignal, read),

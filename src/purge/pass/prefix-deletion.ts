@@ -5,12 +5,12 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { KeyRules } from '../../bucket-layout/bucket-layout.js';
-import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { onAbort } from '../../shared/abort.js';
 import { assert, assertDefined } from '../../shared/assert.js';
 import { clearStream, type Clearance } from '../../shared/destruction-gate.js';
-import type { PurgeEnvironment } from '../environment.js';
+import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { Occupants } from '../evidence/findings.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
 import type { ActivePurge } from '../purge-status.js';
 import { DeletionSpan } from './deletion-span.js';
@@ -18,7 +18,6 @@ import { RemainderEstimate } from './estimate.js';
 import { IncarnationVerifier } from './incarnation-verifier.js';
 import type { KeySample } from './key-sample.js';
 import type { Part } from './listed-key.js';
-import { Occupants } from './occupants.js';
 import { ProgressCount } from './progress.js';
 import { ReuseFence, sendsConditions } from './reuse-fence.js';
 
@@ -74,9 +73,10 @@ export class PrefixDeletion {
     this.span = DeletionSpan.start(policy.kind, env, stream);
     this.env = this.span?.env ?? env;
     this.stream = stream;
-    this.keyRules = layoutOf(stream).keys;
+    const rules = rulesOf(env, stream);
+    this.keyRules = rules.layout.keys;
     this.verifier = new IncarnationVerifier(this.env, stream, this.keyRules);
-    this.occupants = new Occupants(env, stream, this.keyRules, this.verifier);
+    this.occupants = new Occupants(rules, storeOffsetMs(env), () => this.verifier.sawMetadata);
     this.conditional = stream.prefixReusable && sendsConditions(env.capabilities());
     this.recurringConditional = stream.prefixReusable && env.capabilities().conditionalDelete;
     this.startedMs = env.clock.monotonicMs();

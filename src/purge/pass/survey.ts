@@ -1,4 +1,4 @@
-/** The listings before the first delete, for the two rare cases in which checking each page (`occupants.ts`) comes too late. */
+/** The listings before the first delete, for the two rare cases in which checking each page (`Occupants`) comes too late. */
 import { listObjects } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { retried } from './request-retry.js';
@@ -18,8 +18,7 @@ export async function findStreamAbove(deletion: PrefixDeletion): Promise<void> {
   if (above === '') return;
   for await (const objects of listObjects(deletion, above + keyRules.metadataKeysPrefix)) {
     const found = objects.find(({ key }) => keyRules.makesStream(key.slice(above.length)));
-    if (found !== undefined)
-      deletion.occupants.sawForeign(found.key, 'the metadata of a complete stream that contains this prefix');
+    if (found !== undefined) deletion.occupants.sawStreamAbove(found.key);
   }
 }
 

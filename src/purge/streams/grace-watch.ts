@@ -2,14 +2,14 @@
  * Reports already during the grace period that a deleted stream of Parseable still gets events. In key order the newest events come
  * last, so one request for each stream is enough. If it finds some, the whole look is taken early, and shows every doubt.
  */
-import { hasNewEvents, newEventsStartAfter } from '../../bucket-layout/late-uploads.js';
-import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { layoutOf } from '../../bucket-layout/layouts.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { delay, sleep } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { realDeleteTimeMs, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { counts } from '../evidence/rules.js';
 import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import type { HeldBackStreams } from './held-back-streams.js';
@@ -62,8 +62,8 @@ async function watchOne(
 }
 
 function isWatched(stream: StreamRecord, nowMs: number): boolean {
-  if (stream.state !== 'DELETED' || stream.purge.discardNewWrites) return false;
-  return nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream) === WRITER_LAYOUT;
+  if (stream.state !== 'DELETED' || !counts('newEvents', stream)) return false;
+  return nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream).writer !== undefined;
 }
 
 async function lookEarly(
@@ -84,12 +84,12 @@ async function lookEarly(
 
 async function hasEventsAfterDelete(env: PurgeEnvironment, stream: StreamRecord): Promise<boolean> {
   const { prefix } = stream;
-  const deleteTimeMs = realDeleteTimeMs(env, stream);
-  const options = { prefix, startAfter: prefix + newEventsStartAfter(deleteTimeMs) };
+  const rules = rulesOf(env, stream);
+  const options = { prefix, startAfter: rules.newEventsStartAfter };
   const page = await env.requests.run('list', env.leading, () =>
     env.store.listObjects(options, { signal: env.leading }),
   );
   return page.items.some(({ key, lastModifiedMs }) =>
-    hasNewEvents(key.slice(prefix.length), lastModifiedMs - storeOffsetMs(env), deleteTimeMs),
+    rules.hasNewEvents(key.slice(prefix.length), lastModifiedMs - storeOffsetMs(env)),
   );
 }

@@ -12,9 +12,7 @@
  * stream's phase changes, into one log entry. Nothing here waits for a retry: the stream releases its slot, and the
  * scheduler starts it again later (P5).
  */
-import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
-import { OR_CLOCK } from '../../bucket-layout/late-uploads.js';
-import { layoutOf, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { layoutOf } from '../../bucket-layout/layouts.js';
 import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, Remainder, StreamRecord } from '../../catalog/types.js';
@@ -24,6 +22,8 @@ import { isUnrecoverable } from '../../shared/fatal.js';
 import { failureName } from '../../shared/tracing.js';
 import { discardCommand } from '../command-text.js';
 import { propose, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { OR_CLOCK } from '../evidence/findings.js';
+import { firstWriteMsOf } from '../evidence/rules.js';
 import { PurgeFailure, PurgeStopped, type StopReason, StreamRecreated } from '../failure.js';
 import { abortUploads } from '../pass/abort-uploads.js';
 import { deleteAll, findLeft } from '../pass/delete-all.js';
@@ -119,7 +119,7 @@ async function deleteAllButNewIncarnation(deletion: PrefixDeletion): Promise<Str
   } catch (error) {
     if (!(error instanceof StreamRecreated)) throw error;
     deletion.step = 'verifying';
-    const older = await olderLeft(deletion, error.createdMs - SKEW_MS);
+    const older = await olderLeft(deletion, firstWriteMsOf(error));
     if (older === undefined) return error;
     throw new PurgeFailure(
       'STREAM_REBORN',
@@ -145,7 +145,7 @@ async function listAgain(deletion: PrefixDeletion): Promise<StreamRecreated | un
     await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
   } catch (error) {
     if (!(error instanceof StreamRecreated)) throw error;
-    if ((await olderLeft(deletion, error.createdMs - SKEW_MS)) === undefined) return error;
+    if ((await olderLeft(deletion, firstWriteMsOf(error))) === undefined) return error;
   }
   const text = `something was written below ${JSON.stringify(stream.prefix)} while the nodes forgot the stream, so its purge starts over`;
   throw new PurgeFailure('retrying', text, { noProgress: true });
@@ -164,7 +164,7 @@ async function finish(
   deletion.assertMayProceed();
   const facts = { ...logFieldsOf(stream), objectsDeleted: progress.totals.objectsDeleted };
   // Parseable knows a stream only by its name, so the helper ignores every other prefix.
-  const isKnownToNodes = stream.prefix === WRITER_LAYOUT.defaultPrefix(stream.tenant, stream.name);
+  const isKnownToNodes = stream.prefix === layoutOf(stream).defaultPrefix(stream.tenant, stream.name);
   const verdict = isKnownToNodes ? env.cluster.nodesVerdict(stream) : 'forgotten';
   // A session may have begun since this attempt did. No node is asked to forget a name that a new stream already uses.
   if (

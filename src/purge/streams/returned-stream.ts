@@ -3,6 +3,7 @@
  * late upload was probably put back by a person, and may be the last copy.
  */
 import { discardCommand } from '../command-text.js';
+import { expectsOnlyLateUploads } from '../evidence/rules.js';
 import { PurgeFailure } from '../failure.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { retried } from '../pass/request-retry.js';
@@ -11,7 +12,7 @@ import { doubtAboutObjects } from '../sweep/late-objects.js';
 /** Throws PurgeFailure, PurgeStopped, or StreamRecreated for a stream that is not the deleted one. */
 export async function assertNotReturned(deletion: PrefixDeletion): Promise<void> {
   const { stream, verifier } = deletion;
-  if (!stream.purge.wasEmptied || stream.purge.discardNewWrites) return;
+  if (!expectsOnlyLateUploads(stream)) return;
   const doubt = await doubtAboutObjects(deletion);
   if (doubt === undefined) return;
   await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());

@@ -47,8 +47,8 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'A stream gets the number of a folder of another program, and its purge deletes that folder.',
     100,
     {
-      file: 'src/purge/pass/occupants.ts',
-      find: 'isOlder && this.#mayBeAnothers(relative)',
+      file: 'src/purge/evidence/findings.ts',
+      find: 'rules.isInOlderNumberedFolder(relative, writtenMs)',
       replace: 'false',
     },
   ),

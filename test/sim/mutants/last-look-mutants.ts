@@ -2,7 +2,8 @@
 import type { Mutant } from './mutant.js';
 
 const LAST_LOOK = 'src/purge/streams/last-look.ts';
-const LATE_UPLOADS = 'src/bucket-layout/late-uploads.ts';
+const RULES = 'src/purge/evidence/rules.ts';
+const FINDINGS = 'src/purge/evidence/findings.ts';
 
 function mutant(name: string, about: string, ...edits: Mutant['edits']): Mutant {
   return { name, about, edits, withinSeeds: 100, inScenes: true };
@@ -13,15 +14,15 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'stream-in-use-purged',
     'A deleted stream is purged although clients have kept sending events to it.',
     {
-      file: LAST_LOOK,
-      find: 'if (hasNewEvents(relative, writtenMs, deleteTimeMs))',
-      replace: 'if (false)',
+      file: FINDINGS,
+      find: 'if (rules.hasNewEvents(relative, writtenMs)) first',
+      replace: 'if (false) first',
     },
   ),
   mutant(
     'use-noticed-only-after-a-restore',
     'The only member is rolled back to before an undelete, and purges the stream of a writer other than Parseable.',
-    { file: LAST_LOOK, find: 'lateObjects > LATE_OBJECTS_MAX', replace: 'isRestored' },
+    { file: RULES, find: 'lateObjects > LATE_OBJECTS_MAX', replace: 'this.mayHaveLostUndelete' },
   ),
   mutant(
     'later-incarnation-noticed-too-late',
@@ -36,7 +37,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'stray-folder-purged-with-a-stream',
     "Another program's folder beside the metadata of a stream is taken for a part of the stream.",
-    { file: LAST_LOOK, find: 'signs.hasMetadata && strayText(signs)', replace: 'undefined' },
+    { file: LAST_LOOK, find: 'signs.strays', replace: 'undefined' },
   ),
   mutant(
     'grace-period-begins-by-one-clock',
@@ -56,9 +57,9 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'late-upload-taken-for-use',
     'The time of an upload is taken for the time of its events, so a late node needs an operator.',
     {
-      file: LATE_UPLOADS,
-      find: 'Math.min(eventTimeMs(relative) ?? -Infinity, writtenMs)',
-      replace: 'hasEventTime(relative) && writtenMs',
+      file: RULES,
+      find: '(this.layout.keys.eventTimeMs(relative) ?? -Infinity) > limitMs',
+      replace: 'this.layout.keys.eventTimeMs(relative) !== undefined',
     },
   ),
   mutant(
@@ -76,8 +77,8 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     replace: '',
   }),
   mutant('new-events-swept', 'A sweep deletes events that a node has accepted long after the delete.', {
-    file: 'src/purge/sweep/late-objects.ts',
-    find: 'hasNewEvents(relative, writtenMs, deleteTimeMs)',
-    replace: 'false',
+    file: FINDINGS,
+    find: 'if (rules.hasNewEvents(relative, writtenMs)) return',
+    replace: 'if (false) return',
   }),
 ];

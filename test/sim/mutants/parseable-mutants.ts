@@ -30,9 +30,9 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about: 'A sweep deletes a life that the writer began after PURGED, as if it were residue (P12).',
     edits: [
       {
-        file: 'src/purge/pass/incarnation-verifier.ts',
-        find: '    if (!this.#stream.prefixReusable) return;\n',
-        replace: "    if (!this.#stream.prefixReusable || this.#stream.state === 'PURGED') return;\n",
+        file: 'src/purge/evidence/rules.ts',
+        find: "return counts('newIncarnation', stream);",
+        replace: "return counts('newIncarnation', stream) && stream.state !== 'PURGED';",
       },
     ],
     withinSeeds: 20,

@@ -3,7 +3,8 @@ import { mutant } from './guard-mutants.js';
 import type { Mutant } from './mutant.js';
 
 const LAST_LOOK = 'src/purge/streams/last-look.ts';
-const LATE_OBJECTS = 'src/purge/sweep/late-objects.ts';
+const RULES = 'src/purge/evidence/rules.ts';
+const FINDINGS = 'src/purge/evidence/findings.ts';
 
 export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
@@ -21,25 +22,25 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     'After a restore, a stream that was revived and lost within its grace period is purged (P10).',
     300,
     {
-      file: LAST_LOOK,
-      find: 'isRestored && writtenMs > deleteTimeMs',
-      replace: 'isRestored && writtenMs > tombstoneOf(stream).purgeAfterMs',
+      file: RULES,
+      find: 'writtenMs > this.#deletedMs + SKEW_MS',
+      replace: 'writtenMs > tombstoneOf(this.stream).purgeAfterMs + SKEW_MS',
     },
   ),
   mutant(
     'lost-undelete-with-only-uploads',
     'After a restore, an unfinished upload is no sign of a revived stream (P10).',
     500,
-    { file: LAST_LOOK, find: '!isAgeUnknown && initiatedMs', replace: 'false && initiatedMs' },
+    { file: LAST_LOOK, find: 'if (!isAgeUnknown)', replace: 'if (false)' },
   ),
   mutant(
     'recovered-metadata-swept',
     'A sweep deletes a small stream that was copied back with its metadata (P8).',
     100,
     {
-      file: LATE_OBJECTS,
-      find: 'metadataKey !== undefined && hasData',
-      replace: 'metadataKey === null && hasData',
+      file: FINDINGS,
+      find: 'this.#metadataKey !== undefined && this.#hasData',
+      replace: 'this.#metadataKey === null && this.#hasData',
     },
   ),
   mutant(
@@ -47,7 +48,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     'A sweep deletes a stream without metadata that was copied back (P8).',
     300,
     {
-      file: LATE_OBJECTS,
+      file: RULES,
       find: 'count > LATE_OBJECTS_MAX',
       replace: 'false',
     },

@@ -7,8 +7,6 @@ import { describe, expect, it } from 'vitest';
 import { madeMs } from '../../../src/audit/contents.js';
 import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { nameOfPrefix, ownerByLooks, WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
-import { isInWritersPlace } from '../../../src/bucket-layout/foreign-data.js';
-import { eventTimeMs } from '../../../src/bucket-layout/parseable/keys.js';
 import { Bucket, NOW_MS, OLD_MS } from '../audit/bucket.js';
 import { dataKey, DAY_MS, NODE_A, NODE_B, ulidAt, World } from '../audit/world.js';
 
@@ -59,8 +57,8 @@ describe('the kind of a key', () => {
       let key = `date=2026-08-08.hour=07.minute=05.${'k=a=b.'.repeat(staged)}h${NODE_A}.data.${ulidAt(OLD_MS)}-1.parquet`;
       for (let dots = 0; dots < 3 + now; dots++) key = key.replace('.', '/');
       expect(keys.partOf(key)).toEqual({ kind: 'data', nodeId: NODE_A, certain: true, namedMs: OLD_MS });
-      expect(eventTimeMs(key)).toBe(Date.UTC(2026, 7, 8, 7, 5));
-      expect(isInWritersPlace(keys, key)).toBe(true);
+      expect(keys.eventTimeMs(key)).toBe(Date.UTC(2026, 7, 8, 7, 5));
+      expect(keys.isInWritersPlace(key)).toBe(true);
       expect(WRITER_LAYOUT.liveFormat.classify(key).kind).toBe('data');
       expect(ownerByLooks(`web/${key}`)?.name).toBe('web');
     },
