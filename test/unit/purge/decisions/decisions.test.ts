@@ -7,8 +7,8 @@ import { expect, it } from 'vitest';
 import { decide } from './decide.js';
 import { Listing, STAGES, THEME_NAMES } from './listings.js';
 
-/** Below, on and above the edge: first alone, and then mixed with other themes. */
-const SEEDS = [0, 4, 2, 3, 1, 5];
+/** Below, on and above the edge: first alone, and then mixed with other themes. Last, below and above it after a discard. */
+const SEEDS = [0, 4, 2, 3, 1, 5, 6, 8];
 
 it('decides about generated listings as recorded', { timeout: 120_000 }, async () => {
   let text = '';

@@ -18,7 +18,8 @@ interface Entry {
   readonly body: string;
 }
 
-const ODD_PREFIXES = ['t/app/', 'app/7/', 'a/b/c/', 'app/.old/', 'pstats/', 'web/date=2026-01-01/'];
+const OTHERS_PREFIXES = ['app/.old/', 'web/date=2026-01-01/', 'pstats/'];
+const ODD_PREFIXES = ['t/app/', 'app/7/', 'a/b/c/', ...OTHERS_PREFIXES];
 const STREAM_JSONS = ['.stream/.stream.json', '.stream/.ingestor.a.stream.json', '.stream.json'];
 const RECURRING_KEYS = ['.stream/.schema', '.schema', 'date=2026-01-01/manifest.json', 'x/manifest.json'];
 const FOREIGN_KEYS = [
@@ -74,7 +75,11 @@ export class Listing {
     this.#isMixed = seed % 2 === 1;
     this.stage = stage;
     this.step = (seed % 3) - 1;
-    this.chosenPrefix = this.usually<string | undefined>(this.usually('app/', ...ODD_PREFIXES), undefined);
+    const usualPrefix = theme === 'prefix of others' ? OTHERS_PREFIXES[this.step + 1] : 'app/';
+    this.chosenPrefix = this.usually<string | undefined>(
+      this.usually(usualPrefix, ...ODD_PREFIXES),
+      undefined,
+    );
     this.prefix = this.chosenPrefix ?? 'app/11/';
     this.clockOffsetMs =
       theme === 'store clock' ? -MINUTE_MS + this.step : this.usually(250, undefined, -7_000, 2 * HOUR_MS);
@@ -86,7 +91,10 @@ export class Listing {
     this.postponedMs = this.usually(0, HOUR_MS);
     this.beganMs = this.deadlineMs + this.postponedMs;
     this.nowMs = stage === 'grace' ? this.deletedMs + 3 * HOUR_MS : this.beganMs + DAY_MS;
-    this.discard = this.usually('no', 'new writes', 'dot folders too');
+    this.discard =
+      !this.#isMixed && seed % 12 >= 6
+        ? 'dot folders too'
+        : this.usually('no', 'new writes', 'dot folders too');
     this.isRestored = this.usually(false, true);
     this.hasSession = this.usually(false, true);
     // What a purge deletes before it stops depends on the order of its parallel requests, unless it has only one page.
@@ -173,11 +181,16 @@ const THEMES = {
     it.putMetadata(it.purgedMs);
     it.putEvents(it.createdMs, 0, { storedMs: it.purgedMs - 5_000 + it.step });
   },
+  // A sweep keeps old data anyway. Only a recurring key, such as a manifest, shows the next two rules there.
   'dot folder': (it: Listing): void =>
-    it.put(it.pick(['.git/a', 'x/.y/a', '2025/.y/a']), it.createdMs - 5_000 + it.step),
+    it.put(it.usually('.git/manifest.json', 'x/.y/a', '2025/.y/a'), it.createdMs - 5_000 + it.step),
   'numbered folder'(it: Listing): void {
     const realMs = it.createdMs - it.aheadMs - HOUR_MS + it.step;
-    it.put(it.usually('2025/a', '1/a', 'x1/a'), realMs, it.usually<Partial<Entry>>({}, { storedMs: 0 }));
+    it.put(
+      it.usually('2025/manifest.json', '1/a', 'x1/a'),
+      realMs,
+      it.usually<Partial<Entry>>({}, { storedMs: 0 }),
+    );
   },
   'lost undelete'(it: Listing): void {
     it.isRestored = true;
@@ -198,6 +211,7 @@ const THEMES = {
     it.put('new', it.nowMs);
     it.put('old', it.deadlineMs + 5_000 + it.step);
   },
+  'prefix of others': (it: Listing): void => it.put('a'),
   'data of others': (it: Listing): void => it.put(it.pick(FOREIGN_KEYS)),
   link: (it: Listing): void => it.put('link', it.realDeletedMs, { form: 'link' }),
   'stray objects'(it: Listing): void {
