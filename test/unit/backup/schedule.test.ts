@@ -11,6 +11,7 @@ import { META_KEY } from '../../../src/catalog/keys.js';
 import { EMPTY_META, encodeMeta, encodeMetaBody } from '../../../src/catalog/record-codec.js';
 import type { CatalogReader, Command } from '../../../src/catalog/types.js';
 import { Duty } from '../../../src/shared/duty.js';
+import { errorText } from '../../../src/shared/error-text.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
 import { create, hold, openSession, RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
@@ -397,7 +398,7 @@ describe('a backup that is newer than the catalog', () => {
     const doubts = [];
     for (const left of [names, [OLD], []]) {
       names = left;
-      doubts.push(await check.check(leading.signal).catch(({ message }) => message));
+      doubts.push(await check.check(leading.signal).catch(errorText));
     }
     expect(doubts).toEqual([
       `${latest} cannot be read: no such file`,
