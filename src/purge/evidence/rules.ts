@@ -95,13 +95,10 @@ export function readsMetadata(stream: StreamRecord, latest: StreamRecord | undef
   return stream.prefixReusable && (!isDeleting || counts('newIncarnation', latest));
 }
 
-/** Whether the prefix has been empty, so that only late uploads may be deleted (P8). */
+/** For a stream that is PURGING: whether its prefix has been empty, so that only late uploads may be deleted (P8). */
 export function expectsOnlyLateUploads(stream: StreamRecord): boolean {
-  return (
-    counts('writtenBeforeDelete', stream) ||
-    counts('dataBesideMetadata', stream) ||
-    counts('manyObjects', stream)
-  );
+  const signs: Evidence[] = ['newEvents', 'writtenBeforeDelete', 'dataBesideMetadata', 'manyObjects'];
+  return signs.some((evidence) => counts(evidence, stream));
 }
 
 export function mayHaveNewEvents(stream: StreamRecord, nowMs: number): boolean {

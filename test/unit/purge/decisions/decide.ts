@@ -60,7 +60,11 @@ async function watch(env: PurgeEnvironment, clock: VirtualClock, leader: FakeLea
   heldBack.note = (_stream, failure) => {
     result = ['held', failure.message];
   };
-  const watching = watchGracePeriods(env, { notReadyReason: undefined } as StoreReadiness, heldBack);
+  const watching = watchGracePeriods(
+    env,
+    { notReadyReason: undefined } as unknown as StoreReadiness,
+    heldBack,
+  );
   await clock.advance(6 * MINUTE_MS);
   leader.depose();
   await watching;
@@ -183,7 +187,7 @@ function environmentOf(listing: Listing, bucket: MemoryObjectStore, cluster: Fak
     options: OPTIONS,
     requests: new StoreRequests(throttle, clock, noPurgeMetrics, leading),
     batchSize: new BatchSize(1_000),
-    ownership: { obstacle: undefined } as BucketOwnership,
+    ownership: { obstacle: undefined } as unknown as BucketOwnership,
     remainders: new Remainders(store, clock, leading),
     leadership: new SharedRound(() => Promise.resolve()),
     noProgress: new NoProgressCounter(),
