@@ -58,7 +58,7 @@ export class NodeRoster implements NodeReleases {
   }
 
   endingOf(close: CloseSession): CloseSession | ExpireSession {
-    const { health, leases, clock, storage } = this.#deps;
+    const { health, leases, clock } = this.#deps;
     const { sessionId, settled, by } = close;
     const record = leases.get(sessionId);
     if (record?.state !== 'OPEN' || holderOf(record) !== 'helper') return close;
@@ -75,10 +75,7 @@ export class NodeRoster implements NodeReleases {
       throw invalidArgument('node_id', text);
     }
     if (settled) return close;
-    const keepsNoData =
-      record.nodeKind === 'QUERY' &&
-      health.reportOf(sessionId)?.keepsNoData === true &&
-      hasFeature(storage.catalog, 'finishRecovery');
+    const keepsNoData = record.nodeKind === 'QUERY' && health.reportOf(sessionId)?.keepsNoData === true;
     // An unsettled close would add the TTL to the wait, although the node knows nothing of a lease.
     return { kind: 'expireSession', sessionId, ...(keepsNoData && { keepsNoData }) };
   }
