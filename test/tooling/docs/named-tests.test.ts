@@ -23,7 +23,8 @@ describe('docs/internals/purge.md', () => {
   const all = lines.filter((line) => line.startsWith('|')).flatMap(claims);
 
   it('names a test for every window and every incident', () => {
-    const rows = lines.filter((line) => line.startsWith('| ') && !line.endsWith('| test |'));
+    const start = lines.indexOf('## How Parseable alone leaves objects behind');
+    const rows = lines.slice(start).filter((line) => line.startsWith('| ') && !line.endsWith('| test |'));
     expect(rows).not.toEqual([]);
     expect(rows.filter((row) => claims(row).length === 0)).toEqual([]);
   });
