@@ -53,6 +53,8 @@ const RESEND_WITHIN_MS = 1_000;
 const DEADLINE_MS = 60_000;
 /** A page of 1,000 versions with keys of 1,024 bytes, each byte escaped, is 5 MiB. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
+/** Most requests have no body. */
+const EMPTY_SHA256 = createHash('sha256').digest('hex');
 
 export interface S3Request {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -219,9 +221,7 @@ export class S3Transport {
     const sentMs = this.#clock.monotonicMs();
     try {
       const { response } = await this.#handle(request, controller.signal);
-      const headers = Object.fromEntries(
-        Object.entries(response.headers).map(([name, value]) => [name.toLowerCase(), value]),
-      );
+      const { headers } = response; // Node gives their names in lower case.
       this.time.answered(headers['date'], sentMs);
       // The caller's limit is for the object, not for the text of an error.
       const objectBytesMax = response.statusCode < 300 ? call.maxBytes : undefined;
@@ -311,7 +311,7 @@ export class S3Transport {
 }
 
 function sha256(body: Uint8Array | string): string {
-  return createHash('sha256').update(body).digest('hex');
+  return body.length === 0 ? EMPTY_SHA256 : createHash('sha256').update(body).digest('hex');
 }
 
 /** RFC 3986, with slashes kept. This is SigV4's canonical path, and nothing more is escaped. */
