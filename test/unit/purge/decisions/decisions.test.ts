@@ -1,6 +1,6 @@
 /**
  * What the purger deletes and keeps must not change by accident. `recorded.txt` has its verdicts for generated listings, and a digest of
- * the messages, commands and remaining keys. If a line changes, run `print.ts` on both commits to see why. The flag `-u` records again.
+ * the messages, commands and remaining keys. If a line changes, run `main.ts` on both commits to see why. The flag `-u` records again.
  */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
