@@ -179,13 +179,13 @@ function versionPages(deletion: PrefixDeletion, options: ListOptions): Pages<Ver
 /** A page with the whole prefix also shows the metadata, and saves the verifier a listing (P12). */
 async function* shownToVerifier<T extends ObjectInfo>(
   { stream, verifier }: PrefixDeletion,
-  { prefix, startAfter }: ListOptions,
+  { prefix, startAfter, delimiter }: ListOptions,
   listing: Pages<T>,
   isCurrent: (item: T) => boolean,
 ): Pages<T> {
   let isFirst = startAfter === undefined;
   for await (const page of listing) {
-    if (prefix === stream.prefix)
+    if (prefix === stream.prefix && delimiter === undefined)
       verifier.listed(isFirst && page.isLast ? page.items.filter(isCurrent) : undefined);
     isFirst = false;
     yield page;
