@@ -44,7 +44,10 @@ export function judge(
   return { verdict, leftOut: joinNotes(Object.values(why)) ?? '' };
 }
 
-/** The end of the note of a schema or a snapshot that cannot be parsed. A starting node parses those of every stream. */
+/**
+ * The end of the note of a schema or a snapshot that cannot be parsed. A starting node parses those of every stream. Stored reports
+ * have this fact in no other field, so the words are permanent.
+ */
 export const STOPS_NODES_NOTE = ', which can keep Parseable from starting';
 
 interface FindingFacts {
