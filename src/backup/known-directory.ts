@@ -3,12 +3,15 @@
  * machine that was restored from a snapshot. A member therefore notes in its data directory where it has seen backups.
  */
 import { resolve } from 'node:path';
+import { type Clock, sleep } from '../shared/clock.js';
+import type { Logger } from '../shared/logger.js';
 import { LocalDurableFiles } from '../storage/files/local-durable-files.js';
 import { isScheduledBackup } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 
 const NOTE_FILE = 'backups-seen';
 const NOTE_VERSION = 1;
+const LOOK_EVERY_MS = 5_000;
 
 /** Like `place`, but listing it fails if all its backups have vanished while the member was stopped. */
 export function knownDirectory(place: BackupPlace, dataDirectory: string): BackupPlace {
@@ -35,7 +38,7 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
       if (names.some(isScheduledBackup)) await keepNote();
       else if ((await isNoted()) && !hasSeenBackups)
         throw new Error(
-          `it had backups before the leader's process started, and has none now. Mount it; if they are lost, remove ${resolve(dataDirectory, NOTE_FILE)} on the leader`,
+          `it has none now, although ${resolve(dataDirectory, NOTE_FILE)} records earlier backups there, so it may not be mounted`,
         );
       return names;
     },
@@ -44,4 +47,22 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
     remove: (clearance) => place.remove(clearance),
     close: () => place.close(),
   };
+}
+
+/** A follower does not use the directory, but needs the note in case it leads after a rollback. Never rejects. */
+export async function lookUntilNoted(
+  place: BackupPlace,
+  clock: Clock,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      if ((await place.list()).some(isScheduledBackup)) return;
+    } catch (error) {
+      // The member raises an alarm for the same failure when it leads.
+      logger.debug({ err: error }, 'the directory of the backups cannot be listed');
+    }
+    await sleep(clock, LOOK_EVERY_MS, signal);
+  }
 }

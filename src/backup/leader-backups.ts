@@ -16,7 +16,7 @@ import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
 import { type BackupPlace, openBackupPlace } from './backup-place.js';
 import { type BackupDoubt, compareWithBackups, notCompared } from './better-backup.js';
-import { knownDirectory } from './known-directory.js';
+import { knownDirectory, lookUntilNoted } from './known-directory.js';
 import { NewerBackups } from './newer-backups.js';
 import { type BackupMetrics, type BackupScheduleDeps, RecentBackups, runBackupSchedule } from './schedule.js';
 
@@ -100,6 +100,8 @@ export interface ScheduledBackups {
     catalog: LeaderCatalog,
     leading: AbortSignal,
   ): { readonly checked: Promise<void>; readonly done: Promise<unknown> };
+  /** The work of every member, if the place needs any. Never rejects. */
+  whileServing?(clock: Clock, logger: Logger, signal: AbortSignal): Promise<void>;
   /** Of the present term. */
   alarms(): readonly AlarmView[];
   /** For the alarm of a recovery: what this leader's comparison has found. */
@@ -128,12 +130,12 @@ export async function openScheduledBackups(
   env: Environment,
 ): Promise<ScheduledBackups> {
   const place = await openBackupPlace(settings.location, env, '--backup-to');
-  const isDirectory = isAbsolute(place.description);
-  return scheduledBackups(
-    isDirectory ? knownDirectory(place, settings.dataDirectory) : place,
-    settings,
-    systemRandom,
-  );
+  if (!isAbsolute(place.description)) return scheduledBackups(place, settings, systemRandom);
+  const directory = knownDirectory(place, settings.dataDirectory);
+  return {
+    ...scheduledBackups(directory, settings, systemRandom),
+    whileServing: (clock, logger, signal) => lookUntilNoted(directory, clock, logger, signal),
+  };
 }
 
 export function scheduledBackups(

@@ -175,8 +175,8 @@ export class NewerBackups {
       return await read();
     } catch (error) {
       if (signal.aborted || isUnrecoverable(error)) throw error;
-      // The pruner keeps and reports a damaged backup.
-      if (error instanceof DecodeError) this.#suspects?.delete(name);
+      // The pruner keeps and reports an older backup that is damaged. The latest one may have been the only evidence.
+      if (error instanceof DecodeError && name !== this.#earlierNames.at(-1)) this.#suspects?.delete(name);
       else this.#reportUnreadable(name, error);
       return undefined;
     }

@@ -437,6 +437,7 @@ class RunningNode {
         clock: systemClock,
         logger,
       });
+      void scheduled?.whileServing?.(systemClock, logger, this.#closing.signal);
       logger.info(
         {
           event: 'node.serving',

@@ -31,7 +31,7 @@ export function whileChecking(view: LeaderView, backupNote: string | undefined):
     'the new leader is still comparing its catalog with the bucket and the backups' +
     (backupNote === undefined
       ? ''
-      : `; ${backupNote}. If this lasts, repair that place, or restart the members with another --backup-to`);
+      : `; ${backupNote}. No backup is saved meanwhile. If this lasts, repair that place. Do not replace or empty it before you have read docs/operating/backup.md#unreadable-backups, because it may have the only record of a hold or an undelete`);
   const { purgesPaused, pausedByRestore } = view.summary;
   const pause = purgesPaused && !pausedByRestore ? 'all purges are paused, and ' : '';
   const alarm = {

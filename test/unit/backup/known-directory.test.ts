@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openBackupPlace } from '../../../src/backup/backup-place.js';
-import { knownDirectory } from '../../../src/backup/known-directory.js';
+import { knownDirectory, lookUntilNoted } from '../../../src/backup/known-directory.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { VirtualClock } from '../../support/clocks.js';
 
 const NAME = 'logs-20200101T000000Z.backup';
 let root: string;
@@ -34,7 +36,7 @@ it('fails after a restart until the backups are back', async () => {
 it('accepts the loss when the file that the error names is removed', async () => {
   unmount();
   const place = await start();
-  await expect(place.list()).rejects.toThrow(`remove ${join(root, 'backups-seen')}`);
+  await expect(place.list()).rejects.toThrow(join(root, 'backups-seen'));
   rmSync(join(root, 'backups-seen'));
   expect(await place.list()).toEqual([]);
 });
@@ -45,4 +47,11 @@ it('accepts another directory, and one that is emptied while the member runs', a
   await place.list();
   unmount();
   expect(await place.list()).toEqual([]);
+});
+
+it('is also noted by a member that never leads', async () => {
+  rmSync(join(root, 'backups-seen'));
+  await lookUntilNoted(await start(), new VirtualClock(), silentLogger, new AbortController().signal);
+  unmount();
+  await expect((await start()).list()).rejects.toThrow('has none now');
 });

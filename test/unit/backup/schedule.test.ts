@@ -315,7 +315,6 @@ describe('a backup that is newer than the catalog', () => {
   it.each([
     ['has the revision of the catalog', 2, () => content.newer],
     ['belongs to another cluster with this name', 1, () => content.newerForeign],
-    ['is damaged', 1, () => content.newer.subarray(0, -1)],
   ])('is not assumed if the backup %s', async (_, revision, bytes) => {
     others.set(OLD, bytes());
     await checkAt(revision).check(leading.signal);
@@ -405,6 +404,14 @@ describe('a backup that is newer than the catalog', () => {
       `${OLD} cannot be read: archived`,
       undefined,
     ]);
+  });
+
+  it('may be the latest backup if that is damaged, but not an older one', async () => {
+    others.set(OLD, content.newer.subarray(0, -1));
+    await expect(checkAt(1).check(leading.signal)).rejects.toThrow(`${OLD} cannot be read`);
+    names.push('logs-20210101T000000Z.backup');
+    await checkAt(1).check(leading.signal);
+    expect(pauses).toEqual([]);
   });
 
   it('is not hidden behind a new backup while it cannot be read', async () => {
