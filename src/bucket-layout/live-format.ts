@@ -57,6 +57,8 @@ export interface ManifestFile extends NamedPath {
 
 /** A column of a schema, or a part of a nested column. Two schemas conflict if they have different types for one path. */
 export interface Column {
+  /** The top-level column that `path` begins with. */
+  readonly name: string;
   readonly path: string;
   readonly type: string;
 }
@@ -134,9 +136,11 @@ export interface FindingFacts {
   readonly retentionDays: number | undefined;
   /** One of the days is older than every entry. */
   readonly isBeforeEntries: boolean;
+  /** The top-level columns whose types conflict. */
+  readonly columns: readonly string[];
 }
 
-/** Whole sentences for an operator. They contain no text from the bucket. */
+/** Whole sentences for an operator. They contain no text from the bucket, except escaped names of columns. */
 export interface Explanation {
   /** What a user sees. */
   readonly effect: string;

@@ -33,6 +33,12 @@ const TRIES_MAX = 2;
 /** A file may grow between its listing and its download. */
 const GROWTH_BYTES = 2 ** 20;
 
+/** For a file that cannot be parsed, and is too young to count as damage. */
+export function unsettledReason(reason: string, kind: keyof ParsedFiles): string {
+  const effect = kind === 'manifest' ? '' : ', it can keep Parseable from starting';
+  return `${reason}, and may be changing. If it stays so${effect}: add --settle-time 0s to the check to see the remedy for this file now`;
+}
+
 export async function readMetadata<Kind extends keyof ParsedFiles>(
   context: CheckContext,
   listed: Listed,
@@ -57,7 +63,7 @@ export async function readMetadata<Kind extends keyof ParsedFiles>(
           circumstance: kind === 'schema' ? kind : undefined,
         });
         report.incomplete.addLasting(reason);
-      } else report.incomplete.add(`${reason}, and may be changing`);
+      } else report.incomplete.add(unsettledReason(reason, kind));
       return 'unusable';
     }
   } catch (error) {

@@ -24,6 +24,8 @@ import {
 } from './findings.js';
 
 const REASONS_MAX = 3;
+/** Of all names of columns in one remedy. The next check names the others. */
+const COLUMNS_LENGTH_MAX = 1_000;
 
 /** The findings for which manifests have the number of rows. */
 const WITH_ROWS: ReadonlySet<CheckFindingKind> = new Set([
@@ -74,6 +76,7 @@ export interface Fault {
   readonly objects?: number;
   readonly surplusRows?: number;
   readonly circumstance?: Circumstance | undefined;
+  readonly columns?: readonly string[];
 }
 
 type StreamFacts = Pick<FindingFacts, 'retentionDays' | 'tenant' | 'name'> & {
@@ -86,6 +89,7 @@ interface Sum {
   rows: number;
   surplusRows: number;
   readonly days: Set<Day>;
+  readonly columns: string[];
   readonly files: FindingFile[];
   readonly circumstances: Partial<Record<Circumstance, number>>;
   /** Of damage that may be acknowledged, by day or ''. A sum of hashes does not depend on the order of the files. */
@@ -124,11 +128,11 @@ export class Report {
     this.#sampleMax = sampleMax;
   }
 
-  add({ kind, day, file, objects = 1, surplusRows = 0, circumstance }: Fault): void {
+  add({ kind, day, file, objects = 1, surplusRows = 0, circumstance, columns = [] }: Fault): void {
     let sum = this.#sums.get(kind);
     if (sum === undefined) {
       const counts = { objects: 0, bytes: 0, rows: 0, surplusRows: 0 };
-      sum = { ...counts, days: new Set(), files: [], circumstances: {}, hashes: new Map() };
+      sum = { ...counts, days: new Set(), columns: [], files: [], circumstances: {}, hashes: new Map() };
       this.#sums.set(kind, sum);
     }
     sum.objects += objects;
@@ -136,6 +140,9 @@ export class Report {
     sum.rows = addCounts(sum.rows, file.rows ?? 0);
     sum.surplusRows = addCounts(sum.surplusRows, surplusRows);
     if (day !== undefined) sum.days.add(day);
+    for (const name of columns)
+      if (!sum.columns.includes(name) && sum.columns.join().length + name.length <= COLUMNS_LENGTH_MAX)
+        sum.columns.push(name);
     // The file that makes a deleted stream count must be in every sample, however short.
     if (harmsOtherStreams({ kind, files: [file] }) && !harmsOtherStreams({ kind, files: sum.files }))
       sum.files.unshift(file);
@@ -197,11 +204,20 @@ export class Report {
     return (Object.keys(SEVERITIES) as CheckFindingKind[]).flatMap((kind) => {
       const sum = this.#sums.get(kind);
       if (sum === undefined) return [];
-      const { objects, bytes, rows, surplusRows, files, circumstances, hashes } = sum;
+      const { objects, bytes, rows, surplusRows, files, circumstances, hashes, columns } = sum;
       const days = [...sum.days].sort();
       const dayCount = days.length;
       const isBeforeEntries = stream.oldestEntryDay === undefined || (days[0] ?? '') < stream.oldestEntryDay;
-      const facts = { ...stream, objects, rows, surplusRows, dayCount, isBeforeEntries, circumstances };
+      const facts = {
+        ...stream,
+        objects,
+        rows,
+        surplusRows,
+        dayCount,
+        isBeforeEntries,
+        circumstances,
+        columns,
+      };
       const { effect, cause, remedy } = explain(kind, format, facts);
       const fresh = [...hashes].flatMap(([day, hash]) => (acknowledged.has(damageIdOf(hash)) ? [] : [day]));
       const isKnown = fresh.length < hashes.size;

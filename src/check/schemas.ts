@@ -1,7 +1,7 @@
 /** Judges the schemas of a stream: whether they exist, can be parsed, and agree. */
 import type { Listed } from '../audit/lister.js';
 import { STOPS_NODES_NOTE } from '../shared/verdict.js';
-import { type CheckContext, readMetadata } from './metadata-reader.js';
+import { type CheckContext, readMetadata, unsettledReason } from './metadata-reader.js';
 
 /** Names and types come from the bucket, and may have any length. */
 const NOTE_LENGTH_MAX = 500;
@@ -42,17 +42,22 @@ export class Schemas {
       if (typeof columns === 'string') continue;
       const sizeBefore = merged.size;
       let note = '';
-      for (const { path, type } of columns) {
+      const conflicting: string[] = [];
+      for (const { name, path, type } of columns) {
         const first = merged.get(path);
         if (first === undefined) merged.set(path, { type, key });
-        else if (first.type !== type && note.length < NOTE_LENGTH_MAX)
-          note += `${note && '; '}the column ${path} is ${type}, but ${first.type} in ${first.key}`;
+        else if (first.type !== type) {
+          conflicting.push(name);
+          if (note.length < NOTE_LENGTH_MAX)
+            note += `${note && '; '}the column ${path} is ${type}, but ${first.type} in ${first.key}`;
+        }
       }
       // Only a schema that has added columns still takes room in the budget.
       if (merged.size === sizeBefore) share.holdResult(key, 0);
       if (note !== '')
         report.add({
           kind: 'CONFLICTING_SCHEMAS',
+          columns: conflicting,
           file: { key, sizeBytes, note: note.slice(0, NOTE_LENGTH_MAX) },
         });
     }
@@ -78,10 +83,7 @@ export class Schemas {
     for (const { key, lastModifiedMs } of now.#empty) {
       // On a local disk a reader can see a file that is half written.
       if (lastModifiedMs < settledMs) fault(key, `is empty${STOPS_NODES_NOTE}`);
-      else
-        report.incomplete.add(
-          `${JSON.stringify(key)} is empty, and may be changing; if it stays empty, restore or delete it, or it crashes Parseable at its next start`,
-        );
+      else report.incomplete.add(unsettledReason(`${JSON.stringify(key)} is empty`, 'schema'));
     }
     if (hasSnapshot && now.#empty.length === 0 && !this.#hasUnusable && isLost(now))
       fault(prefix + format.schema.key, now.#largestBytes < 0 ? 'is missing' : 'has no columns');

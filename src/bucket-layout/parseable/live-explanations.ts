@@ -27,11 +27,11 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
   `The bucket still holds ${count(dayCount, 'day')} that the retention of ${count(retentionDays ?? 0, 'day')} should delete.`;
 
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
-  CONFLICTING_SCHEMAS: () => ({
+  CONFLICTING_SCHEMAS: ({ columns }) => ({
     effect:
       'Queries of the stream fail or return no rows. No node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
     cause: 'Two ingest nodes received a new field with different types.',
-    remedy: `Make the clients send one type, and stop all nodes of Parseable. Download each .stream/*.schema of the stream as old.json, keep that copy, and replace the object with the output of: jq -c '(.fields[] | select(.name == "COLUMN")).data_type = "Utf8"' old.json. Then start the nodes. Queries return the values of that column as text.`,
+    remedy: `Make the clients send one type, and stop all nodes of Parseable. Copy the stream's folder .stream/ to a new directory outside the store, and keep it as the backup. Run there: \`${retypeCommand(columns)}\` Copy the hidden files in new/ back to .stream/, check again, and start the nodes. Queries then return the values of these columns as text.`,
   }),
   MISSING_SNAPSHOT: () => ({
     effect:
@@ -166,6 +166,14 @@ export function explainEdit(snapshotKey: string, paths: readonly string[]): stri
     `Make sure that the node of ${JSON.stringify(snapshotKey)} is stopped for good. Download that object as old.json, keep this copy, and replace the object with new.json:`,
     `  jq -c --argjson gone '${list}' '.snapshot.manifest_list |= map(select(.manifest_path | IN($gone[]) | not))' old.json > new.json`,
   ].join('\n');
+}
+
+/** Clients choose the names. JSON escapes leave no character that a shell or a terminal would act on. */
+function retypeCommand(columns: readonly string[]): string {
+  const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const names = columns.map((name) => `"${name.replace(/[^\w.@-]/g, escape)}"`).join(',');
+  const filter = `(.fields[] | select(.name | IN([${names}][]))).data_type = "Utf8"`;
+  return `mkdir new && for f in .*schema; do jq -c '${filter}' "$f" >"new/$f" || rm "new/$f"; done`;
 }
 
 function danglingRemedy(facts: FindingFacts): string {

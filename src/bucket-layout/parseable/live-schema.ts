@@ -9,7 +9,10 @@ import type { Column, FileParser } from '../live-format.js';
 
 /** `{"fields": [{"name": "level", "data_type": "Utf8", …}, …]}` */
 export function schemaParser(): FileParser<readonly Column[]> {
-  const json = new JsonPieces(3, (field) => columnsOf(nameOf(field), field));
+  const json = new JsonPieces(3, (field) => {
+    const name = typeof field['name'] === 'string' ? field['name'] : '';
+    return columnsOf(nameOf(field), field).map((column) => ({ name, ...column }));
+  });
   return {
     push: (piece) => json.push(piece),
     end() {
@@ -21,7 +24,7 @@ export function schemaParser(): FileParser<readonly Column[]> {
   };
 }
 
-function columnsOf(path: string, { data_type: type }: JsonObject): Column[] {
+function columnsOf(path: string, { data_type: type }: JsonObject): Omit<Column, 'name'>[] {
   if (typeof type === 'string') return type === 'Null' ? [] : [{ path, type }];
   if (!isObject(type)) return [];
   const [kind, inner] = Object.entries(type)[0] ?? [];

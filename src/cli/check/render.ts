@@ -93,11 +93,11 @@ function fileText({ key, rowCount, note }: CheckedFile): string {
   return facts.length === 0 ? key : `${key}  (${facts.join(', ')})`;
 }
 
-/** Breaks lines at spaces. A width that is not positive means no limit. */
+/** Breaks lines at spaces, but not inside a `command`, which must stay fit to copy. A width that is not positive means no limit. */
 function wrapped(text: string, width: number): string[] {
   if (width <= 0) return [text];
   const lines: string[] = [];
-  for (const word of text.split(' ')) {
+  for (const word of text.match(/(?:`[^`]*`|[^ ])+/g) ?? ['']) {
     const longer = lines.length === 0 ? undefined : `${lines.at(-1)} ${word}`;
     if (longer !== undefined && displayWidth(longer) < width) lines[lines.length - 1] = longer;
     else lines.push(word);

@@ -1,5 +1,9 @@
 /** Schemas that Parseable cannot parse or merge. */
-import { expect, it } from 'vitest';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { alarmKinds, ScanWorld } from '../scan/world.js';
 import { manifestKey } from '../../sim/live/files.js';
@@ -108,4 +112,39 @@ it('the scan raises its alarm for a conflict in a draining stream, until the typ
   await world.scan(leader);
   expect(alarmKinds(leader)).toEqual([]);
   leader.stop();
+});
+
+it.skipIf(spawnSync('jq', ['--version']).status !== 0)(
+  'the command in the remedy ends every conflict, and keeps each original',
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'sexton-schemas-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const schema = (type: unknown, nested: unknown = list(type)): string =>
+      `${JSON.stringify({ fields: [field('ok', 'Boolean'), field('it\'s "$5" `ü`', type), field('tags', nested)] })}\n`;
+    const files = Object.entries({ '.schema': schema('Utf8'), '.ingestor.a.schema': schema('Float64') });
+    const streams = new Streams();
+    const web = streams.create('web', ['2026-05-31']);
+    for (const [name, text] of files) {
+      streams.put(`web/.stream/${name}`, Buffer.from(text));
+      writeFileSync(join(directory, name), text);
+    }
+    const { findings } = await streams.checkOne(web);
+    execFileSync('sh', ['-c', findings[0]?.remedy.split('`')[1] ?? ''], { cwd: directory });
+    for (const [name, text] of files) {
+      expect(readFileSync(join(directory, name), 'utf8')).toBe(text);
+      expect(readFileSync(join(directory, 'new', name), 'utf8')).toBe(schema('Utf8', 'Utf8'));
+    }
+  },
+);
+
+it.each([
+  ['.schema', ''],
+  ['.schema', '{"fie'],
+  ['.stream.json', '{"vers'],
+])('a young %s with the content %j says how to get the remedy', async (name, content) => {
+  const streams = new Streams();
+  const web = streams.create('web', ['2026-05-31']);
+  streams.bucket.put(`web/.stream/${name}`, Buffer.from(content));
+  const { incompleteReasons } = await streams.checkOne(web);
+  expect(incompleteReasons).toEqual([expect.stringContaining('from starting: add --settle-time 0s')]);
 });
