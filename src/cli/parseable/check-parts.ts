@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import type { RunSettings } from '../../parseable/run/run.js';
 import type { Variables } from '../../parseable/run/settings.js';
+import { invalidArgument } from '../../shared/errors.js';
 import { applyEnvironment } from '../flags/environment.js';
 import { type Flag, optionOf } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -9,6 +10,9 @@ import { SERVE_FLAGS } from '../serve/flags.js';
 import { serveFlags, serveSettings } from '../serve/options.js';
 import { checkGateway, GATEWAY_FLAGS } from './gateway.js';
 import { checkSync, SYNC_FLAGS } from './sync.js';
+
+/** Stands for the random id that a first start chooses. */
+const NEW_CLUSTER_ID = 'parseable-new';
 
 /** Returns warnings. Fails for every setting that would keep a part down, also where the gateway would run without that part. */
 export async function checkParts(
@@ -18,14 +22,17 @@ export async function checkParts(
 ): Promise<readonly string[]> {
   // Loaded here, so that help and other commands load neither the database nor the stores.
   const { openBackupPlace } = await import('../../backup/backup-place.js');
-  const { lacksCatalog } = await import('../../parseable/run/data-directory.js');
-  const { requireOwnHost } = await import('../../parseable/run/ports.js');
-  const { environmentOf, folderInStore } = await import('../../parseable/run/run.js');
+  const { isSetUp, lacksCatalog, storedClusterId } = await import('../../parseable/run/data-directory.js');
+  const { requireDistinct, requireOwnHost } = await import('../../parseable/run/ports.js');
+  const { environmentOf, folderInStore, missingCatalog } = await import('../../parseable/run/run.js');
   const { checkServeSettings } = await import('../../server/serve.js');
-  const { store, directory, listeners, clusterId = 'dry-run' } = settings;
+  const { checkDirectory } = await import('../../storage/directory/check-directory.js');
+  const { store, directory, listeners, deployment, otherMembers } = settings;
+  const clusterId = settings.clusterId ?? (await storedClusterId(directory)) ?? NEW_CLUSTER_ID;
   const problem = store.problem ?? folderInStore(settings);
   if (problem !== undefined) throw problem;
   for (const [flag, address] of Object.entries(listeners)) await requireOwnHost(flag, address);
+  await requireDistinct(listeners, [deployment.url, ...deployment.ingest]);
 
   const gateway = environmentOf('gateway', settings, clusterId);
   await checkGateway({ ...io, env: gateway }, parsed(parent, GATEWAY_FLAGS, gateway).opts());
@@ -33,9 +40,19 @@ export async function checkParts(
   await checkSync({ ...io, env: helper }, parsed(parent, SYNC_FLAGS, helper).opts());
   const member = environmentOf('member', settings, clusterId);
   const flags = serveFlags(parsed(parent, SERVE_FLAGS, member));
-  const warnings = checkServeSettings(serveSettings(flags), member).map(({ message }) => message);
+  const serve = serveSettings(flags);
+  const warnings = checkServeSettings(serve, member).map(({ message }) => message);
   if (flags.backupTo !== undefined) (await openBackupPlace(flags.backupTo, member, '--backup-to')).close();
 
+  await checkDirectory({
+    directory: serve.dataDirectory,
+    clusterId,
+    memberId: settings.member.id,
+    address: settings.member.address,
+    endpoints: otherMembers.map(({ address }) => address),
+  });
+  if (lacksCatalog(directory) && isSetUp(directory) && otherMembers.length === 0)
+    throw invalidArgument('--data-dir', await missingCatalog(settings, clusterId));
   if (lacksCatalog(directory))
     warnings.push(`${directory} has no catalog; unless this is the first start, correct --data-dir`);
   return warnings;

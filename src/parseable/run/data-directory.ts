@@ -57,18 +57,23 @@ export function lacksCatalog(directory: string): boolean {
   }
 }
 
+/** Undefined: no start has chosen one yet. Throws INVALID_ARGUMENT. */
+export async function storedClusterId(directory: string): Promise<string | undefined> {
+  const file = join(directory, CLUSTER_ID_FILE);
+  return existsSync(file) ? (await using(() => readFile(file, 'utf8'))).trim() || undefined : undefined;
+}
+
 /**
  * A new id is random, so that a second installation does not take the bucket's ownership marker for its own. Throws
  * INVALID_ARGUMENT.
  */
 export async function clusterIdOf(directory: string, given: string | undefined): Promise<string> {
-  const file = join(directory, CLUSTER_ID_FILE);
-  const stored = existsSync(file) ? (await using(() => readFile(file, 'utf8'))).trim() : '';
+  const stored = await storedClusterId(directory);
   // The member refuses an id that differs from that of its directory.
-  if (stored !== '') return given ?? stored;
+  if (stored !== undefined) return given ?? stored;
   const id = given ?? `parseable-${randomUUID().slice(0, 8)}`;
   await createDataDirectory(directory);
-  await using(() => writeFile(file, `${id}\n`, { flush: true }));
+  await using(() => writeFile(join(directory, CLUSTER_ID_FILE), `${id}\n`, { flush: true }));
   return id;
 }
 

@@ -303,7 +303,7 @@ export function environmentOf(
   };
 }
 
-async function missingCatalog({ directory, member }: RunSettings, clusterId: string): Promise<string> {
+export async function missingCatalog({ directory, member }: RunSettings, clusterId: string): Promise<string> {
   return [
     `the catalog of the cluster '${clusterId}' is not in ${directory}.`,
     await moveAdvice(directory, clusterId),

@@ -1,10 +1,12 @@
 /** --dry-run of the services beside Parseable. Every address is taken, as it is while they run. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { openNodeStorage } from '../../../../src/storage/directory/open-node-storage.js';
 import { type CliRun, run } from '../run.js';
 
 const root = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));
@@ -68,10 +70,41 @@ it.each([
   ['run', '--credentials-file', { SEXTON_CREDENTIALS_FILE: missing }],
   ['run', '--cluster-secret-file', { SEXTON_CLUSTER_SECRET_FILE: missing }],
   ['run', '--insecure', { SEXTON_HTTP_LISTEN: '0.0.0.0:7411' }],
+  ['run', '--http-listen uses that port', { SEXTON_GATEWAY_LISTEN: '127.0.0.1:7411' }],
+  ['run', '--http-listen uses that port', { SEXTON_GATEWAY_LISTEN: '0.0.0.0:7411' }],
+  ['run', '--listen uses that port', { SEXTON_HTTP_LISTEN: member }],
+  ['run', 'Parseable uses that port', { SEXTON_HTTP_LISTEN: node }],
   ['run', '--backup-to', { SEXTON_BACKUP_TO: 'ftp://backups' }],
   ['run', 'both P_S3_BUCKET and P_FS_DIR', { P_S3_BUCKET: 'logs' }],
   ['run', "inside Parseable's store", { P_FS_DIR: root }],
 ] as const)('%s refuses a bad setting: %s', async (command, cause, env) => {
   const { status, stdout, stderr } = await dryRun(command, env);
   expect([status, stdout, stderr]).toEqual([3, '', expect.stringContaining(cause)]);
+});
+
+it('run compares the settings with a data directory that is in use', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const outcome = async (env: NodeJS.ProcessEnv): Promise<unknown> => {
+    const { status, stderr } = await dryRun('run', { SEXTON_DATA_DIR: directory, ...env });
+    return [status, stderr];
+  };
+  writeFileSync(join(directory, 'parseable-cluster-id'), 'logs\n');
+  writeFileSync(join(directory, 'set-up'), '');
+  expect(await outcome({})).toEqual([3, expect.stringContaining("cluster 'logs' is not in")]);
+  expect(await outcome({ SEXTON_DATA_DIR: join(directory, 'set-up'), SEXTON_BACKUP_TO: 'off' })).toEqual([
+    83,
+    expect.stringContaining('cannot be used'),
+  ]);
+
+  const storage = await openNodeStorage({
+    directory: join(directory, 'member'),
+    clusterId: 'logs',
+    memberId: 1,
+    logger: silentLogger,
+  });
+  onTestFinished(() => storage.close());
+  expect(await outcome({})).toEqual([0, '']);
+  for (const env of [{ SEXTON_CLUSTER_ID: 'wrong' }, { SEXTON_MEMBER_ID: '2' }])
+    expect(await outcome(env)).toEqual([82, expect.stringContaining('member 1 of cluster "logs"')]);
 });
