@@ -141,7 +141,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: RowOf<C> } = {
     readsFirst: () => true,
   },
   markEmptied: { level: 35, fields: { versionsDeleted: KEPT } },
-  recordAbsences: { level: 36 },
+  recordAbsences: { level: 36, fields: { withoutHotTier: omittedBelow('finishRecovery') } },
   correctDeleteTime: { level: 38 },
   finishRecovery: { level: 42, fields: { by: KEPT } },
 };

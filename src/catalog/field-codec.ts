@@ -96,4 +96,5 @@ export const ABSENCES_FIELDS: Fields<Absences> = {
   gateway: choice(['NONE', 'PRESENT', 'GONE'], 'state of the gateway'),
   silent: list(varint),
   troubled: list(varint),
+  withoutHotTier: added(2, optional(list(text))),
 };

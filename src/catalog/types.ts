@@ -139,7 +139,7 @@ export const REMAINDERS = [
   'LATE_OBJECTS_NOT_CHECKED',
   /** A node that was given up may have events of the stream on its disk. */
   'STAGED_EVENTS',
-  /** A query node has missed the delete, and may have copies of the stream's files on its disk. */
+  /** A query node may have missed the delete, and may have copies of the stream's files on its disk. */
   'HOT_TIER',
   /** A sweep has found objects below the prefix, and has kept them. */
   'LATE_OBJECTS_KEPT',
@@ -260,7 +260,7 @@ export interface SessionRecord {
   readonly nodeKind?: NodeKind | undefined;
 }
 
-/** The parts beside Parseable that a leader has found missing. Only alarms depend on it. */
+/** The parts beside Parseable that a leader has found missing. Only alarms and the notes in receipts depend on it. */
 export interface Absences {
   /** NONE: no gateway has ever reported, or the last one was released. */
   readonly gateway: 'NONE' | 'PRESENT' | 'GONE';
@@ -268,6 +268,8 @@ export interface Absences {
   readonly silent: readonly SessionId[];
   /** Sessions whose last report had a problem. */
   readonly troubled: readonly SessionId[];
+  /** The query nodes that had no hot tier when they last answered. Absent: none. Needs the level of `finishRecovery`. */
+  readonly withoutHotTier?: readonly string[] | undefined;
 }
 
 // ---------------------------------------------------------------------------------------- commands

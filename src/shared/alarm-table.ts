@@ -308,7 +308,7 @@ export const ALARMS = {
     severity: 'info',
     title: "A query node's hot tier may still have purged data.",
     advice: () =>
-      'stop the query node, remove the folders of these streams from its P_HOT_TIER_DIR, and start it again. The alarm ends a day after the purge',
+      'if a query node has folders of these streams in its P_HOT_TIER_DIR, stop it, remove them, and start it again. The alarm ends a day after the purge',
     next: 'sexton purge history',
     mayNameStreams: true,
   },

@@ -57,7 +57,7 @@ async function release(
     const open = sessions.filter(({ state }) => state === 'OPEN' && nodeId !== ALL_GATEWAYS);
     const refusal =
       open.length === 0 && nodeId !== ALL_GATEWAYS && !releasedNodeIds.includes(nodeId)
-        ? `there is no open session with node id ${nodeId}; 'sexton session list' shows all node ids`
+        ? `there is no open session with node id ${nodeId}; 'sexton session list' shows all node ids. If the node is new, the helper may not have discovered it yet: repeat this in a minute`
         : await tryRelease(client, nodeId);
     const released = refusal === undefined ? open : [];
     if (flags.output === 'json')

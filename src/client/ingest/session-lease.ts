@@ -111,7 +111,7 @@ export interface NodeProblems {
   readonly nodeProblem?: string | undefined;
   /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no objection. */
   readonly objection?: string | undefined;
-  /** The node is a query node without a hot tier. If it is released, receipts do not mention it. */
+  /** The node is a query node without a hot tier. If it is released, receipts do not mention it. Undefined: not known. */
   readonly keepsNoData?: boolean | undefined;
   /** For the alarm EVENTS_REFUSED: at most 100 deleted streams, each with the time since its last refused event. */
   readonly refusedEvents?: readonly { readonly incarnation: number; readonly agoMs: number }[] | undefined;
@@ -278,7 +278,7 @@ export class SessionLease {
       ...(nodeFault === undefined ? {} : { nodeFault: `NODE_FAULT_${nodeFault}` as const }),
       ...(nodeProblem === undefined ? {} : { nodeProblem: shortened(nodeProblem) }),
       ...(objection === undefined ? {} : { objection: shortened(objection) }),
-      ...(keepsNoData === true ? { keepsNoData } : {}),
+      ...(keepsNoData === undefined ? {} : { keepsNoData }),
       ...(refusedEvents.length === 0 ? {} : { refusedEvents: [...refusedEvents] }),
     };
     const always = {

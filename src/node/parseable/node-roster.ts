@@ -15,6 +15,7 @@ import { SECOND_MS } from '../../shared/time-units.js';
 import type { NodeReleases } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';
 import type { NodeWatchDeps } from '../leader/node-watch.js';
+import type { HotTierSettings } from './hot-tier-settings.js';
 import { type SessionHealth, SILENT_AFTER_MS } from './session-health.js';
 
 /** An opening with an unknown outcome can leave a session that nobody holds. It is closed before it would raise an alarm. */
@@ -22,6 +23,7 @@ const ORPHANED_AFTER_MS = SILENT_AFTER_MS / 2;
 
 export interface NodeRosterDeps extends NodeWatchDeps {
   readonly health: SessionHealth;
+  readonly hotTiers: HotTierSettings;
 }
 
 export class NodeRoster implements NodeReleases {
@@ -58,7 +60,7 @@ export class NodeRoster implements NodeReleases {
   }
 
   endingOf(close: CloseSession): CloseSession | ExpireSession {
-    const { health, leases, clock } = this.#deps;
+    const { health, hotTiers, leases, clock } = this.#deps;
     const { sessionId, settled, by } = close;
     const record = leases.get(sessionId);
     if (record?.state !== 'OPEN' || holderOf(record) !== 'helper') return close;
@@ -75,7 +77,7 @@ export class NodeRoster implements NodeReleases {
       throw invalidArgument('node_id', text);
     }
     if (settled) return close;
-    const keepsNoData = record.nodeKind === 'QUERY' && health.reportOf(sessionId)?.keepsNoData === true;
+    const keepsNoData = record.nodeKind === 'QUERY' && hotTiers.nodesWithout.includes(record.nodeId);
     // An unsettled close would add the TTL to the wait, although the node knows nothing of a lease.
     return { kind: 'expireSession', sessionId, ...(keepsNoData && { keepsNoData }) };
   }
@@ -91,8 +93,12 @@ export class NodeRoster implements NodeReleases {
 
   /** Proposes nothing while nothing has changed. Rejects with SextonError. */
   async recordAbsences(): Promise<void> {
-    const { storage, health, clock, propose } = this.#deps;
-    const absences = health.absences(clock.monotonicMs());
+    const { storage, health, hotTiers, clock, propose } = this.#deps;
+    const withoutHotTier = hasFeature(storage.catalog, 'finishRecovery') ? hotTiers.nodesWithout : [];
+    const absences = {
+      ...health.absences(clock.monotonicMs()),
+      ...(withoutHotTier.length > 0 && { withoutHotTier }),
+    };
     if (isDeepStrictEqual(absences, readAbsences(storage.catalog))) return;
     if (hasFeature(storage.catalog, 'recordAbsences')) await propose({ kind: 'recordAbsences', ...absences });
   }

@@ -6,6 +6,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { NodeWatch, NodeWatchDeps, WatchNodes } from '../leader/node-watch.js';
 import { Confirmations } from './confirmations.js';
 import { HotTierAlarm } from './hot-tier-alarm.js';
+import { HotTierSettings } from './hot-tier-settings.js';
 import { NodeRoster } from './node-roster.js';
 import { refusalAlarms, sessionAlarms } from './session-alarms.js';
 import { SessionHealth } from './session-health.js';
@@ -20,7 +21,8 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
   const { clock, storage, logger, isAwaited } = deps;
   const health = new SessionHealth();
   const confirmations = new Confirmations();
-  const roster = new NodeRoster({ ...deps, health });
+  const hotTiers = new HotTierSettings((nodeId) => health.helperSessionsOf(nodeId).length > 0);
+  const roster = new NodeRoster({ ...deps, health, hotTiers });
   const nowMs = (): number => clock.monotonicMs();
   const changeHealth = (id: SessionId, change: () => void): void => {
     const objected = health.objects(id, nowMs());
@@ -33,9 +35,14 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       changeHealth(id, () => health.learn(id, record, nowMs()));
       confirmations.learn(id, record);
     },
-    loaded: () => health.inherit(readAbsences(storage.catalog), nowMs()),
+    loaded: () => {
+      const absences = readAbsences(storage.catalog);
+      health.inherit(absences, nowMs());
+      hotTiers.inherit(absences);
+    },
     heard: (record, report) => {
       changeHealth(record.id, () => health.heard(record, report, nowMs()));
+      hotTiers.heard(record, report);
       const revisions = confirmations.heard(report);
       if (revisions.length > 0) deps.onConfirmed(new Set(revisions));
     },

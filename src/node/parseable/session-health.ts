@@ -129,11 +129,6 @@ export class SessionHealth {
     );
   }
 
-  /** The last keep-alive, also one that only renewed the lease. */
-  reportOf(id: SessionId): SessionReport | undefined {
-    return this.#open.get(id)?.report;
-  }
-
   /** `unknown`: the previous leader knew of a problem, and the report that says which one is still to come. */
   faultOf(id: SessionId, nowMs: number): NodeFault | 'unknown' | undefined {
     const health = this.#open.get(id);

@@ -14,6 +14,7 @@ import { LISTED_KINDS, type ListedKind, type NodeList } from './node-list.js';
 export interface AliasSessionsDeps {
   /** The URL in `--discover`. */
   readonly entryUrl: string | undefined;
+  readonly namedUrls: readonly string[];
   readonly roster: RosterPort;
   /** Undefined unless this helper holds the node's session, and the node was up at the last request. */
   readonly workingNode: (url: string) => ParseableNode | undefined;
@@ -38,16 +39,23 @@ export class AliasSessions {
     this.#startedMs = deps.clock.monotonicMs();
   }
 
+  /** What was found so far no longer counts. */
+  reset(): void {
+    this.#found = new Set();
+  }
+
   /** `list`: undefined if there is none, or it leaves a doubt. Resolves to whether another list is needed soon. */
   async retire(list: NodeList | undefined, signal: AbortSignal): Promise<boolean> {
     const { roster, useOf, drop, logger } = this.#deps;
     const foundBefore = this.#found;
-    this.#found = new Set();
-    if (list === undefined) return false;
+    this.reset();
     try {
       const entries = (await roster.entries(signal)).filter(({ nodeId }) => useOf(nodeId) !== 'needed');
       const urls = entries.map(({ nodeId }) => nodeId).filter((nodeId) => URL.canParse(nodeId));
-      this.#found = new Set(await this.#aliasesAmong(urls, list, signal));
+      this.#found = new Set([
+        ...(await this.#spellingsOfNamed(urls, signal)),
+        ...(list === undefined ? [] : await this.#aliasesAmong(urls, list, signal)),
+      ]);
       for (const entry of entries) {
         const { nodeId } = entry;
         if (!this.#found.has(nodeId) || !foundBefore.has(nodeId) || !this.#isIdle(entry)) continue;
@@ -69,6 +77,26 @@ export class AliasSessions {
     const use = useOf(nodeId);
     if (use !== undefined) return use === 'spare';
     return abandonedForMs > Math.min(uploadDeadlineMs, clock.monotonicMs() - this.#startedMs);
+  }
+
+  /** Needs no list. A name with several IP addresses proves nothing, because any of them may have given the answer. */
+  async #spellingsOfNamed(urls: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+    const { namedUrls, useOf } = this.#deps;
+    const unused = urls.filter((url) => useOf(url) === undefined);
+    if (unused.length === 0 || namedUrls.length === 0) return [];
+    const namedTargets = await Promise.all(namedUrls.map((url) => this.#onlyTargetOf(url)));
+    const found: string[] = [];
+    for (const url of unused) {
+      const target = await this.#onlyTargetOf(url);
+      const named = namedUrls.filter((_, at) => target !== undefined && namedTargets[at] === target);
+      if (await this.#allAnswer(named, signal)) found.push(url);
+    }
+    return found;
+  }
+
+  async #onlyTargetOf(url: string): Promise<string | undefined> {
+    const targets = await this.#targetsOf(url);
+    return targets.length === 1 ? targets[0] : undefined;
   }
 
   async #aliasesAmong(urls: readonly string[], list: NodeList, signal: AbortSignal): Promise<string[]> {

@@ -22,12 +22,11 @@ const AFTER_FAILURE_MS = 5_000;
 const ALARM_AFTER_MS = 30_000;
 const NO_QUERIER_ADVICE =
   "Start that node ('sexton check' finds streams that prevent its start), or put another query node into --discover, " +
-  'or replace that flag by --ingest-node and --query-node for all nodes';
+  "or replace that flag by --ingest-node and --query-node for all nodes, spelt exactly as 'sexton session list' shows them";
 const NO_QUERIER_LEFT = `is released, and no other query node answers. ${NO_QUERIER_ADVICE}`;
-/** Parseable's own call refuses to remove a node while anything answers at its address. */
-const REMOVE_ROW =
-  "remove the file with that address from the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
-const FAILED_LIST_ADVICE = `Parseable's list fails if another program, such as a proxy, answers at the address of a former node. Stop that program, or ${REMOVE_ROW}`;
+/** The operator must remove a file: Parseable's own call refuses to remove a node while anything answers at its address. */
+const ROW_FILES = "the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
+const SUSPECTS_MAX = 3;
 const ENDPOINT_SETTING = { ingest: 'P_INGESTOR_ENDPOINT', query: 'P_QUERIER_ENDPOINT' } as const;
 
 export interface DiscoveryDeps {
@@ -35,6 +34,8 @@ export interface DiscoveryDeps {
   /** The query node to ask. Undefined: none answers. */
   readonly querier: () => ParseableNode | undefined;
   readonly areQueriersReleased: () => boolean;
+  /** The known addresses at which the helper finds no working node. */
+  readonly unusableUrls: () => readonly string[];
   readonly namedNodes: () => readonly NamedNode[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -155,7 +156,7 @@ export class Discovery {
     const nowMs = this.#deps.clock.monotonicMs();
     this.#failingSinceMs ??= nowMs;
     const isQuiet = nowMs < this.#failingSinceMs + ALARM_AFTER_MS && this.#doubt?.nodeProblem === undefined;
-    this.#setProblem(node, `${message}. ${FAILED_LIST_ADVICE}`);
+    this.#setProblem(node, `${message}. ${failedListAdvice(this.#deps.unusableUrls())}`);
     if (isQuiet) this.#doubt = { objection: this.#doubt?.objection };
   }
 
@@ -200,9 +201,17 @@ export class Discovery {
   }
 }
 
+function failedListAdvice(suspects: readonly string[]): string {
+  const guess = suspects.length === 0 ? '' : `; it may be ${suspects.slice(0, SUSPECTS_MAX).join(' or ')}`;
+  return (
+    `Another program, such as a proxy, may answer at the address of a former node. Parseable does not say which address${guess}. ` +
+    `In ${ROW_FILES}, find the file whose domain_name is no longer one of your nodes, and remove it`
+  );
+}
+
 function hiddenNodeText({ url, kind }: NodeRow): string {
   return (
     `lists one of its ${kind} nodes as ${url}, which does not say where that node is. Set ${ENDPOINT_SETTING[kind]} on every such ` +
-    `node and restart it, or name them all in --${kind}-node. If there is no such node any more, ${REMOVE_ROW}`
+    `node and restart it, or name them all in --${kind}-node. If there is no such node any more, remove the file with that address from ${ROW_FILES}`
   );
 }

@@ -194,9 +194,9 @@ export class NodeWorker {
     return { nodeFault, nodeProblem, objection };
   }
 
-  /** It is a query node, and had no hot tier when it last answered. */
-  get keepsNoData(): boolean {
-    return this.node.kind === 'query' && this.#identity?.hasHotTier === false;
+  /** Whether a query node had no hot tier when it last answered. Undefined: it has not answered, or is of another kind. */
+  get keepsNoData(): boolean | undefined {
+    return this.node.kind === 'query' ? this.#identity && !this.#identity.hasHotTier : undefined;
   }
 
   /** The node answers, and only its store keeps the helper from using it. */

@@ -116,6 +116,7 @@ export class ParseableSync {
     this.#entry = discover === undefined ? undefined : this.#connect(discover, 'query', deps.openHttp());
     const aliases = new AliasSessions({
       entryUrl: discover,
+      namedUrls: [...ingestNodes, ...queryNodes],
       roster: deps.sessions,
       workingNode: (url) => {
         const worker = this.#members.get(url)?.worker;
@@ -133,6 +134,10 @@ export class ParseableSync {
       querier: () => this.#querier(),
       areQueriersReleased: () =>
         this.#queryWorkers.every(({ node }) => this.#sessionOf(node.url) === 'RELEASED'),
+      unusableUrls: () =>
+        [...this.#members].flatMap(([url, { worker, origin }]) =>
+          worker.state === 'DOWN' && origin !== 'surplus' ? url : [],
+        ),
       namedNodes: () => this.#namedNodes(),
       clock,
       logger,
@@ -142,8 +147,9 @@ export class ParseableSync {
       // A session may end only when those that take its place are open.
       retireAliases: async (list, signal) => {
         const isOpening = this.#hasSession('OPENING');
-        const isInCharge = !isOpening && !this.#hasSession('STANDBY');
-        return (await aliases.retire(isInCharge ? list : undefined, signal)) || isOpening;
+        if (!isOpening && !this.#hasSession('STANDBY')) return aliases.retire(list, signal);
+        aliases.reset();
+        return isOpening;
       },
       onChange: () => this.#each(({ keeper }) => keeper.notify()),
     });
@@ -379,7 +385,7 @@ export class ParseableSync {
       return { nodeProblem: own.nodeProblem, ...doubt };
     return {
       nodeFault: own.nodeFault,
-      keepsNoData: member.worker.keepsNoData || undefined,
+      keepsNoData: member.worker.keepsNoData,
       nodeProblem:
         own.nodeProblem ??
         doubt?.nodeProblem ??

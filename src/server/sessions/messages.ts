@@ -123,7 +123,7 @@ export function fromKeepAlive(
     countsDeletes,
     countsDeletesUpTo,
     nodeDown,
-    keepsNoData: frame.keepsNoData || undefined,
+    keepsNoData: frame.keepsNoData,
     nodeFault: NODE_FAULTS.find((fault) => frame.nodeFault === `NODE_FAULT_${fault}`),
     forgotten,
     occupied,

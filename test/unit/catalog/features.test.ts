@@ -36,6 +36,7 @@ it.each([
   ['setPurgePaused', 'isOutdated', 40],
   ['amendReceipt', 'nodeFinished', 41],
   ['expireSession', 'keepsNoData', 42],
+  ['recordAbsences', 'withoutHotTier', 42],
 ])('proposes %s without %s below level %i', (kind, field, level) => {
   const command = { kind, [field]: true };
   expect(at(level - 1, command)).toEqual({ ok: true, command: { kind } });

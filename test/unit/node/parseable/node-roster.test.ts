@@ -103,6 +103,25 @@ describe('a release', () => {
     expect(world.stateOf(id)).toBe('EXPIRED');
   });
 
+  it.each([
+    [{ nodeDown: true }, true],
+    [{ objection: 'no answer yet' }, true],
+    [{ objection: 'no list', keepsNoData: false }, false],
+    [{}, false],
+  ])(
+    'knows of no hot tier under a new leader and a new helper that reports %j: %s',
+    async (report, isKnown) => {
+      await world.keepAlive(open('QUERY'), 0, { keepsNoData: true });
+      await world.clock.advance(2_000);
+      expect(world.proposed).toMatchObject([{ withoutHotTier: [NODE] }]);
+      await world.lead();
+      const sessionId = open('QUERY');
+      await world.keepAlive(sessionId, 0, report);
+      const ending = world.service.releases.endingOf({ kind: 'closeSession', sessionId, settled: false });
+      expect('keepsNoData' in ending).toBe(isKnown);
+    },
+  );
+
   it('is refused to another principal', () => {
     expect(() => release(open('INGEST', NODE, { by: 'team' }), { by: 'other' })).toThrow(
       '[PERMISSION_DENIED]',

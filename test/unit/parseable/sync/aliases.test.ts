@@ -85,6 +85,30 @@ describe('with named nodes', () => {
     },
   );
 
+  it.each([true, false])(
+    'erases the IP address of one without a query node, if it answers: %s',
+    async (answers) => {
+      const [query, ingest] = await pair();
+      await query.stop();
+      if (!answers) await ingest.stop();
+      hosts.set('same', '127.0.0.1');
+      const named = ingest.url.replace('127.0.0.1', 'same');
+      sessions.abandoned.set(ingest.url, Infinity).set(OTHER, Infinity);
+      run({ queryNodes: [query.url], ingestNodes: [named] });
+      await clock.advance(20_000);
+      expect(await roster()).toEqual(new Set([query.url, named, OTHER, ...(answers ? [] : [ingest.url])]));
+    },
+  );
+
+  it('names the address that may make the list fail', async () => {
+    const [query, former] = await pair();
+    query.clusterInfoStatus = 400;
+    await former.stop();
+    run({ queryNodes: [query.url], ingestNodes: [former.url] });
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(query)?.nodeProblem).toContain(`it may be ${former.url}. `);
+  });
+
   it('waits only for the surplus node once the list shows which one that is', async () => {
     const [query, ingest] = await pair();
     query.clusterInfo = [ingestor(ALIAS), ingestor(OTHER)];

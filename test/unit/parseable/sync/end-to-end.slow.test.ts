@@ -458,9 +458,27 @@ describe('sexton parseable sync', () => {
     async (hasHotTier) => {
       const query = defaultQueryNode;
       query.hasHotTier = hasHotTier;
-      await untilConsent(help([await node()]).sync);
+      const ingest = await node();
+      const first = help([ingest]);
+      await untilConsent(first.sync);
       await createWeb();
+      await first.stop();
       await query.stop();
+      // The next helper never hears from the node. It would stand by for 20 s, so the test opens its session.
+      await new Promise((onConfirmed, reject) => {
+        client.sessions
+          .hold({
+            nodeId: query.url,
+            nodeKind: 'QUERY',
+            coversEarlier: true,
+            uploadDeadlineMs: 1_000,
+            drainedRevision: () => undefined,
+            isNodeDown: () => true,
+            onConfirmed,
+          })
+          .catch(reject);
+      });
+      help([ingest]);
       await client.sessions.release(query.url);
       await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
       await untilPurged();

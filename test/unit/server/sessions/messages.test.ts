@@ -14,7 +14,6 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     takenUp: [],
     renewOnly: false,
     nodeDown: false,
-    keepsNoData: false,
     nodeProblem: '',
     objection: '',
     libraryLevel: 0,
