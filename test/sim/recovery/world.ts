@@ -106,6 +106,8 @@ export class RecoveryWorld {
     stage.note('the following changes will be lost');
     await change();
     await this.#owners.create(`created-${streams.length}`);
+    // A member stores that an entry is committed only with a later one. Without that, the witness would have no evidence.
+    if (cause === 'lost entries') await this.#owners.create(`created-${streams.length}`);
     if (cause === 'rollback' || stage.random.chance(0.7)) await this.#incidents.backedUp();
     await stage.until(
       () => stage.members.every(({ status }) => status?.appliedIndex === status?.lastIndex),
