@@ -39,12 +39,13 @@ Parseable's own variables: P_S3_*, P_AZR_*, P_FS_DIR, P_USERNAME, P_PASSWORD, P_
 The first start waits for Parseable, adopts its streams, and sets the recommended policy unless one exists. It deletes
 nothing. Later starts change nothing. Every other setting of 'serve', 'parseable sync' and 'parseable gateway' can be given
 as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
+With SEXTON_DISCOVER, the helper finds the nodes itself, and only the gateway uses --query and --ingest.
 
 The systemd unit keeps the catalog in /var/lib/sexton-parseable. With that --data-dir, a trial can later become the service.
 
 Examples:
   sexton parseable run --parseable-env /etc/default/parseable --data-dir /var/lib/sexton-parseable
-  sexton parseable run --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000 --gateway-listen 0.0.0.0:8080`;
+  SEXTON_DISCOVER=query-1:8000 sexton parseable run --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000`;
 
 const ENDPOINT = '127.0.0.1:7401';
 

@@ -298,8 +298,8 @@ export function environmentOf(
     P_USERNAME: credentials.username,
     P_PASSWORD: credentials.password,
     SEXTON_STANDALONE_NODE: standalone,
-    SEXTON_QUERY_NODE: query,
-    SEXTON_INGEST_NODE: ingest,
+    // The gateway's addresses may differ from the listed ones, and would give each node a second session.
+    ...(env['SEXTON_DISCOVER'] ? {} : { SEXTON_QUERY_NODE: query, SEXTON_INGEST_NODE: ingest }),
   };
 }
 

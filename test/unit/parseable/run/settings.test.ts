@@ -130,3 +130,21 @@ it.each([
   expect(Object.values(own).filter((value) => value?.startsWith('secret'))).toEqual(secrets);
   expect(own['SEXTON_LISTEN']).toBe(listen);
 });
+
+it.each([
+  ['', 'http://i:1', 'http://q:1'],
+  ['q:1', undefined, undefined],
+])("names the gateway's nodes to the helper only without discovery: '%s'", (discover, ingest, query) => {
+  const env = { SEXTON_DISCOVER: discover };
+  const read = () => Promise.resolve(undefined);
+  const settings = {
+    env,
+    deployment: deploymentOf({ node: undefined, query: 'q:1', ingest: ['i:1'] }, env),
+    store: { location: '', description: '', directory: undefined, read, readOwner: read },
+    directory: '/d',
+    listeners: { '--listen': 'm:1', '--http-listen': 'off', '--gateway-listen': 'g:1' },
+  };
+  const helper = environmentOf('helper', settings, 'c');
+  expect([helper['SEXTON_INGEST_NODE'], helper['SEXTON_QUERY_NODE']]).toEqual([ingest, query]);
+  expect(environmentOf('gateway', settings, 'c')['SEXTON_INGEST']).toBe('http://i:1');
+});
