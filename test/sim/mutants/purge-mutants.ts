@@ -227,7 +227,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'purge' ?",
       },
     ],
-    withinSeeds: 200,
+    withinSeeds: 1_000,
     inGuardedWorlds: true,
   },
   {

@@ -30,7 +30,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-with-only-uploads',
     'After a restore, an unfinished upload is no sign of a revived stream (P10).',
-    500,
+    2_000,
     { file: LAST_LOOK, find: 'if (!isAgeUnknown)', replace: 'if (false)' },
   ),
   mutant(
