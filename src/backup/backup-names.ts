@@ -39,5 +39,11 @@ export function scheduledBackupsOf(clusterId: string, names: readonly string[]):
 
 /** Of any cluster. */
 export function isScheduledBackup(name: string): boolean {
-  return scheduledBackupsOf(name.slice(0, name.lastIndexOf('-')), [name]).length > 0;
+  return savedAtMs(name) !== undefined;
+}
+
+/** The time in the name of any cluster's scheduled backup. Undefined for other names. */
+export function savedAtMs(name: string): number | undefined {
+  const clusterId = name.slice(0, name.lastIndexOf('-'));
+  return [SUFFIX, RECENT_SUFFIX].flatMap((suffix) => backupsOf(clusterId, [name], suffix))[0]?.atMs;
 }

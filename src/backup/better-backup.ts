@@ -2,6 +2,8 @@
  * During a recovery: finds the scheduled backup that has changes which the catalog lacks. It is the last backup that any cluster on
  * this bucket saved before history was lost. Neither its name nor its revision shows that: a restore changes the cluster's name, and
  * a catalog that was rolled back, emptied or restored keeps saving backups, which can overtake the right one.
+ *
+ * A damaged backup may have been that one, unless its name is older than that of the intact backup which decides the search.
  */
 import { readLostRevisions } from '../catalog/cluster/after-restore.js';
 import { readClusterUid } from '../catalog/cluster/identity.js';
@@ -16,7 +18,7 @@ import { isUnrecoverable } from '../shared/fatal.js';
 import { forEachParallel } from '../shared/parallel.js';
 import { withTimeLimit } from '../shared/time-limit.js';
 import { decodeBackup } from './backup-file.js';
-import { isScheduledBackup, KEEP_SUFFIX } from './backup-names.js';
+import { isScheduledBackup, KEEP_SUFFIX, savedAtMs } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
 
@@ -24,9 +26,18 @@ const READS_AT_ONCE = 8;
 const COMPARE_MS_MAX = 120_000;
 
 export interface BackupDoubt {
-  /** The better backup. Undefined: the comparison could not be finished. */
+  /** The better backup, or a damaged one that may be better. Undefined: the comparison could not be finished. */
   readonly name: string | undefined;
   readonly message: string;
+  /** Doubts about other backups. Ignoring this one must not hide them. */
+  readonly further?: readonly BackupDoubt[];
+}
+
+interface Search {
+  readonly place: BackupPlace;
+  readonly signal: AbortSignal;
+  /** Filled as the backups are read. */
+  readonly damagedNames: Set<string>;
 }
 
 interface Candidate {
@@ -44,17 +55,11 @@ export async function compareWithBackups(
   if (readMeta(catalog).bucketId === undefined)
     return notCompared(place, 'the cluster does not own its bucket yet');
   try {
-    const better = await withTimeLimit(
+    const [first, ...further] = await withTimeLimit(
       { clock, limitMs: COMPARE_MS_MAX, error: tooSlow, signal },
-      (limited) => findBetter(place, catalog, limited),
+      (limited) => findDoubts({ place, signal: limited, damagedNames: new Set() }, catalog),
     );
-    if (better === undefined) return undefined;
-    const { name, meta } = better;
-    const lastChange = new Date(meta.committedTimeMs).toISOString();
-    return {
-      name,
-      message: `the backup ${name} is newer: it has changes up to ${lastChange} that this catalog lacks`,
-    };
+    return first && { ...first, further };
   } catch (error) {
     if (isUnrecoverable(error)) throw error;
     return notCompared(place, errorText(error));
@@ -69,11 +74,28 @@ function tooSlow(): Error {
   return new Error(`reading the backups took longer than ${COMPARE_MS_MAX / 1_000} s`);
 }
 
-async function findBetter(
-  place: BackupPlace,
+async function findDoubts(search: Search, catalog: CatalogReader): Promise<readonly BackupDoubt[]> {
+  const decisive = await findDecisive(search, catalog);
+  const sinceMs = (decisive && savedAtMs(decisive.name)) ?? 0;
+  const damaged = [...search.damagedNames]
+    .filter((name) => (savedAtMs(name) ?? 0) >= sinceMs)
+    .sort()
+    .map((name) => ({
+      name,
+      message: `the backup ${name} is damaged, and may have had changes that this catalog lacks`,
+    }));
+  if (decisive?.isBetter !== true) return damaged;
+  const { name, meta } = decisive;
+  const lastChange = new Date(meta.committedTimeMs).toISOString();
+  const message = `the backup ${name} is newer: it has changes up to ${lastChange} that this catalog lacks`;
+  return [{ name, message }, ...damaged];
+}
+
+/** The latest intact backup that shows whether the catalog lacks changes. */
+async function findDecisive(
+  search: Search,
   catalog: CatalogReader,
-  signal: AbortSignal,
-): Promise<Candidate | undefined> {
+): Promise<(Candidate & { readonly isBetter: boolean }) | undefined> {
   const { bucketId } = readMeta(catalog);
   const clusterUid = readClusterUid(catalog);
   const lost = readLostRevisions(catalog);
@@ -81,38 +103,34 @@ async function findBetter(
   // One recovery may have several restores, and each may have lost changes.
   const isLacking = (revision: number): boolean =>
     revision > restoredRevision || lost.some(({ after, upTo }) => after < revision && revision < upTo);
-  const names = await place.list();
-  for (const candidate of await latestFirst(place, names, signal)) {
+  const names = await search.place.list();
+  for (const candidate of await latestFirst(search, names)) {
     const { name, meta } = candidate;
     // `newer-backups.ts` has marked those that a rollback has left behind.
     const isMarked = names.includes(name + KEEP_SUFFIX);
     if (meta.bucketId !== bucketId || (meta.pausedByRestore && !isMarked)) continue;
-    const backup = await read(place, name, 'whole', signal);
+    const backup = await read(search, name, 'whole');
     if (backup === undefined) continue;
     const { phase, inheritedUpTo } = readRecovery(backup);
     if (readClusterUid(backup) === clusterUid) {
-      if (isMarked) return candidate;
-      if (phase === 'none') return undefined;
+      if (isMarked) return { ...candidate, isBetter: true };
+      if (phase === 'none') return { ...candidate, isBetter: false };
     } else if (
       phase === 'none' ||
       lost.some(({ upTo }) => upTo === inheritedUpTo && upTo <= restoredRevision)
     ) {
       // A backup from an unfinished recovery counts only if this catalog was restored from the same one.
-      if (isLacking(meta.revision)) return candidate;
-      if (phase === 'none') return undefined;
+      if (isLacking(meta.revision)) return { ...candidate, isBetter: true };
+      if (phase === 'none') return { ...candidate, isBetter: false };
     }
   }
   return undefined;
 }
 
-async function latestFirst(
-  place: BackupPlace,
-  names: readonly string[],
-  signal: AbortSignal,
-): Promise<readonly Candidate[]> {
+async function latestFirst(search: Search, names: readonly string[]): Promise<readonly Candidate[]> {
   const found: Candidate[] = [];
   await forEachParallel<string>([names.filter(isScheduledBackup)], READS_AT_ONCE, async (name) => {
-    const backup = await read(place, name, 'meta', signal);
+    const backup = await read(search, name, 'meta');
     if (backup !== undefined) found.push({ name, meta: readMeta(backup) });
   });
   return found.sort(
@@ -125,10 +143,9 @@ async function latestFirst(
 
 /** The records that exist once. The meta record is the first of all. Undefined: the backup is damaged, or has just been removed. */
 async function read(
-  place: BackupPlace,
+  { place, signal, damagedNames }: Search,
   name: string,
   extent: 'meta' | 'whole',
-  signal: AbortSignal,
 ): Promise<CatalogReader | undefined> {
   const verifier = new BackupVerifier();
   try {
@@ -138,7 +155,8 @@ async function read(
     }
     return verifier.catalog;
   } catch (error) {
-    if (error instanceof DecodeError || !(await place.list()).includes(name)) return undefined;
-    throw error;
+    if (error instanceof DecodeError) damagedNames.add(name);
+    else if ((await place.list()).includes(name)) throw error;
+    return undefined;
   }
 }

@@ -61,7 +61,8 @@ async function finishRecovery(
       answer.objections.push(objection);
   };
   const doubt = await backups?.compare(call.signal);
-  if (doubt !== undefined) object({ name: doubt.name ?? UNREAD_BACKUPS, message: doubt.message });
+  const doubts = doubt === undefined ? [] : [doubt, ...(doubt.further ?? [])];
+  for (const { name = UNREAD_BACKUPS, message } of doubts) object({ name, message });
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
   for await (const stream of inheritedDeletes(audits, recovery, call.signal)) {
     if (answer.inheritedCount++ < LISTED_MAX) answer.inherited.push(toStream(stream));

@@ -1,5 +1,5 @@
 /** Which backup a recovery names. */
-import { rm, writeFile } from 'node:fs/promises';
+import { rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openBackupPlace } from '../../../src/backup/backup-place.js';
@@ -46,9 +46,25 @@ async function compare(commands: Command[], { isRestored = true, isReadable = tr
 
 it('names the last healthy backup, although outdated catalogs and another bucket have overtaken it', async () => {
   await save(OLD, NEWER, ROLLED_BACK, RESUMED, [...beginning('b'), create('x'), create('y')]);
-  await writeFile(join(fixture.path, `${nameAt(9)}.backup`), 'damaged');
+  await writeFile(join(fixture.path, `${nameAt(0)}.recent.backup`), 'damaged');
   expect(await compare(OLD)).toMatchObject({ name: `${nameAt(1)}.backup` });
   expect(await compare(NEWER)).toBeUndefined();
+});
+
+it('names each damaged backup after the last intact one, and hides no better one', async () => {
+  await save(OLD, NEWER, [...NEWER, create('api')]);
+  const [cut, empty] = [`${nameAt(2)}.backup`, `${nameAt(3)}.recent.backup`];
+  await truncate(join(fixture.path, cut), (await stat(join(fixture.path, cut))).size - 1);
+  for (const name of [empty, `${nameAt(0)}.backup`]) await writeFile(join(fixture.path, name), '');
+  expect(await compare(NEWER)).toMatchObject({
+    name: cut,
+    message: expect.stringContaining('is damaged'),
+    further: [{ name: empty }],
+  });
+  expect(await compare(OLD)).toMatchObject({
+    name: `${nameAt(1)}.backup`,
+    further: [{ name: cut }, { name: empty }],
+  });
 });
 
 it('names a later backup of the unfinished recovery that was restored', async () => {
