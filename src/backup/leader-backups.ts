@@ -12,6 +12,7 @@ import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import { type Random, systemRandom } from '../shared/random.js';
 import { withTimeLimit } from '../shared/time-limit.js';
+import { abortablePlace } from './abortable-place.js';
 import { encodeBackup } from './backup-file.js';
 import { onlineBackup } from './backup-frames.js';
 import { type BackupPlace, openBackupPlace } from './backup-place.js';
@@ -166,8 +167,9 @@ export function scheduledBackups(
     whileLeading(node, catalog, leading) {
       const { cluster, clock } = node;
       const logger = node.logger.child({ component: 'backup' });
+      const placeOfTerm = abortablePlace(place, leading);
       const newer = new NewerBackups({
-        place,
+        place: placeOfTerm,
         clusterId: cluster.clusterId,
         clusterUid: cluster.clusterUid(),
         revision: catalog.summary().revision,
@@ -178,7 +180,7 @@ export function scheduledBackups(
         pausePurges: (reason) => catalog.propose(markOutdated(reason)),
         logger,
       });
-      const schedule = { place, everyMs, keepCount, newer, random };
+      const schedule = { place: placeOfTerm, everyMs, keepCount, newer, random };
       const recent = new Duty(clock);
       const recentBackups = new RecentBackups(
         depsOf(node, schedule, recent),

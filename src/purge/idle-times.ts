@@ -27,6 +27,8 @@ interface Idle {
 
 export class IdleTimes {
   #watched = new Map<Incarnation, Idle>();
+  /** The most pages since the last {@link passed}, for work that it has yet to see. Those of the last look do not count for the purge. */
+  readonly #justListed = new Map<`${Incarnation} ${StreamRecord['state']}`, number>();
   #hasAnyProgressed = false;
   #stalled: readonly StalledWork[] = [];
 
@@ -42,7 +44,9 @@ export class IdleTimes {
   }
 
   /** `pages`: of this attempt so far. */
-  listed(incarnation: Incarnation, pages: number): void {
+  listed({ incarnation, state }: StreamRecord, pages: number): void {
+    const key = `${incarnation} ${state}` as const;
+    this.#justListed.set(key, Math.max(pages, this.#justListed.get(key) ?? 0));
     const idle = this.#watched.get(incarnation);
     if (idle === undefined || pages <= idle.pages) return;
     idle.pages = pages;
@@ -64,12 +68,14 @@ export class IdleTimes {
     }
     this.#watched = watched;
     this.#stalled = stalled;
+    this.#justListed.clear();
     this.#hasAnyProgressed = false;
   }
 
   #after(elapsedMs: number, { stream, step, waitsFor }: DueWork): Idle {
     const idle = this.#watched.get(stream.incarnation);
-    const fresh: Idle = { step, pages: 0, hasProgressed: false, ownMs: 0, nodesMs: 0 };
+    const pages = this.#justListed.get(`${stream.incarnation} ${stream.state}`) ?? 0;
+    const fresh: Idle = { step, pages, hasProgressed: false, ownMs: 0, nodesMs: 0 };
     if (idle?.step !== step) return fresh;
     if (idle.hasProgressed || (waitsFor === 'turn' && this.#hasAnyProgressed))
       return { ...fresh, pages: idle.pages };

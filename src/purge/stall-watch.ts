@@ -71,7 +71,8 @@ async function dueSweeps({ env, sweeps }: StallWatchDeps): Promise<DueWork[]> {
     if (dueMs > env.clock.wallMs() || due.length === WATCHED_MAX) break;
     const { isKept = false, lastError } = failures.get(stream.incarnation) ?? {};
     if (isKept || purgeObstacleOf(stream) !== undefined) continue;
-    due.push({ stream, step: dueMs, waitsFor: lastError === undefined ? 'turn' : 'nothing', lastError });
+    const waitsFor = lastError === undefined && !sweeps.isTrying(stream.incarnation) ? 'turn' : 'nothing';
+    due.push({ stream, step: dueMs, waitsFor, lastError });
   }
   return due;
 }

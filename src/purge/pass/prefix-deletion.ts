@@ -152,7 +152,7 @@ export class PrefixDeletion {
   }
 
   pageListed(): void {
-    this.env.idleTimes[this.#policy.kind].listed(this.stream.incarnation, ++this.#pagesListed);
+    this.env.idleTimes[this.#policy.kind].listed(this.stream, ++this.#pagesListed);
   }
 
   /** Counts objects that are confirmed as deleted. */

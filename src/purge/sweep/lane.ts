@@ -89,6 +89,10 @@ export class SweepLane {
     );
   }
 
+  isTrying(incarnation: Incarnation): boolean {
+    return this.#attempt?.deletion.stream.incarnation === incarnation;
+  }
+
   #onStreamChanged(stream: StreamRecord | undefined): void {
     if (stream === undefined) {
       if (this.#env.cluster.summary().purgesPaused) this.#attempt?.stop('paused');

@@ -2,11 +2,18 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { openScheduledBackups, type ScheduledBackups } from '../../../src/backup/leader-backups.js';
+import { backupName } from '../../../src/backup/backup-names.js';
+import type { BackupPlace } from '../../../src/backup/backup-place.js';
+import {
+  openScheduledBackups,
+  type ScheduledBackups,
+  scheduledBackups,
+} from '../../../src/backup/leader-backups.js';
 import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
 import { StoreWatch } from '../../../src/server/process/store-watch.js';
 import { IDLE_PURGES } from '../../../src/purge/purge-status.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { systemRandom } from '../../../src/shared/random.js';
 import { HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
 import { MemoryObjectStore, storeError } from '../../support/memory-object-store.js';
@@ -82,6 +89,13 @@ describe('a purge', () => {
     expect(await alarmsAfter(1)).toBe('');
   });
 
+  it('makes no progress by listing again what it listed before it was first watched', async () => {
+    deleted('web', 3);
+    fail('delete');
+    world.lead();
+    expect(await alarmsAfter(6.5)).toMatch(/^PURGE_OVERDUE: the purge of web/);
+  });
+
   it('is overdue if it is never started', async () => {
     world.lead();
     await world.clock.advance(1_000);
@@ -144,6 +158,18 @@ it('a sweep is overdue while it fails', async () => {
   expect(await alarmsAfter(11)).toBe('');
 });
 
+it('a running sweep gains no time from the progress of the one before it', async () => {
+  world.lead();
+  for (const name of ['api', 'web']) await world.until(deleted(name), 'PURGED');
+  await world.clock.advance(59 * MINUTE_MS);
+  world.store.latencyMs = 35_000;
+  world.store.hangsOn = 'web/';
+  const earlier = world.store.requests.length;
+  while (!JSON.stringify(world.store.requests.slice(earlier)).includes('web/'))
+    await world.clock.advance(1_000);
+  expect(await alarmsAfter(5)).toMatch(/^PURGE_OVERDUE: the sweep of web/);
+});
+
 it('a stream that cannot be listed does not hide the new events of the next one', async () => {
   for (const name of ['web', 'api']) {
     world.stream(name, 0, `${name}/`);
@@ -176,6 +202,40 @@ it('backups are overdue while their place cannot be written', async () => {
   await until(/^$/);
   ending.abort(new Error('leadership is over'));
   await done;
+});
+
+it.each(['list', 'read'])('a term ends although a %s of the backups hangs', async (hanging) => {
+  const { cluster } = nodes.node(1);
+  await nodes.until(() => cluster.clusterUid());
+  let hangs = 0;
+  const hang = () =>
+    new Promise<never>(() => {
+      hangs++;
+    });
+  const place: BackupPlace = {
+    description: 'a store that hangs',
+    list: hanging === 'list' ? hang : () => Promise.resolve([backupName(cluster.clusterId, 0)]),
+    async *read() {
+      yield await hang();
+    },
+    save: hang,
+    remove: hang,
+    close: () => undefined,
+  };
+  const backupMetrics = { saved: () => undefined, failed: () => undefined };
+  const leader = Object.assign(world.lead().leader, {
+    reader: () => ({ get: () => undefined }),
+    revisionsCompared: () => undefined,
+  });
+  const { done } = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom).whileLeading(
+    { cluster, clock: world.clock, logger: silentLogger, backupMetrics },
+    leader,
+    ending.signal,
+  );
+  await world.clock.advance(MINUTE_MS);
+  ending.abort(new Error('leadership is over'));
+  await done;
+  expect(hangs).toBe(1);
 });
 
 it('a follower is named while it cannot read the bucket, unless the leader cannot either', async () => {
