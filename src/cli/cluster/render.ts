@@ -114,7 +114,7 @@ function featureLevelText({ featureLevel, featureLevelMax, featureLevelWaitsFor 
     featureLevelWaitsFor.length === 0
       ? 'every member'
       : `${featureLevelWaitsFor.length === 1 ? 'member' : 'members'} ${LIST.format(featureLevelWaitsFor.map(String))}`;
-  return `${featureLevel}; ${featureLevelMax} follows when the rollback window has passed on ${where}`;
+  return `${featureLevel}; ${featureLevelMax} follows when the upgrade and its rollback window are complete on ${where}`;
 }
 
 /** Shown when there is no leader: what each node that answers reports about itself. */

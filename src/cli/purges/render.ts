@@ -104,7 +104,10 @@ function obstacles(purge: Purge, summary: PurgeSummary, nowMs: number): string[]
     stopMessage !== 'paused' && stopMessage,
     hasStoredPause(summary) && `all purges are paused${since(clusterPause)}`,
   ].filter((text): text is string => typeof text === 'string' && text !== '');
-  return texts.length === 0 && status?.phase === 'QUEUED' ? ['it is due, and waits for its turn'] : texts;
+  if (texts.length > 0 || status?.phase !== 'QUEUED') return texts;
+  return [
+    `it is due, and waits for its turn${state === 'DELETED' ? ' or for the end of its last look' : ''}`,
+  ];
 }
 
 /** What the purge has deleted. Before it begins: what it will delete by the last scan, marked with `~`. */

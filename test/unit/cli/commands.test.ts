@@ -169,7 +169,7 @@ describe('status', () => {
       return /^feature level +(.*)$/m.exec(stdout)?.[1] ?? '';
     };
     expect(await shown(21)).toBe('21');
-    const held = '20; 21 follows when the rollback window has passed on';
+    const held = '20; 21 follows when the upgrade and its rollback window are complete on';
     expect(await shown(20, 3)).toBe(`${held} member 3`);
     expect(await shown(20, 1, 2)).toBe(`${held} members 1 and 2`);
     expect(await shown(20), 'a leader of an older version').toBe(`${held} every member`);

@@ -63,7 +63,7 @@ function featureText({ level, levelMax, waitsFor }) {
     waitsFor.length === 0
       ? 'every member'
       : `${waitsFor.length === 1 ? 'member' : 'members'} ${new Intl.ListFormat('en').format(waitsFor.map(String))}`;
-  return `Feature level ${level}. Level ${levelMax} follows when the rollback window has passed on ${where}.`;
+  return `Feature level ${level}. Level ${levelMax} follows when the upgrade and its rollback window are complete on ${where}.`;
 }
 
 /** @param {MemberRow} member */

@@ -155,7 +155,7 @@ function reasonOf(row, nowMs) {
     return `Waits until these nodes have no upload in flight: ${names}${more}`;
   }
   if (phase === 'HELD') return 'Waits until purges can run again';
-  if (phase === 'QUEUED') return 'Waits for its turn';
+  if (phase === 'QUEUED') return 'Waits for its turn or for the end of its last look';
   if (phase === 'PAUSED') return 'Waits until all purges are resumed';
   if (phase === 'VERIFYING') return 'Checks that no object is left';
   if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';

@@ -1,13 +1,14 @@
 /** What the command line says while purges cannot finish. */
 import { expect, it } from 'vitest';
 import { verdictLine } from '../../../../src/cli/cluster/verdict.js';
-import { purgeRow } from '../../../../src/cli/purges/render.js';
+import { purgeDetails, purgeRow } from '../../../../src/cli/purges/render.js';
 import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
 import { plain } from '../../../../src/cli/terminal/style.js';
 
 const stream = (state: string, purge: object) => ({
   tenant: '',
   name: 'web',
+  prefix: 'web/7/',
   incarnation: 7,
   state,
   purge: { lastError: '', waitingSessions: 0, ...purge },
@@ -24,6 +25,14 @@ it.each([
 it('a purge that is held with all others shows why', () => {
   const purge = { stream: stream('DELETED', { phase: 'HELD' }), waitingNodeIds: [], takenUp: [] };
   expect(purgeRow(purge as never, 0, 'storage: InternalError').at(-1)).toBe('storage: InternalError');
+});
+
+it.each([
+  ['DELETED', /waits for its turn or for the end of its last look$/m],
+  ['PURGING', /waits for its turn$/m],
+])('a queued purge of a %s stream says what it may wait for', (state, why) => {
+  const purge = { stream: stream(state, { phase: 'QUEUED' }), waitingNodeIds: [], takenUp: [] };
+  expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);
 });
 
 it('delete --wait writes the cause of a block once, also without a terminal, and goes on waiting', async () => {
