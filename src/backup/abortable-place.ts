@@ -1,4 +1,5 @@
 /** Keeps a store of backups that hangs from delaying the end of a term, and with it a stop. */
+import { setMaxListeners } from 'node:events';
 import { abortable } from '../shared/abort.js';
 import type { BackupPlace } from './backup-place.js';
 
@@ -7,6 +8,7 @@ import type { BackupPlace } from './backup-place.js';
  * A save has its own signal, and is awaited because it must remove its partial file.
  */
 export function abortablePlace(place: BackupPlace, signal: AbortSignal): BackupPlace {
+  setMaxListeners(0, signal); // One for each read in flight. The callers limit those.
   async function unlessAborted<T>(request: () => Promise<T>): Promise<T> {
     signal.throwIfAborted();
     return await abortable(request(), signal);
