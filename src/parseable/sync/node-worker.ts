@@ -35,6 +35,8 @@ import { whileAnswering } from './while-answering.js';
 /** How long an identification is valid for an idle node, and for a request. */
 const IDENTITY_MS = 30_000;
 const FRESH_IDENTITY_MS = 1_000;
+/** A helper that was frozen reports before it has asked again. An older answer is therefore no consent to a drain (P14). */
+const CONSENT_MS = 50_000;
 /** How often the permission to delete is checked. Each check makes a query node list the folders of the bucket. */
 const PROBE_EVERY_MS = 5 * MINUTE_MS;
 
@@ -187,6 +189,12 @@ export class NodeWorker {
     const problem = nodeFault === undefined ? this.#deps.stale.problem : this.#lastError;
     const nodeProblem = problem && `${url}: ${problem}`;
     if (nodeFault === 'REFUSES_HELPER') return { nodeFault, nodeProblem, objection: nodeProblem };
+    const isStale = this.#state === 'UP' && this.#deps.clock.monotonicMs() - this.#identifiedMs > CONSENT_MS;
+    if (isStale && kind !== 'query')
+      return {
+        nodeProblem,
+        objection: `the helper has had no answer from ${url} for over ${CONSENT_MS / 1_000} s`,
+      };
     // A query node that is away delays no drain.
     if (this.#probedMs > -Infinity || (kind === 'query' && nodeFault === 'AWAY'))
       return { nodeFault, nodeProblem };
