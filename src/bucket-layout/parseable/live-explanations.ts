@@ -31,7 +31,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     effect:
       'Queries of the stream fail or return no rows. No node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
     cause: 'Two ingest nodes received a new field with different types.',
-    remedy: `Make the clients send one type, and stop all nodes of Parseable. Copy the stream's folder .stream/ to a new directory outside the store, and keep it as the backup. Run there: \`${retypeCommand(columns)}\` Copy the hidden files in new/ back to .stream/, check again, and start the nodes. Queries then return the values of these columns as text.`,
+    remedy: `Make the clients send these fields as text, and stop all nodes of Parseable. Copy the stream's folder .stream/ to a new directory outside the store, and keep it as the backup. Run there: \`${retypeCommand(columns)}\` Copy the hidden files in new/ back to .stream/, check again, and start the nodes. Queries then return the values of these columns as text.`,
   }),
   MISSING_SNAPSHOT: () => ({
     effect:

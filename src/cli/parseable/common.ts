@@ -25,7 +25,8 @@ export const CHECK_SETTINGS = switchFlag(
   'check the settings and their files, and exit; it works while the service runs',
 );
 
-export const SETTINGS_VALID = 'The settings are valid. Nothing was started, and no login was tried.\n';
+export const SETTINGS_VALID =
+  'The settings are valid. Nothing was started. Not tried: logins, whether the ports are free, and writing logs or backups.\n';
 
 /** A flag for a list of nodes: separated by commas, or with the flag repeated. */
 export function nodesFlag<Syntax extends string>(
