@@ -67,6 +67,12 @@ const AIMED: readonly Absence[] = [
   { part: 'helper', how: 'frozen', step: 'deleted', afterMs: 0, forMs: 3 * MINUTE_MS },
 ];
 
+/** The helper wakes up with an old answer of a node that is still away. */
+const FROZEN_TOGETHER: readonly Absence[] = [
+  { part: 'writer', how: 'frozen', step: 'deleted', afterMs: 0, forMs: 3 * MINUTE_MS },
+  { part: 'helper', how: 'frozen', step: 'deleted', afterMs: 0, forMs: 2 * MINUTE_MS },
+];
+
 /** Share of the default seeds. */
 const ABSENCE_SHARE = 0.15;
 
@@ -99,6 +105,7 @@ export function absencePlanOf(seed: number): AbsencePlan {
   });
   const aim = random.fork('aim');
   const aimed = twist === 'slow delete' && aim.chance(0.6) ? [aim.pick(AIMED)] : [];
+  if (twist === 'none' && aim.chance(0.2)) aimed.push(...FROZEN_TOGETHER);
   return {
     ingestNodes,
     queryNodes: random.pick([1, 1, 1, 2]),

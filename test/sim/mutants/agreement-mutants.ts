@@ -18,18 +18,11 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     find: "holderOf(lease.record) !== 'helper'",
     replace: 'true',
   }),
-  {
-    ...mutant(
-      'old-answer-is-consent',
-      'A helper that was frozen vouches for a node that has gone meanwhile.',
-      {
-        file: WORKER,
-        find: "if (isStale && kind !== 'query')",
-        replace: 'if (false)',
-      },
-    ),
-    withinSeeds: 3_000,
-  },
+  mutant('old-answer-is-consent', 'A helper that was frozen vouches for a node that has gone meanwhile.', {
+    file: WORKER,
+    find: "if (isStale && kind !== 'query')",
+    replace: 'if (false)',
+  }),
   mutant('silence-is-consent', 'A stream passes its point of no return on an old report of the helper.', {
     file: HEALTH,
     find: 'report === undefined || isSilent(health, nowMs)',

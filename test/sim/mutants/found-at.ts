@@ -164,7 +164,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'new-events-swept': 6,
   'purge-on-a-copy': 10,
   'helper-session-expires': 8,
-  'old-answer-is-consent': 68001885,
+  'old-answer-is-consent': 48,
   'silence-is-consent': 179,
   'drain-without-a-writer': 9,
   'release-forgotten': 4,
