@@ -23,7 +23,7 @@ const ALARM_AFTER_MS = 30_000;
 const NO_QUERIER_ADVICE =
   "Start that node ('sexton check' finds streams that prevent its start), or put another query node into --discover, " +
   "or replace that flag by --ingest-node and --query-node for all nodes, spelt exactly as 'sexton session list' shows them. " +
-  "With 'parseable run', change or remove SEXTON_DISCOVER instead";
+  "With 'parseable run', change or remove SEXTON_DISCOVER instead. If the node is gone for good, also give the gateway another one in --query";
 const NO_QUERIER_LEFT = `is released, and no other query node answers. ${NO_QUERIER_ADVICE}`;
 /** The operator must remove a file: Parseable's own call refuses to remove a node while anything answers at its address. */
 const ROW_FILES = "the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
