@@ -40,7 +40,7 @@ function messagesOf(source: string): string {
 const IN_QUOTES = /['`]sexton ([a-z][^'`]*)['`]/g;
 /** Commands that fill a line, as in examples. */
 const ON_A_LINE =
-  /(?:^#? *|&& |until | -- )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>>|&&|\\|\.\.\.)|; |['`]|$)/gm;
+  /(?:^#? *(?:SEXTON_\w+=\S+ )*|&& |until | -- )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>>|&&|\\|\.\.\.)|; |['`]|$)/gm;
 /** In messages: commands up to the end of the string, after a colon or spaces. */
 const AT_THE_END = /(?:['"`] +|: +(?:npx )?)sexton ([a-z][^'"`\n]*)['"`\n]/g;
 /** The output of a command as the input of another one. */
