@@ -44,28 +44,28 @@ type Row = readonly [
   sweep: Effect,
 ];
 
-// oxfmt-ignore -- the columns must stay aligned
+// oxfmt-ignore
 const EVIDENCE = {
   //                     prefixes  last look  purge    refill   sweep
   // Somebody else has data here (P13).
-  prefixInsideOthers: ['all', 'stops', 'stops', 'stops', 'stops'],
-  foreignName: ['chosen', 'stops', 'stops', 'stops', 'stops'],
-  internalStream: ['all', 'stops', '-', '-', '-'],
-  symbolicLink: ['all', 'stops', '-', '-', '-'],
-  olderDotFolder: ['chosen', 'asks', 'asks', 'asks', 'stops'],
-  olderNumberedFolder: ['all', 'asks', 'asks', 'asks', 'stops'],
-  strayObject: ['all', 'asks', '-', '-', '-'],
+  prefixInsideOthers:   ['all',    'stops',   'stops', 'stops', 'stops'],
+  foreignName:          ['chosen', 'stops',   'stops', 'stops', 'stops'],
+  internalStream:       ['all',    'stops',   '-',     '-',     '-'],
+  symbolicLink:         ['all',    'stops',   '-',     '-',     '-'],
+  olderDotFolder:       ['chosen', 'asks',    'asks',  'asks',  'stops'],
+  olderNumberedFolder:  ['all',    'asks',    'asks',  'asks',  'stops'],
+  strayObject:          ['all',    'asks',    '-',     '-',     '-'],
   // A later incarnation has the prefix (P12, P10).
-  newIncarnation: ['chosen', 'asks', 'asks', 'asks', 'stops'],
-  lostSuccessor: ['chosen', '-', 'asks', 'asks', 'stops'],
+  newIncarnation:       ['chosen', 'asks',    'asks',  'asks',  'stops'],
+  lostSuccessor:        ['chosen', '-',       'asks',  'asks',  'stops'],
   // The stream is still in use (P14, P10).
-  lostUndelete: ['all', 'asks', '-', '-', '-'],
-  manyLateObjects: ['all', 'asks', '-', '-', '-'],
-  newEvents: ['all', 'asks', '-', 'asks', 'asks'],
+  lostUndelete:         ['all',    'asks',    '-',     '-',     '-'],
+  manyLateObjects:      ['all',    'asks',    '-',     '-',     '-'],
+  newEvents:            ['all',    'asks',    '-',     'asks',  'asks'],
   // The stream was put back (P8). Until the prefix has been empty, its own objects look the same.
-  writtenBeforeDelete: ['all', '-', '-', 'asks', 'stops'],
-  dataBesideMetadata: ['all', '-', '-', 'asks', 'stops'],
-  manyObjects: ['all', '-', '-', 'asks', 'stops'],
+  writtenBeforeDelete:  ['all',    '-',       '-',     'asks',  'stops'],
+  dataBesideMetadata:   ['all',    '-',       '-',     'asks',  'stops'],
+  manyObjects:          ['all',    '-',       '-',     'asks',  'stops'],
 } as const satisfies Record<string, Row>;
 type Evidence = keyof typeof EVIDENCE;
 
