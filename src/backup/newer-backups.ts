@@ -119,7 +119,10 @@ export class NewerBackups {
   /** The previous leader or a person may remove a backup after it was listed. The next leader would not wait for it either. */
   async #forgetRemoved(suspects: Set<string>): Promise<void> {
     const names = new Set(await this.#deps.place.list());
-    this.#earlierNames = this.#earlierNames.filter((name) => names.has(name));
+    const left = this.#earlierNames.filter((name) => names.has(name));
+    // A directory also looks empty while a person mounts it again.
+    if (left.length === 0) return;
+    this.#earlierNames = left;
     for (const name of suspects) if (!names.has(name)) suspects.delete(name);
   }
 

@@ -389,7 +389,7 @@ describe('a backup that is newer than the catalog', () => {
     expect(names).toContain(OLD);
   });
 
-  it('is a doubt while the latest backup cannot be read, but not after that has been removed', async () => {
+  it('is a doubt while the latest backup cannot be read, unless it is removed and others remain', async () => {
     const latest = 'logs-20210101T000000Z.backup';
     names = [OLD, latest];
     others.set(OLD, new Error('archived')).set(latest, new Error('no such file'));
@@ -402,8 +402,12 @@ describe('a backup that is newer than the catalog', () => {
     expect(doubts).toEqual([
       `${latest} cannot be read: no such file`,
       `${OLD} cannot be read: archived`,
-      undefined,
+      `${OLD} cannot be read: archived`,
     ]);
+    names = [OLD];
+    others.set(OLD, content.newer);
+    await check.check(leading.signal);
+    expect(pauses).toHaveLength(1);
   });
 
   it('may be the latest backup if that is damaged, but not an older one', async () => {
