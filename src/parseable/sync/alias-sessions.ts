@@ -3,6 +3,7 @@
  * this needs no operator and leaves no trace in receipts. It needs an answer of the node: an address that is merely silent, or no longer
  * listed, keeps its session. The address of a stored session is never contacted, because any client of the cluster can open one.
  */
+import { isIP } from 'node:net';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
@@ -88,7 +89,10 @@ export class AliasSessions {
     const found: string[] = [];
     for (const url of unused) {
       const target = await this.#onlyTargetOf(url);
-      const named = namedUrls.filter((_, at) => target !== undefined && namedTargets[at] === target);
+      // Two host names at one address may be two nodes behind a proxy.
+      const named = namedUrls.filter(
+        (each, at) => target !== undefined && namedTargets[at] === target && [url, each].some(hasIpAddress),
+      );
       if (await this.#allAnswer(named, signal)) found.push(url);
     }
     return found;
@@ -148,6 +152,11 @@ export class AliasSessions {
     await Promise.all(nodes.map((node) => node.identify(signal)));
     return true;
   }
+}
+
+function hasIpAddress(url: string): boolean {
+  const { hostname } = new URL(url);
+  return hostname.startsWith('[') || isIP(hostname) !== 0;
 }
 
 /** The query nodes that may be behind the URL in `--discover`. */

@@ -100,6 +100,18 @@ describe('with named nodes', () => {
     },
   );
 
+  it('keeps another host name at the same address, which may be a proxy', async () => {
+    const [query, ingest] = await pair();
+    await query.stop();
+    hosts.set('one', '127.0.0.1').set('two', '127.0.0.1');
+    const named = ingest.url.replace('127.0.0.1', 'one');
+    const silent = ingest.url.replace('127.0.0.1', 'two');
+    sessions.abandoned.set(silent, Infinity);
+    run({ queryNodes: [query.url], ingestNodes: [named] });
+    await clock.advance(20_000);
+    expect(await roster()).toEqual(new Set([query.url, named, silent]));
+  });
+
   it('names the address that may make the list fail', async () => {
     const [query, former] = await pair();
     query.clusterInfoStatus = 400;
