@@ -44,7 +44,7 @@ type Row = readonly [
   sweep: Effect,
 ];
 
-// oxfmt-ignore
+/* oxfmt-ignore */ // -- the columns must stay aligned
 const EVIDENCE = {
   //                     prefixes  last look  purge    refill   sweep
   // Somebody else has data here (P13).
