@@ -164,7 +164,9 @@ export class AbsenceWorld {
     this.#slowNode = undefined;
     const forMs = this.#random.between(2_000, this.#plan.uploadDeadlineMs - 1_000);
     this.#stage.note(`${node.host} needs ${forMs} ms for a delete`);
-    return { forMs, isReset: this.#random.chance(0.5) };
+    // The helper asks four times in each deadline, and waits a second for an answer.
+    const unseenFreezeMs = this.#plan.uploadDeadlineMs / 4 + 1_000;
+    return { forMs, unseenFreezeMs, isReset: this.#random.chance(0.5) };
   }
 
   /** `node`: the node that the step is about. */

@@ -47,6 +47,8 @@ export interface ParseableNodeDeps {
 export interface Stall {
   /** Only the time in which the process runs counts. */
   readonly forMs: number;
+  /** A freeze up to this long counts too: it fits between two requests of the helper, so nobody can tell it from a slow delete. */
+  readonly unseenFreezeMs: number;
   /** The caller loses its connection at once. */
   readonly isReset: boolean;
 }
@@ -179,8 +181,7 @@ export class ParseableNode {
     running.deathListeners.add(broken);
     if (stall?.isReset === true) broken();
     const execute = async (): Promise<void> => {
-      for (let leftMs = stall?.forMs ?? 0; leftMs > 0; leftMs -= STALL_STEP_MS)
-        await delay(running.clock, Math.min(leftMs, STALL_STEP_MS));
+      if (stall !== undefined) await this.#waitOut(stall, running.clock);
       const heardMs = this.#deps.scheduler.nowMs;
       if (deleted !== undefined) this.onDeleteBegins(deleted);
       const given = await running.process.handle(request);
@@ -189,6 +190,16 @@ export class ParseableNode {
     };
     running.scope.enter(() => void execute());
     return true;
+  }
+
+  async #waitOut({ forMs, unseenFreezeMs }: Stall, clock: SimulatedClock): Promise<void> {
+    for (let leftMs = forMs; leftMs > 0;) {
+      const stepMs = Math.min(leftMs, STALL_STEP_MS);
+      const startMs = this.#deps.scheduler.nowMs;
+      await delay(clock, stepMs);
+      const frozenMs = Math.max(0, this.#deps.scheduler.nowMs - startMs - stepMs);
+      leftMs -= stepMs + (frozenMs <= unseenFreezeMs ? frozenMs : 0);
+    }
   }
 
   #process(deps: ProcessDeps): NodeProcess {
