@@ -18,6 +18,8 @@ export interface NodeDutiesDeps {
   readonly permission: Pick<ForgetPermission, 'whileDraining' | 'afterEmptying'>;
   readonly amender: Pick<ReceiptAmender, 'recordHotTier' | 'recordFinished'>;
   readonly hasHotTier: () => boolean;
+  /** Other query nodes may exist, which get no delete. They are taken to have a hot tier if this one has. */
+  readonly mayHideQueryNodes?: () => boolean;
   readonly onAcknowledged: () => void;
   readonly clock: Clock;
   readonly random: Random;
@@ -129,7 +131,10 @@ export class NodeDuties {
         confirmations.deleted(request, clock.monotonicMs());
         return;
       }
-    } else if (!request.wasDeleted) await this.#noteHotTier(tombstone, signal);
+    }
+    const hasGotDelete = typeof permission === 'object' || request.wasDeleted;
+    if (!hasGotDelete || this.#deps.mayHideQueryNodes?.() === true)
+      await this.#noteHotTier(tombstone, signal);
     confirmations.answered(
       request,
       permission === 'occupied' ? 'occupied' : 'forgotten',

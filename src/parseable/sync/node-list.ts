@@ -78,6 +78,11 @@ export class NodeList {
     )[0];
   }
 
+  /** Parseable keeps one row for all query nodes with the same local address, so there may be more than it shows. */
+  get mayHideQueryNodes(): boolean {
+    return this.rows.some(({ kind, isLocal }) => kind === 'query' && isLocal);
+  }
+
   #unnamedRows(kind: ListedKind): readonly NodeRow[] {
     return this.rows.filter((row) => row.kind === kind && this.#named.every(({ url }) => url !== row.url));
   }

@@ -91,6 +91,7 @@ export class ParseableSync {
   readonly #discovery: Discovery;
   readonly #comparison: CatalogComparison | undefined;
   #revision: number | undefined;
+  #mayHideQueryNodes = false;
   #start: ((member: Member) => void) | undefined;
 
   /** Throws INVALID_ARGUMENT that names the flag. */
@@ -143,7 +144,10 @@ export class ParseableSync {
       logger,
       intervalMs: DISCOVERY_INTERVAL_MS,
       onNode: (row) => this.#onListed(row),
-      onList: (list) => this.#keepEntryIfNeeded(list),
+      onList: (list) => {
+        this.#mayHideQueryNodes = list.mayHideQueryNodes;
+        this.#keepEntryIfNeeded(list);
+      },
       // A session may end only when those that take its place are open.
       retireAliases: async (list, signal) => {
         const isOpening = this.#hasSession('OPENING');
@@ -292,6 +296,7 @@ export class ParseableSync {
         permission,
         stale: new StaleStreams(common),
         stores: this.#stores,
+        mayHideQueryNodes: () => this.#mayHideQueryNodes,
         onChange: () => keeper.notify(),
       },
       { uploadDeadlineMs, backoff: BACKOFF, tombstonesMax: TOMBSTONES_MAX },

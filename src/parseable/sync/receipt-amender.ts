@@ -49,7 +49,7 @@ export class ReceiptAmender {
     await this.#amend(tombstone, { nodeFinished: true }, signal);
   }
 
-  /** A query node lacks the stream, and this session has sent it no delete, which alone clears its hot tier. Rejects with SextonError if a later try may succeed. */
+  /** A query node may not have got the delete, which alone clears its hot tier. Rejects with SextonError if a later try may succeed. */
   recordHotTier(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
     return this.#amend(tombstone, { mayRemain: ['HOT_TIER'] }, signal);
   }

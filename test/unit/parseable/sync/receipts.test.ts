@@ -49,6 +49,20 @@ describe('the delete of a standalone node', () => {
 });
 
 describe('the hot tier of a query node', () => {
+  it.each([true, false])('is named if Parseable may list several nodes as one: %s', async (isHidden) => {
+    const fake = await node('Distributed (Query)');
+    fake.hasHotTier = true;
+    fake.streams.add('web');
+    const address = isHidden ? 'http://0.0.0.0:8000' : fake.url;
+    fake.clusterInfo = [{ domain_name: `${address}/`, node_type: 'querier', reachable: true }];
+    run({ discover: fake.url });
+    await clock.advance(1_000);
+    const revision = catalog.emptied('web');
+    await clock.advance(2 * MINUTE_MS);
+    expect(sessions.answer(fake.url, revision)).toBe('forgotten');
+    expect(catalog.amendments).toEqual(isHidden ? [{ ...WEB, mayRemain: ['HOT_TIER'] }] : []);
+  });
+
   it.each([
     { hasHotTier: true, holds: true, isNamed: false },
     { hasHotTier: true, holds: false, isNamed: true },
