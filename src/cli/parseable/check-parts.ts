@@ -1,5 +1,6 @@
 /** `sexton parseable run --dry-run`: gives each part the variables of a real start, and lets its own code check them. Writes nothing. */
 import { Command } from 'commander';
+import type { SextonClient } from '../../client/index.js';
 import type { RunSettings } from '../../parseable/run/run.js';
 import type { Variables } from '../../parseable/run/settings.js';
 import { invalidArgument } from '../../shared/errors.js';
@@ -19,12 +20,15 @@ export async function checkParts(
   io: CliIo,
   parent: Command,
   settings: RunSettings,
+  openClient: () => SextonClient,
 ): Promise<readonly string[]> {
   // Loaded here, so that help and other commands load neither the database nor the stores.
   const { openBackupPlace } = await import('../../backup/backup-place.js');
   const { isSetUp, lacksCatalog, storedClusterId } = await import('../../parseable/run/data-directory.js');
+  const { requireFreeOrParts } = await import('../../parseable/run/occupants.js');
   const { requireDistinct, requireOwnHost } = await import('../../parseable/run/ports.js');
   const { environmentOf, folderInStore, missingCatalog } = await import('../../parseable/run/run.js');
+  const { requireWritable } = await import('../../parseable/run/writable.js');
   const { checkServeSettings } = await import('../../server/serve.js');
   const { checkDirectory } = await import('../../storage/directory/check-directory.js');
   const { store, directory, listeners, deployment, otherMembers } = settings;
@@ -55,7 +59,13 @@ export async function checkParts(
     throw invalidArgument('--data-dir', await missingCatalog(settings, clusterId));
   if (lacksCatalog(directory))
     warnings.push(`${directory} has no catalog; unless this is the first start, correct --data-dir`);
-  return warnings;
+  await requireWritable(settings);
+  const client = openClient();
+  try {
+    return [...warnings, ...(await requireFreeOrParts(settings, clusterId, client, io.interrupt))];
+  } finally {
+    client.close();
+  }
 }
 
 /** An invalid variable ends `parent`, with the message that the part would print. */

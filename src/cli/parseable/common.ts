@@ -26,7 +26,7 @@ export const CHECK_SETTINGS = switchFlag(
 );
 
 export const SETTINGS_VALID =
-  'The settings are valid. Nothing was started. Not tried: reaching Parseable, the members and the store, logins, whether the ports are free, and writing logs or backups.\n';
+  'The settings are valid. Nothing was started. Not tried: reaching Parseable, the members, the store and a bucket for backups, and logins.\n';
 
 /** A flag for a list of nodes: separated by commas, or with the flag repeated. */
 export function nodesFlag<Syntax extends string>(

@@ -107,6 +107,8 @@ export const gatewayCommand = localCommand({
   run: async (io, flags, _argument, command) => {
     if (flags.dryRun) {
       await checkGateway(io, flags);
+      const { requireFreeOrGateway } = await import('../../parseable/run/occupants.js');
+      await requireFreeOrGateway('--listen', flags.listen, io.interrupt);
       printAnswer(io, flags, { valid: true }, () => SETTINGS_VALID);
       return EXIT_STATUS.OK;
     }

@@ -195,13 +195,14 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     defaultGracePeriodMs: configuredGraceMs(env),
     hasLogFiles: io.isTerminal,
   };
+  const openClient = () => new SextonClient(clientOptionsOf(endpoints, env));
   if (flags.dryRun) {
-    for (const warning of await checkParts(io, command, settings)) warn(warning);
+    for (const warning of await checkParts(io, command, settings, openClient)) warn(warning);
     io.stdout(SETTINGS_VALID);
     return EXIT_STATUS.OK;
   }
   return runBesideParseable(settings, {
-    openClient: () => new SextonClient(clientOptionsOf(endpoints, env)),
+    openClient,
     say: (text) => io.stdout(lines(text)),
     warn,
     onStarted: (isReady) =>

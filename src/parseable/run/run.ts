@@ -37,7 +37,6 @@ import {
 import { awaitFree, clusterAt, listenError, requireFree } from './ports.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
 import { type PartName, Supervisor } from './supervisor.js';
-import { NO_ANSWER_YET } from '../gateway/refusal.js';
 
 export interface RunSettings {
   readonly deployment: Deployment;
@@ -84,6 +83,8 @@ const WITHOUT_CATALOG: Variables = {
 };
 const POLL_MS = 200;
 const READY_WAIT_MS = 30 * SECOND_MS;
+/** A gateway is not ready until its first check of a node has passed. With working nodes, that takes less time. */
+const FIRST_CHECKS_MS = 5 * SECOND_MS;
 
 const COMMANDS: Readonly<Record<PartName, readonly string[]>> = {
   member: ['serve'],
@@ -113,7 +114,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     });
 
   function keep(name: PartName, clusterId: string, changes: Variables = {}): Promise<void> {
-    const logFile = settings.hasLogFiles ? join(directory, `${name}.log`) : undefined;
+    const logFile = logFileOf(name, settings);
     const env = { ...environmentOf(name, settings, clusterId), ...changes };
     return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
   }
@@ -228,6 +229,14 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   return supervisor.status;
 }
 
+function logFileOf(name: string, { hasLogFiles, directory }: RunSettings): string | undefined {
+  return hasLogFiles ? join(directory, `${name}.log`) : undefined;
+}
+
+export function logFilesOf(settings: RunSettings): readonly string[] {
+  return Object.keys(COMMANDS).flatMap((name) => logFileOf(name, settings) ?? []);
+}
+
 export function folderInStore({ store, directory, backupDirectory }: RunSettings): SextonError | undefined {
   const folders = { '--data-dir': directory, '--backup-to': backupDirectory };
   for (const [flag, path] of Object.entries(folders)) {
@@ -329,7 +338,7 @@ async function awaitGateway(
   const caller = new HttpCaller({ clock: systemClock });
   const url = `http://${onThisMachine(listener)}/sexton/readyz`;
   const request = { method: 'GET', url, headers: {}, timeoutMs: SECOND_MS, bodyBytesMax: 4_096 } as const;
-  const untilMs = systemClock.monotonicMs() + READY_WAIT_MS;
+  let untilMs = systemClock.monotonicMs() + READY_WAIT_MS;
   try {
     for (;;) {
       await delay(systemClock, POLL_MS, signal);
@@ -342,8 +351,8 @@ async function awaitGateway(
       );
       if (answer.text === 'ok') return undefined;
       // Parseable may be down for long, and the helper must start meanwhile.
-      const isDecided = answer.isNotReady && !answer.text.endsWith(NO_ANSWER_YET);
-      if (isDecided || systemClock.monotonicMs() >= untilMs) return answer;
+      if (answer.isNotReady) untilMs = Math.min(untilMs, systemClock.monotonicMs() + FIRST_CHECKS_MS);
+      if (systemClock.monotonicMs() >= untilMs) return answer;
     }
   } finally {
     caller.close();

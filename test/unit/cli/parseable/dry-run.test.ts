@@ -1,7 +1,8 @@
-/** --dry-run of the services beside Parseable. Every address is taken, as it is while they run. */
+/** --dry-run of the services beside Parseable. A stand-in has the gateway's address, as it does while they run. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -12,16 +13,17 @@ import { type CliRun, run } from '../run.js';
 const root = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));
 const missing = join(root, 'missing');
 let connections = 0;
-const servers = [0, 1, 2].map(() =>
-  createServer((socket) => {
-    connections++;
-    socket.destroy();
-  }).listen(0, '127.0.0.1'),
-);
+const servers = [
+  createServer().on('connection', () => connections++),
+  createServer(),
+  createServer(({ url }, response) => response.writeHead(url === '/sexton/livez' ? 200 : 404).end('ok\n')),
+  createServer((_request, response) => response.end('<html>')),
+].map((server) => server.listen(0, '127.0.0.1'));
 await Promise.all(servers.map((server) => once(server, 'listening')));
-const [node, member, gateway] = servers.map(
+const [node, member, gateway, other] = servers.map(
   (server) => `127.0.0.1:${(server.address() as AddressInfo).port}`,
 );
+await new Promise((resolve) => servers[1]?.close(resolve));
 afterAll(() => {
   for (const server of servers) server.close();
   rmSync(root, { recursive: true });
@@ -34,6 +36,7 @@ const SETTINGS = {
     SEXTON_DATA_DIR: join(root, 'data'),
     SEXTON_LISTEN: member,
     SEXTON_GATEWAY_LISTEN: gateway,
+    SEXTON_HTTP_LISTEN: 'off',
   },
   gateway: { SEXTON_NODE: node, SEXTON_ENDPOINTS: member, SEXTON_LISTEN: gateway },
 };
@@ -47,7 +50,7 @@ function dryRun(
 }
 
 it.each(['run', 'gateway'] as const)(
-  '%s accepts good settings, and neither writes nor connects',
+  '%s accepts good settings, and neither writes nor contacts Parseable',
   async (command) => {
     for (const { status, stdout, stderr } of [
       await dryRun(command, {}),
@@ -70,16 +73,45 @@ it.each([
   ['run', '--credentials-file', { SEXTON_CREDENTIALS_FILE: missing }],
   ['run', '--cluster-secret-file', { SEXTON_CLUSTER_SECRET_FILE: missing }],
   ['run', '--insecure', { SEXTON_HTTP_LISTEN: '0.0.0.0:7411' }],
-  ['run', '--http-listen uses that port', { SEXTON_GATEWAY_LISTEN: '127.0.0.1:7411' }],
-  ['run', '--http-listen uses that port', { SEXTON_GATEWAY_LISTEN: '0.0.0.0:7411' }],
+  [
+    'run',
+    '--http-listen uses that port',
+    { SEXTON_GATEWAY_LISTEN: '127.0.0.1:7411', SEXTON_HTTP_LISTEN: undefined },
+  ],
+  [
+    'run',
+    '--http-listen uses that port',
+    { SEXTON_GATEWAY_LISTEN: '0.0.0.0:7411', SEXTON_HTTP_LISTEN: undefined },
+  ],
   ['run', '--listen uses that port', { SEXTON_HTTP_LISTEN: member }],
   ['run', 'Parseable uses that port', { SEXTON_HTTP_LISTEN: node }],
   ['run', '--backup-to', { SEXTON_BACKUP_TO: 'ftp://backups' }],
+  ['run', '--backup-to', { SEXTON_BACKUP_TO: join(import.meta.filename, 'backups') }],
   ['run', 'both P_S3_BUCKET and P_FS_DIR', { P_S3_BUCKET: 'logs' }],
   ['run', "inside Parseable's store", { P_FS_DIR: root }],
 ] as const)('%s refuses a bad setting: %s', async (command, cause, env) => {
   const { status, stdout, stderr } = await dryRun(command, env);
   expect([status, stdout, stderr]).toEqual([3, '', expect.stringContaining(cause)]);
+});
+
+it.each([
+  ['gateway', 'SEXTON_LISTEN', '--listen'],
+  ['run', 'SEXTON_LISTEN', '--listen'],
+  ['run', 'SEXTON_GATEWAY_LISTEN', '--gateway-listen'],
+  ['run', 'SEXTON_HTTP_LISTEN', '--http-listen'],
+] as const)('%s refuses a port of another program in %s', async (command, variable, flag) => {
+  const { status, stderr } = await dryRun(command, { [variable]: other });
+  expect(stderr).toMatch(new RegExp(`another program uses ${other}.* with ${flag}`));
+  expect(status).not.toBe(0);
+});
+
+it('run refuses a log that it could not write', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, 'helper.log'));
+  const env = { ...SETTINGS.run, SEXTON_DATA_DIR: directory };
+  const { status, stderr } = await run(['parseable', 'run', '--dry-run'], { env, isTerminal: true });
+  expect([status, stderr]).toEqual([3, expect.stringContaining('helper.log')]);
 });
 
 it('run compares the settings with a data directory that is in use', async () => {
