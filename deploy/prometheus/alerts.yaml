@@ -414,8 +414,8 @@ groups:
         annotations:
           summary: 'The helper of {{ $labels.job }} cannot use a Parseable node'
           description: >-
-            `sexton status` names the node and the cause: it is down, refuses the login, or uses another store. Give up a
-            node that will not return with `sexton parseable release URL`.
+            `sexton status` names the node and the cause: it is down, refuses the login, uses another store, or needs a
+            restart. Give up only a node that will not return, with `sexton parseable release URL`.
 
       - alert: SextonGatewayWithoutNodes
         expr: max by (job, namespace) (sexton_alarms{kind="gateway_without_nodes"}) > 0
@@ -423,9 +423,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Events fail, because a gateway of {{ $labels.job }} reaches no ingest node'
+          summary: 'Events or queries fail, because a gateway of {{ $labels.job }} lacks a working node'
           description: >-
-            `sexton status` names the gateway and the cause. Start Parseable's nodes, or repair the network.
+            `sexton status` names the gateway, the node and the cause. Start or repair the node, or correct the gateway's flags.
 
       # Two rules share this name, because only a missing gateway stops ingestion.
       - alert: SextonHelperOrGatewayGone

@@ -38,7 +38,7 @@ export const parseableCommands = commandGroup(
 
 function stagingWarning(nodeId: string): string {
   return (
-    `warning: ${printable(nodeId)} keeps its staged events, and would upload them into later streams of the same names. ` +
+    `warning: unless it already runs under another address, ${printable(nodeId)} keeps its staged events, and would upload them into later streams of the same names. ` +
     'Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
     "and no others; 'sexton purge history' shows the times\n"
   );

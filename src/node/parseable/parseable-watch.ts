@@ -71,7 +71,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
     ],
     explainsWaits: () => {
       const { unusableNodes, unreportedNodeIds } = health.troubles(nowMs(), isAwaited);
-      return unusableNodes.length + unreportedNodeIds.length > 0;
+      return unusableNodes.some(({ isGateway }) => !isGateway) || unreportedNodeIds.length > 0;
     },
   };
 }

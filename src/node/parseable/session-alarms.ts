@@ -103,7 +103,7 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
 function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
   const gateways = unusableNodes.filter(({ isGateway }) => isGateway).map(({ nodeId }) => nodeId);
   if (gateways.length === 0) return undefined;
-  return `no ingest node accepts events from ${some(gateways, ', ')}; the alarm about the nodes has the cause`;
+  return `events or queries from ${some(gateways, ', ')} fail at Parseable's nodes; the alarm about the nodes has the cause`;
 }
 
 function undeleteCommand(stream: StreamRecord): string {

@@ -36,7 +36,7 @@ interface UnusableNode {
   readonly fault: NodeFault | undefined;
   /** Only the end of a purge waits for the node. */
   readonly isQueryNode: boolean;
-  /** A gateway reports only one problem: that it reaches no ingest node. */
+  /** A gateway reports only one problem: that its nodes do not serve its clients. */
   readonly isGateway: boolean;
 }
 

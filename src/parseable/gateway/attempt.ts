@@ -8,6 +8,7 @@ import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { nameLookups } from '../../shared/name-lookups.js';
+import { nameOf, type StreamKey } from '../stream-key.js';
 import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
 import type { NodeConnection } from './node-connections.js';
 import { lateBodyRefusal, type Refusal } from './refusal.js';
@@ -29,6 +30,8 @@ export interface AttemptOptions {
   readonly totalTimeoutMs?: number | undefined;
   /** Return the answer instead of streaming it to the client, up to this many bytes. */
   readonly answerBytesMax?: number;
+  /** Set if the request has events. */
+  readonly eventsFor?: readonly StreamKey[] | undefined;
   /** Called once for each request. */
   readonly onSettled?: (outcome: 'answered' | 'broken') => void;
 }
@@ -135,6 +138,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
     if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
     else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs, this.#lastByteMs);
+    if (status >= 500) this.#noteFailedEvents();
+    else if (status < 300 && this.#options.eventsFor !== undefined) this.#upstream.failedEvents.accepted();
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
     // These answers never have a body, but undici treats one that states a length as incomplete.
@@ -225,6 +230,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else {
       this.#settings.onFailure(this.#upstream.url, `sent ${what}`);
       this.#upstream.requestFailed(`it sent ${what}`, this.#settings.clock.monotonicMs());
+      this.#noteFailedEvents();
       this.#fail({ status: 504, reason: 'NODE_TIMEOUT', error: `the Parseable node sent ${what}` });
     }
   }
@@ -239,12 +245,20 @@ export class Attempt implements Dispatcher.DispatchHandler {
     } else if (this.#phase === 'sending') {
       this.#settings.onFailure(this.#upstream.url, `closed the connection before it answered: ${problem}`);
       this.#upstream.countError(this.#settings.clock.monotonicMs());
+      this.#noteFailedEvents();
       // If the node has died, the next request finds that out on a new connection, and can still move.
       this.#upstream.connections.closeIdle();
       const error =
         'the Parseable node closed the connection before it answered; it may have executed the request';
       this.#fail({ status: 502, reason: 'NODE_UNREACHABLE', error });
     }
+  }
+
+  #noteFailedEvents(): void {
+    const { eventsFor } = this.#options;
+    if (eventsFor === undefined) return;
+    const sender = [this.#req.headers['x-forwarded-for'], ...eventsFor.map(nameOf)].join(' ');
+    this.#upstream.failedEvents.failed(sender, this.#settings.clock.monotonicMs());
   }
 
   #failAnswer(why: string): void {

@@ -53,8 +53,8 @@ export interface CatalogLinkDeps {
   ) => Promise<unknown>;
   /** See hand-over.ts. Without it, a session with broken writes is closed as unsettled. */
   readonly handOver?: (streams: readonly StreamKey[]) => Promise<boolean>;
-  /** Why no ingest node can be used. The session reports it for an alarm, and no purge depends on it. */
-  readonly ingestOutage?: () => string | undefined;
+  /** See node-problem.ts. */
+  readonly nodeProblem?: () => string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -86,6 +86,8 @@ const PRUNE_EVERY_MS = 30_000;
  * the watch reports a later revision only after its progress interval: writes would be refused for some seconds after each start.
  */
 const FIRST_SESSION_MS = 2_000;
+/** Creates and deletes are refused until the session opens, so the gateway must notice soon that it may. */
+const SESSION_RETRY_MS_MAX = 1_000;
 /** The time limit for closing the session while the catalog is away. The port is closed meanwhile, and a restart must be short. */
 const LAST_TRY_MS = 1_000;
 
@@ -132,20 +134,16 @@ export class CatalogLink {
       clock,
       random,
       logger,
-      backoff,
+      backoff: { ...backoff, maxMs: Math.min(backoff.maxMs, SESSION_RETRY_MS_MAX) },
       report: () => ({
         drainedRevision: this.#writes.drainedRevision(this.states.revision, clock.monotonicMs()),
         takenUp: [],
       }),
       problems: () => {
-        const outage = deps.ingestOutage?.();
+        const problem = deps.nodeProblem?.();
         const refusedEvents = this.#refusals.report(clock.monotonicMs());
         const refused = refusedEvents.length === 0 ? {} : { refusedEvents };
-        if (outage === undefined) return refused;
-        return {
-          ...refused,
-          nodeProblem: `${nodeId} reaches no ingest node, so its clients' events fail (${outage})`,
-        };
+        return problem === undefined ? refused : { ...refused, nodeProblem: `${nodeId} ${problem}` };
       },
     });
   }
@@ -234,6 +232,17 @@ export class CatalogLink {
       clock: this.#deps.clock,
       maxMs: waitMs,
     });
+  }
+
+  /** The session has opened after the listing, and the watch's next message will make the state of names known. */
+  get isCatchingUp(): boolean {
+    const isWatchAlive = this.ageMs() <= 2 * this.#progressIntervalMs;
+    return this.states.revision < (this.#held?.initialDrainWatermark ?? 0) && isWatchAlive;
+  }
+
+  /** Resolves when that message has arrived, or is overdue. */
+  caughtUp(): Promise<void> {
+    return this.reached(this.#held?.initialDrainWatermark ?? 0, 2 * this.#progressIntervalMs - this.ageMs());
   }
 
   /** Resolves when the catalog has been listed, after `waitMs`, or when `signal` aborts. */

@@ -66,7 +66,7 @@ async function ensureActive(
 /** Without the cluster's time nothing is refused here: the catalog refuses what comes too early. */
 function notReusable(stream: StreamKey, current: Timed<StreamAnswer>): Refusal | undefined {
   const { stream: incarnation, clusterTimeMs = Infinity } = current;
-  const dead = deadRefusal(stream, incarnation, 409);
+  const dead = deadRefusal(stream, incarnation, 409, current.clusterTimeMs ?? -Infinity);
   if (dead !== undefined) return blocked(dead, incarnation, current.clusterTimeMs ?? -Infinity);
   const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
   return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;

@@ -13,6 +13,7 @@ import { GatewayMetrics } from './gateway-metrics.js';
 import { GatewayServer } from './gateway-server.js';
 import { handOver } from './hand-over.js';
 import { checkNodes } from './node-checks.js';
+import { nodeProblem } from './node-problem.js';
 import {
   ADOPT_TIMEOUT_MS,
   DEAD_NAMES_MAX,
@@ -76,7 +77,6 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
   const checkHttp = new HttpCaller({ clock, ca: settings.ca });
   const corsHttp = new HttpCaller({ clock, ca: settings.ca });
   const { staleAfterMs, brokenWriteMs, unknownStreams, gracePeriodMs } = settings;
-  const ingestOutage = (): string | undefined => pools.ingest.outage(clock.monotonicMs());
   const link = new CatalogLink(
     {
       nodeId,
@@ -91,7 +91,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       client,
       ...gatewaySessions(client, sessionTimesOf(settings)),
       handOver: (streams) => handOver(client, { nodeId, brokenWriteMs }, streams),
-      ingestOutage,
+      nodeProblem: () => nodeProblem(pools, clock.monotonicMs()),
       clock,
       random: systemRandom,
       logger,

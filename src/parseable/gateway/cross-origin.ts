@@ -37,6 +37,8 @@ export class CrossOrigin {
     this.#policies.set(origin, policy);
     const [oldest = origin] = this.#policies.keys();
     if (this.#policies.size > ORIGINS_MAX) this.#policies.delete(oldest);
+    // Events must not wait for a query node that hangs.
+    if (this.#deps.pool.upstreams.every(({ isDown }) => isDown)) return;
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - policy.askedAtMs >= ASK_EVERY_MS) {
       policy.askedAtMs = nowMs;

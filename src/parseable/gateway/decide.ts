@@ -144,7 +144,7 @@ function retention(stream: StreamKey, knowledge: Knowledge, rules: Rules): Decis
 
 function detail(stream: StreamKey, knowledge: Knowledge): Decision {
   const known = knowledge.stateOf(stream);
-  const dead = known === undefined ? undefined : deadRefusal(stream, known, 404);
+  const dead = known === undefined ? undefined : deadRefusal(stream, known, 404, knowledge.clusterTimeMs);
   return dead === undefined ? { kind: 'forward', to: 'query', counts: [] } : refuse(dead);
 }
 
@@ -162,7 +162,7 @@ function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Decision | u
 function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefined {
   const known = knowledge.stateOf(stream);
   if (known === undefined) return undefined;
-  const dead = deadRefusal(stream, known, 410);
+  const dead = deadRefusal(stream, known, 410, knowledge.clusterTimeMs);
   if (dead !== undefined) {
     const isInherited = (known.tombstoneRevision ?? Infinity) <= (knowledge.inheritedRevision ?? 0);
     return refuse(isInherited ? untilRecovery(stream, dead) : dead);
@@ -183,6 +183,7 @@ export function deadRefusal(
   stream: StreamKey,
   { state, incarnation, purgeAfterMs }: Pick<NameState, 'state' | 'incarnation' | 'purgeAfterMs'>,
   status: number,
+  clusterTimeMs: number,
 ): Refusal | undefined {
   if (state === 'PURGING') {
     const error = `stream ${nameOf(stream)} is deleted and its objects are being removed; it can no longer be undeleted`;
@@ -190,14 +191,13 @@ export function deadRefusal(
   }
   if (state !== 'DELETED') return undefined;
   const until = purgeAfterMs === undefined ? undefined : new Date(purgeAfterMs).toISOString();
-  const still =
-    until === undefined
-      ? ''
-      : `; until ${until} it can be undeleted: sexton stream undelete ${nameOf(stream)} --incarnation ${incarnation}`;
+  // A pause, a hold or a node that is away keeps a stream DELETED beyond its grace period.
+  const limit = (purgeAfterMs ?? -Infinity) > clusterTimeMs ? until : 'its purge begins';
+  const command = `sexton stream undelete ${nameOf(stream)} --incarnation ${incarnation}`;
   return {
     status,
     reason: 'STREAM_DELETED',
-    error: `stream ${nameOf(stream)} is deleted${still}`,
+    error: `stream ${nameOf(stream)} is deleted; until ${limit} it can be undeleted: ${command}`,
     stream,
     state,
     ...(until === undefined ? {} : { facts: { undeletable_until: until } }),

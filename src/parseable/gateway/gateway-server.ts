@@ -173,8 +173,9 @@ export class GatewayServer {
     const { route } = exchange;
     const { link, settings, metrics, pools, clock, crossOrigin } = this.#deps;
     const { origin } = exchange.req.headers;
-    // This comes first, because no time may pass between a decision and the counting of its write.
+    // The waits come first, because no time may pass between a decision and the counting of its write.
     if (origin !== undefined && route.kind !== 'own') await crossOrigin.learn(origin);
+    if (link.isCatchingUp && isChange(route)) await link.caughtUp();
     if (exchange.res.destroyed) return;
     const knowledge = link.knowledge();
     const decision = decide(route, knowledge, settings);
@@ -229,6 +230,7 @@ export class GatewayServer {
         expectsContinue: exchange.expectsContinue,
         onSettled,
         totalTimeoutMs,
+        eventsFor: exchange.route.kind === 'events' ? counts : undefined,
       }),
     );
     if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);
@@ -363,6 +365,10 @@ export class GatewayServer {
     socket.once('close', () => (this.#inFlight -= 1));
     if (!this.#forwarder.upgrade(req, socket, head, pools.query)) socket.destroy();
   }
+}
+
+function isChange(route: Route): boolean {
+  return route.kind === 'create' || route.kind === 'delete' || (route.kind === 'detail' && route.writes);
 }
 
 function retryLater(reason: RefusalReason, error: string): Refusal {

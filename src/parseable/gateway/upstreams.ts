@@ -14,6 +14,7 @@ import { rootCertificates } from 'node:tls';
 import type { Logger } from '../../shared/logger.js';
 import { FOR_SOCKETS, nameLookups } from '../../shared/name-lookups.js';
 import { parseNodeUrl } from '../node-address.js';
+import { FailedEvents } from './failed-events.js';
 import { NodeConnections } from './node-connections.js';
 import { NO_ANSWER_YET, NO_INGEST_NODE } from './refusal.js';
 
@@ -44,6 +45,7 @@ export class Upstream {
   readonly connections: NodeConnections;
   /** For WebSockets: all PEM certificates to trust. Undefined: Node's own. */
   readonly ca: string | undefined;
+  readonly failedEvents = new FailedEvents();
   /** Requests that wait for this node's answer. */
   inFlight = 0;
   readonly #logger: Logger | undefined;

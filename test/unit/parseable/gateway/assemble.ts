@@ -6,6 +6,7 @@ import { CrossOrigin } from '../../../../src/parseable/gateway/cross-origin.js';
 import { notReadyBecause } from '../../../../src/parseable/gateway/decide.js';
 import { GatewayMetrics } from '../../../../src/parseable/gateway/gateway-metrics.js';
 import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.js';
+import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
 import { poolsOf, type GatewaySettings, type Pools } from '../../../../src/parseable/gateway/options.js';
 import { HttpCaller } from '../../../../src/parseable/http-call.js';
 import { systemClock } from '../../../../src/shared/clock.js';
@@ -90,7 +91,7 @@ export async function assembleGateway(
       client: catalog.client,
       sessions,
       closeSession: async (_sessionId, options) => closings.push(options),
-      ingestOutage: () => pools.ingest.outage(systemClock.monotonicMs()),
+      nodeProblem: () => nodeProblem(pools, systemClock.monotonicMs()),
       clock: systemClock,
       random: systemRandom,
       logger: silentLogger,

@@ -55,6 +55,18 @@ const shown = (decision: Decision): string => {
 
 describe('decide', () => {
   it.each([
+    [NOW_MS, 'until 1970-01-01T00:16:40.001Z it can be undeleted'],
+    [NOW_MS + 1, 'until its purge begins it can be undeleted'],
+  ])('names the end of the grace period only while it lies ahead: %d', (clusterTimeMs, text) => {
+    const decision = decide(
+      { kind: 'events', streams: [WEB] },
+      { ...knowing('DELETED'), clusterTimeMs },
+      RULES,
+    );
+    expect(decision).toMatchObject({ refusal: { error: expect.stringContaining(text) as string } });
+  });
+
+  it.each([
     [9, '503 STREAM_DELETED'],
     [8, '410 STREAM_DELETED'],
   ])(

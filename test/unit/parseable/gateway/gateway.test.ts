@@ -512,6 +512,19 @@ describe('refusals', () => {
     expect(world.catalog.listings).toBe(1);
   });
 
+  it('lets a delete wait for the watch if the session has opened late', async () => {
+    const world = await gateway({ node: (await fakeNode()).url });
+    await untilReady(world);
+    world.sessions.initialDrainWatermark = ++world.catalog.revision;
+    world.sessions.end(NODE_ID);
+    await until(() => world.link.unknownBecause()?.includes('the session begins') === true);
+    const answer = call(world.port, 'DELETE', '/api/v1/logstream/web');
+    await until(() => world.server.requestsInFlight === 1);
+    world.catalog.progress();
+    // The request has no login, and has got as far as Parseable.
+    expect((await answer).status).toBe(401);
+  });
+
   it('refuses events if configured when the catalog is silent for too long, and without a session', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url, staleAfterMs: 20, refusesWhenStale: true });

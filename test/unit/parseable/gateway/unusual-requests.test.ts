@@ -149,6 +149,10 @@ describe("CORS headers on the gateway's answers", () => {
     await clock.advance(60_000);
     await cors.learn(ORIGIN);
     expect([calls, cors.headersFor(ORIGIN)['access-control-allow-origin']]).toEqual([2, ORIGIN]);
+    pool.upstreams[0]?.checkFailed('frozen', 0);
+    await clock.advance(60_000);
+    await cors.learn(ORIGIN);
+    expect(calls, 'a node that is down is not asked').toBe(2);
     for (let at = 0; at < 256; at++) await cors.learn(`${ORIGIN}:${at}`);
     expect(cors.headersFor(ORIGIN)).toEqual({ vary: 'Origin' });
   });

@@ -1,0 +1,23 @@
+/** What the gateway reports to the leader about its nodes, for the alarm GATEWAY_WITHOUT_NODES. No purge depends on it. */
+import type { Pools } from './options.js';
+
+const NAMED_MAX = 3;
+
+/** Words that follow the name of the gateway. Undefined: its nodes serve events and queries. */
+export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | undefined {
+  const ingestOutage = ingest.outage(nowMs);
+  const queryOutage = query === ingest ? undefined : query.outage(nowMs);
+  // A node that is down as well has been stopped, and gets no events while another one works.
+  const failing = ingest.upstreams
+    .filter((each) => each.failedEvents.isFailing(nowMs) && each.outage(nowMs) === undefined)
+    .slice(0, NAMED_MAX)
+    .map(({ url }) => url);
+  const problems = [
+    ingestOutage && `reaches no ingest node, so its clients' events fail (${ingestOutage})`,
+    queryOutage &&
+      `reaches no query node, so the console and queries fail (${queryOutage}). Start that node, or restart the gateway with another one in --query`,
+    failing.length > 0 &&
+      `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Read Parseable's log there, and check that its P_STAGING_DIR is writable and has room`,
+  ].filter((problem) => typeof problem === 'string');
+  return problems.length === 0 ? undefined : problems.join('. It also ');
+}

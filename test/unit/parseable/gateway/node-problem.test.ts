@@ -1,0 +1,69 @@
+/** What the gateway reports about its nodes. */
+import { describe, expect, it } from 'vitest';
+import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
+import { type Upstream, UpstreamPool } from '../../../../src/parseable/gateway/upstreams.js';
+import { WRITER } from '../../../support/parseable/parseable-model.js';
+import { call, fakeNode, gateway, untilReady, useGatewayWorld } from './world.js';
+
+useGatewayWorld();
+
+function deployment() {
+  const pools = {
+    ingest: new UpstreamPool(['a:1', 'b:1'], '--ingest'),
+    query: new UpstreamPool(['q:1'], '--query'),
+  };
+  const [a, , query] = [...pools.ingest.upstreams, ...pools.query.upstreams] as [
+    Upstream,
+    Upstream,
+    Upstream,
+  ];
+  return { a, query, at: (nowMs: number) => nodeProblem(pools, nowMs) };
+}
+
+it('names a query node that is down, until it answers', () => {
+  const { query, at } = deployment();
+  query.checkFailed('refused', 0);
+  expect([at(2_999), at(3_000)]).toEqual([undefined, expect.stringMatching(/no query node.*q:1: refused/)]);
+  query.checkPassed(3_001);
+  expect(at(3_002)).toBeUndefined();
+});
+
+describe('a node that fails events', () => {
+  it.each([
+    { senders: 'ababa', everyMs: 15_000, isNamed: true },
+    { senders: 'aaaaaaaa', everyMs: 15_000, isNamed: false },
+    { senders: 'abababab', everyMs: 1_000, isNamed: false },
+    { senders: 'abab', everyMs: 60_000, isNamed: false },
+    { senders: 'abab+abab', everyMs: 15_000, isNamed: false },
+    { senders: 'ababa+', everyMs: 15_000, isNamed: false },
+  ])('is named after a minute without an accepted event (+): %j', ({ senders, everyMs, isNamed }) => {
+    const { a, at } = deployment();
+    for (const [step, sender] of senders.split('').entries())
+      if (sender === '+') a.failedEvents.accepted();
+      else a.failedEvents.failed(sender, step * everyMs);
+    const endMs = senders.length * everyMs;
+    expect(at(endMs)).toEqual(isNamed ? expect.stringMatching(/only errors .* http:\/\/a:1 for/) : undefined);
+    expect(at(endMs + 15 * 60_000)).toBeUndefined();
+  });
+
+  it('is judged by its answers to events alone', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url });
+    await untilReady(world);
+    const seen: string[] = [];
+    const [{ failedEvents }] = world.pools.ingest.upstreams as [Upstream];
+    failedEvents.accepted = () => void seen.push('accepted');
+    failedEvents.failed = (sender) => void seen.push(sender);
+    const headers = { authorization: WRITER, 'x-p-stream': 'web' };
+    for (const status of [500, 400, 200, 'broken'] as const) {
+      node.handler = (_request, response) => {
+        if (status === 'broken') response.destroy();
+        else response.writeHead(status).end();
+        return true;
+      };
+      await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' });
+      await call(world.port, 'GET', '/api/v1/liveness');
+    }
+    expect(seen).toEqual(['127.0.0.1 web', 'accepted', '127.0.0.1 web']);
+  });
+});
