@@ -159,7 +159,8 @@ export function scheduledBackups(
     },
     alarms() {
       if (term === undefined || term.leading.aborted) return [];
-      const problem = term.regular.problem ?? term.recent.problem;
+      const { regular, recent } = term;
+      const problem = regular.failure ?? recent.failure ?? regular.problem ?? recent.problem;
       if (problem === undefined) return [];
       const message = `a scheduled backup to ${place.description} is due, and does not complete: ${problem}`;
       return [{ kind: 'BACKUP_OVERDUE', memberId: undefined, message, raisedMs: undefined }];

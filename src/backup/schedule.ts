@@ -4,7 +4,7 @@
  *
  * The leader also saves recent changes, because nothing else may record a hold, an undelete or a create that a restore would lose.
  */
-import { backoffMs, type BackoffOptions } from '../shared/backoff.js';
+import { backoffMs } from '../shared/backoff.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import type { Duty } from '../shared/duty.js';
 import { errorText } from '../shared/error-text.js';
@@ -16,16 +16,14 @@ import { backupName, backupsOf, RECENT_SUFFIX, SUFFIX } from './backup-names.js'
 import type { NewerBackups } from './newer-backups.js';
 import { BackupPruner, type PruneDeps } from './prune.js';
 
-/** The alarm ends only with a successful retry. */
-const RETRY = { initialMs: MINUTE_MS, maxMs: 10 * MINUTE_MS };
+/** The alarm ends only with a successful retry, and the changes made during an outage must be saved soon after it. */
+const RETRY = { initialMs: 30 * SECOND_MS, maxMs: 2 * MINUTE_MS };
 /** Between two leaders. */
 const CLOCK_ERROR_MS = MINUTE_MS;
 const UID_POLL_MS = 200;
 const UID_POLLS_MAX = 150;
 /** Backups of recent changes are counted separately, so that a burst of changes does not push out the regular ones. */
 const RECENT = { suffix: RECENT_SUFFIX, keepCount: 2, pauseMsMin: 30 * SECOND_MS };
-/** The changes made during an outage of the store must be saved soon after it. */
-const RECENT_RETRY = { initialMs: 30 * SECOND_MS, maxMs: 2 * MINUTE_MS };
 /** The pause after such a backup is at least this multiple of its duration, which limits the load for a large catalog. */
 const RECENT_PAUSE_FACTOR = 20;
 
@@ -56,7 +54,7 @@ export async function runBackupSchedule(deps: BackupScheduleDeps, signal: AbortS
   // A new cluster gets its uid in its first moments. A backup without it would never be removed.
   for (let polls = 0; polls < UID_POLLS_MAX && deps.clusterUid() === undefined && !signal.aborted; polls++)
     await sleep(clock, UID_POLL_MS, signal);
-  await repeat(deps, RETRY, signal, async () => {
+  await repeat(deps, signal, async () => {
     await deps.newer.check(signal);
     const waitMs = await untilDueMs(deps);
     if (waitMs === 0) await makeBackup(deps, SUFFIX, pruner, signal);
@@ -86,7 +84,7 @@ export class RecentBackups {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     await sleep(clock, RECENT.pauseMsMin, signal);
-    await repeat(this.#deps, RECENT_RETRY, signal, async () => {
+    await repeat(this.#deps, signal, async () => {
       const startMs = clock.monotonicMs();
       await this.saveChanges(signal);
       return Math.max(RECENT.pauseMsMin, (clock.monotonicMs() - startMs) * RECENT_PAUSE_FACTOR);
@@ -107,7 +105,6 @@ export class RecentBackups {
 /** `step` returns the time until its next call. */
 async function repeat(
   { clock, random, logger, metrics, place, duty }: BackupScheduleDeps,
-  retry: BackoffOptions,
   signal: AbortSignal,
   step: () => Promise<number>,
 ): Promise<void> {
@@ -121,7 +118,7 @@ async function repeat(
       if (signal.aborted) return;
       if (isUnrecoverable(error)) throw error;
       failures++;
-      waitMs = backoffMs(retry, failures, random);
+      waitMs = backoffMs(RETRY, failures, random);
       metrics.failed();
       logger.error(
         {

@@ -22,6 +22,11 @@ export class Duty {
     return this.#failure ?? 'a request gets no answer';
   }
 
+  /** Why the latest attempt failed, even if the work has not stalled yet. Undefined: it has not. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
   /** The work is due from now until an attempt succeeds. */
   async attempt<T>(work: () => Promise<T>): Promise<T> {
     this.progressed();

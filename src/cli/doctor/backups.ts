@@ -1,12 +1,13 @@
 /** Only the leader saves scheduled backups. They continue after an election only if every member has the same place for them. */
-import type { NodeStatus } from '../../client/index.js';
+import type { Alarm, NodeStatus } from '../../client/index.js';
 import { type Finding, notice, ok, warning } from './finding.js';
 
 const CHECK_AGAIN = 'sexton doctor';
 
-/** Nodes of earlier versions do not report their place, and are left out. */
+/** Nodes of earlier versions do not report their place, and are left out. `alarms`: the leader's; undefined = there is no leader. */
 export function judgeBackups(
   nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo'>[],
+  alarms: readonly Pick<Alarm, 'kind'>[] | undefined,
 ): readonly Finding[] {
   const places = new Map(
     nodes.flatMap(({ memberId, backupTo }) => (backupTo === '' ? [] : [[memberId, backupTo]])),
@@ -34,5 +35,7 @@ export function judgeBackups(
     const message = `each member saves backups to its own directory ${place}, and only while it leads`;
     return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];
   }
-  return [ok(`the place for backups is ${place}; a backup that keeps failing raises an alarm`)];
+  // The alarm, or the missing leader, has its own finding.
+  if (alarms === undefined || alarms.some(({ kind }) => kind === 'BACKUP_OVERDUE')) return [];
+  return [ok(`the place for backups is ${place}; a backup that fails raises an alarm`)];
 }

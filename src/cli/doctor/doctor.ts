@@ -122,7 +122,10 @@ async function examine(
   const isOnlyBucket = objectStore !== undefined && !isClusterNamed && hasNoCluster(look);
   const findings = isOnlyBucket ? [ONLY_BUCKET] : [...judgeDeployment(look), ...certificates];
   findings.push(
-    ...judgeBackups(look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status]))),
+    ...judgeBackups(
+      look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status])),
+      look.leader instanceof Error ? undefined : look.leader.alarms,
+    ),
   );
   if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {

@@ -237,6 +237,15 @@ describe('scheduled backups', () => {
     expect(names).toHaveLength(1);
   });
 
+  it('continue within two minutes of the end of a long outage', async () => {
+    refuses = true;
+    lead();
+    while (failures < 10) await after(30_000);
+    refuses = false;
+    await after(120_000);
+    expect(names).toHaveLength(1);
+  });
+
   it('remove nothing and are tried again when the place refuses them', async () => {
     const old = [1, 2, 3, 4, 5].map((day) => backupName('logs', day * 86_400_000));
     names = [...old];

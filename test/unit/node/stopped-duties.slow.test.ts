@@ -1,7 +1,7 @@
 /** Stops each duty in turn, and reads the leader's status. The members are real, and their duties run in virtual time. */
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { backupName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import {
@@ -196,7 +196,8 @@ it('backups are overdue while their place cannot be written', async () => {
     revisionsCompared: () => undefined,
   });
   const { done } = backups.whileLeading(node, leader, ending.signal);
-  expect(await alarmsAfter(4)).toBe('');
+  // No time passes: the first failure raises the alarm.
+  await vi.waitFor(() => expect(backups?.alarms()).toHaveLength(1), 10_000);
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
   await rm(location);
   await until(/^$/);

@@ -14,10 +14,19 @@ it.each([
   [['/srv/backups', '/srv/backups'], 'notice', 'its own directory'],
   [['off', 'off'], 'notice', 'no scheduled backups'],
 ])('members with the places %j get the severity %s', (places, severity, text) => {
-  const findings = judgeBackups(places.map((backupTo, at) => ({ memberId: at + 1, backupTo })));
+  const findings = judgeBackups(
+    places.map((backupTo, at) => ({ memberId: at + 1, backupTo })),
+    [],
+  );
   expect(findings).toMatchObject([{ severity, message: expect.stringContaining(text) }]);
 });
 
 it('says nothing about members of an earlier version', () => {
-  expect(judgeBackups([{ memberId: 1, backupTo: '' }])).toEqual([]);
+  expect(judgeBackups([{ memberId: 1, backupTo: '' }], [])).toEqual([]);
+});
+
+it('does not call the place OK while backups fail, or while no leader saves any', () => {
+  const nodes = [{ memberId: 1, backupTo: 's3://b/' }];
+  expect(judgeBackups(nodes, [{ kind: 'BACKUP_OVERDUE' }])).toEqual([]);
+  expect(judgeBackups(nodes, undefined)).toEqual([]);
 });
