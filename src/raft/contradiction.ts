@@ -23,7 +23,7 @@ import type {
   Term,
 } from './types.js';
 
-/** The first position of the request that differs from a committed entry. Compacted entries cannot be compared. */
+/** The first position of the request that differs from a committed entry. */
 export function differsFromCommitted(state: RaftState, request: AppendRequest): Contradiction | undefined {
   const { from, term, prevLogIndex, prevLogTerm, entries } = request;
   const atPrevious = differenceAt(state, from, term, prevLogIndex, prevLogTerm);
@@ -97,7 +97,9 @@ function differenceAt(
 ): Contradiction | undefined {
   if (index > commitIndex) return undefined;
   const ourTerm = log.termAt(index);
-  if (ourTerm === undefined || ourTerm === theirTerm) return undefined;
+  // Terms never fall along a log. A compacted entry therefore had at most the term of the log's start.
+  const differs = ourTerm === undefined ? theirTerm > log.start.term : ourTerm !== theirTerm;
+  if (!differs) return undefined;
   return { leader, term, index, ourTerm, theirTerm };
 }
 

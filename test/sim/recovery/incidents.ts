@@ -123,11 +123,10 @@ export class Incidents {
       while ((await stage.leader()).status!.term <= witness.written.hardState.term)
         await stage.restartLeader();
       witness.start();
-      await stage.until(async () => {
-        // A witness that has compacted the lost entries notices the loss only when it serves a read.
-        await stage.client.checkHealth(`${witness.host}:7401`);
-        return witness.ending?.kind === 'COMMITTED_ENTRIES_LOST';
-      }, 'the report of lost entries');
+      await stage.until(
+        () => witness.ending?.kind === 'COMMITTED_ENTRIES_LOST',
+        'the report of lost entries',
+      );
       unreachableFrom.clear();
     };
   }

@@ -64,13 +64,22 @@ describe('R20: an append of a current leader that contradicts a committed entry'
     expect(node.contradictions).toEqual([]);
   });
 
-  it('is not found in compacted entries, and the member claims nothing that it did not compare', () => {
+  it('is found in a compacted entry if the leader has a later term there than any compacted one', () => {
     const node = holder();
     node.settle();
     node.compact(4);
-    node.receive(appendRequest({ term: 3, prevLogIndex: 2, prevLogTerm: 2, entries: [entry(3, 3)] }));
+    node.receive(appendRequest({ term: 3, prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 3)] }));
+    expect(lastRefusal(node)).toMatchObject(FLAGGED);
+    expect(node.contradictions).toEqual([{ ...FOUND, index: 3, ourTerm: undefined, theirTerm: 3 }]);
+  });
+
+  it('is not found in other compacted entries, and the member claims nothing that it did not compare', () => {
+    const node = holder();
+    node.settle();
+    node.compact(4);
+    node.receive(appendRequest({ term: 3, prevLogIndex: 2, prevLogTerm: 2, entries: [entry(3, 2)] }));
     expect(lastRefusal(node)).toMatchObject({ rejected: false, matchIndex: 3 });
-    node.receive(appendRequest({ term: 3, prevLogIndex: 3, prevLogTerm: 3, entries: [entry(4, 3)] }));
+    node.receive(appendRequest({ term: 3, prevLogIndex: 3, prevLogTerm: 2, entries: [entry(4, 3)] }));
     expect(node.core.hasEffects() && describeEffects(node.takeEffects())).toContain(
       'stop taking part: leader 2 of term 3 has 4/3, but 4/2 is committed',
     );
