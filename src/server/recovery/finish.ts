@@ -12,22 +12,24 @@ import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { SextonError } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/text.js';
 import type { AuditRunner } from '../audit/audit-storage.js';
+import { toLeaderStatus } from '../cluster/messages.js';
 import { toWrite } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
+import { SERVED_METHODS } from '../methods.js';
 import { toStream } from '../streams/messages.js';
 import { propose } from '../streams/write.js';
 import type { WriterDeps } from './writers.js';
 
 /** An answer lists so many objections, and so many streams. */
 const LISTED_MAX = 100;
-/** Names of objections. Those of folders end in `/`, and those of backups in `.backup`. */
+/** Names of objections. Those of folders end in `/`, those of backups end in `.backup`, and those of members are `member-ID`. */
 const INCOMPLETE_AUDIT = 'incomplete-audit';
 const UNREAD_BACKUPS = 'unread-backups';
 
 const WHOLE_BUCKET = { prefix: '', minimumAgeMs: 0, includeUsage: false, resumeToken: undefined };
 
-type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups'>;
+type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups' | 'leader'>;
 
 export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): HandlersOf<'FinishRecovery'> {
   return { FinishRecovery: (request, call) => finishRecovery(audits, deps, request, call) };
@@ -35,7 +37,7 @@ export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): Handler
 
 async function finishRecovery(
   audits: AuditRunner,
-  { purges, sessions, cluster, backups }: FinishDeps,
+  { purges, sessions, cluster, backups, leader }: FinishDeps,
   request: RequestOf<'FinishRecovery'>,
   call: CallScope,
 ): Promise<ResponseOf<'FinishRecovery'>> {
@@ -63,6 +65,7 @@ async function finishRecovery(
   const doubt = await backups?.compare(call.signal);
   const doubts = doubt === undefined ? [] : [doubt, ...(doubt.further ?? [])];
   for (const { name = UNREAD_BACKUPS, message } of doubts) object({ name, message });
+  for (const memberId of await absentMembers({ cluster, leader }, call)) object(memberObjection(memberId));
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
   for await (const stream of inheritedDeletes(audits, recovery, call.signal)) {
     if (answer.inheritedCount++ < LISTED_MAX) answer.inherited.push(toStream(stream));
@@ -71,6 +74,31 @@ async function finishRecovery(
   if (finish.validateOnly || answer.objectionCount > 0) return answer;
   await propose(purges, finish, call);
   return { ...answer, outdated: false, finished: true };
+}
+
+/** A member that has found lost entries has exited. One that is away for another reason has not compared its log yet. */
+async function absentMembers(
+  { cluster, leader }: Pick<FinishDeps, 'cluster' | 'leader'>,
+  call: CallScope,
+): Promise<readonly number[]> {
+  const { members } = await leader.call<ResponseOf<'GetLeaderStatus'>>(
+    SERVED_METHODS.GetLeaderStatus,
+    {},
+    call,
+    async () => {
+      const view = await cluster.leaderView();
+      return view && toLeaderStatus(view);
+    },
+  );
+  // A new leader takes every member for reachable at first.
+  return members.flatMap(({ member, reachable, matchIndex }) =>
+    member && (!reachable || matchIndex === 0) ? [member.memberId] : [],
+  );
+}
+
+function memberObjection(memberId: number): Objection {
+  const message = `member ${memberId} does not answer, and its directory may have changes that this catalog lacks. Start it. If it exits with status 90, repeat those changes before you replace it`;
+  return { name: `member-${memberId}`, message };
 }
 
 /** After the finish, writers discard the data of an unknown stream, and nothing owns its objects. */

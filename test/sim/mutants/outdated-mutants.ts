@@ -158,6 +158,16 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     replace: 'ignored.size === 0',
   }),
   mutant(
+    'finish-without-the-absent-member',
+    'The finish ignores a member that has exited with lost entries.',
+    60,
+    {
+      file: FINISH,
+      find: '(!reachable || matchIndex === 0)',
+      replace: 'false',
+    },
+  ),
+  mutant(
     'finish-with-an-inherited-discard',
     'The finish releases an old `--discard-new-writes` without a word.',
     100,

@@ -13,22 +13,27 @@ export interface Doubts {
   readonly unknown: readonly OwnedStream[];
   /** Inherited deletes with `--discard-new-writes`. */
   readonly discarding: readonly Stream[];
+  /** The ids of the members that have exited, because they hold lost entries. */
+  readonly witnessIds: readonly number[];
   /** False: unknown. */
   readonly hasNewerBackup: boolean;
 }
 
 const isBackup = (name: string): boolean => name.endsWith('.backup');
+const memberName = (id: number): string => `member-${id}`;
 
 /** The operator tries to finish too early, and overrides every objection but one. */
 export async function demandObjections(
   stage: Stage,
-  { unknown, discarding, hasNewerBackup }: Doubts,
+  { unknown, discarding, witnessIds, hasNewerBackup }: Doubts,
 ): Promise<void> {
   const { client, random } = stage;
   const names = await objectionNames(stage);
   const facts = `among the objections [${names.join(', ')}]`;
   for (const { prefix } of [...unknown, ...discarding])
     stage.demand(names.includes(prefix), OBJECTS, `${prefix} is not ${facts}`);
+  for (const name of witnessIds.map(memberName))
+    stage.demand(names.includes(name), OBJECTS, `${name} is not ${facts}`);
   if (hasNewerBackup) {
     stage.demand(names.some(isBackup), OBJECTS, `the newer backup is not ${facts}`);
     await stage.until(async () => {
@@ -53,8 +58,15 @@ export async function demandRefusalWhileBlind(stage: Stage, shelf: BackupShelf):
 }
 
 /** The objections that remain when all lost changes have been repeated. Any other one is false. */
-export async function objectionsToOverride(stage: Stage, { discarding }: Doubts): Promise<readonly string[]> {
-  return [...(await objectionNames(stage)).filter(isBackup), ...discarding.map(({ prefix }) => prefix)];
+export async function objectionsToOverride(
+  stage: Stage,
+  { discarding, witnessIds }: Doubts,
+): Promise<readonly string[]> {
+  return [
+    ...(await objectionNames(stage)).filter(isBackup),
+    ...discarding.map(({ prefix }) => prefix),
+    ...witnessIds.map(memberName),
+  ];
 }
 
 export async function demandFinish(stage: Stage, ignore: readonly string[]): Promise<void> {

@@ -196,12 +196,24 @@ export class RecoveryWorld {
   }
 
   async #doubts(): Promise<Doubts> {
+    const stage = this.#stage;
+    const witnessIds = stage.members
+      .filter(({ ending }) => ending?.kind === 'COMMITTED_ENTRIES_LOST')
+      .map(({ deps }) => deps.settings.memberId);
+    await stage.until(async () => {
+      const { members } = await stage.client.leaderStatus();
+      return members.every(
+        ({ member, reachable, matchIndex }) =>
+          (reachable && matchIndex > 0) || witnessIds.includes(member.memberId),
+      );
+    }, 'the members that were restarted');
     const records = [...(await this.#owners.records()).values()];
     return {
       unknown: await this.#operator.unknownStreams(),
       discarding: records.filter(
         ({ state, purge }) => state === 'PURGING' && purge?.discardNewWrites === true,
       ),
+      witnessIds,
       hasNewerBackup: this.#incidents.hasNewerBackup,
     };
   }
