@@ -446,7 +446,10 @@ export class SextonClient {
     // again.
     const kind = { write: true, repeatable: targetMemberId !== 0, route: 'leader' as const };
     const request = { targetMemberId };
-    const answer = toTransferAnswer(await this.#calls.call('TransferLeadership', request, kind, options));
+    // A try that is never repeated may use the time of the whole call. An election on slow disks needs it.
+    const perTryTimeoutMs = options.timeoutMs ?? this.#options.requestTimeoutMs;
+    const calls = kind.repeatable ? this.#calls : new UnaryCaller({ ...this.#deps, perTryTimeoutMs });
+    const answer = toTransferAnswer(await calls.call('TransferLeadership', request, kind, options));
     this.#routing.onHint(answer.leader.address, this.#options.clock.monotonicMs());
     return answer;
   }

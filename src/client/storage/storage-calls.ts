@@ -3,6 +3,7 @@ import type { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
 import type { CallOptions } from '../calls/call-runner.js';
 import { pagesOf } from '../calls/paging.js';
+import { explainOldNode } from '../calls/old-node.js';
 import { UnaryCaller, type UnaryCallerDeps } from '../calls/unary-caller.js';
 import type {
   RepairAnswer,
@@ -170,16 +171,4 @@ export class StorageCalls {
     const kind = { write: true, repeatable: true, route: 'leader' } as const;
     return this.#calls.call('StartScan', {}, kind, options).then(({ number }) => number, explainOldNode);
   }
-}
-
-/** Throws the error. gRPC's own text for an unknown method does not say what to do. */
-function explainOldNode(error: unknown): never {
-  if (
-    !(error instanceof SextonError) ||
-    error.reason !== 'UNIMPLEMENTED' ||
-    error.metadata['grpc_code'] === undefined
-  )
-    throw error;
-  const text = 'a node runs an older version of Sexton, without this method; upgrade all members';
-  throw new SextonError('UNIMPLEMENTED', text, { metadata: error.metadata, cause: error });
 }

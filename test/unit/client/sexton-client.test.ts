@@ -383,9 +383,26 @@ describe('the outcome of a call', () => {
     a.on('TransferLeadership', never);
     b.on('TransferLeadership', () => ({ leader: { memberId: 2, address: b.address }, term: 4 }));
     const client = clientOf([a, b], { perTryTimeoutMs: 500 });
-    expect((await failure(client.transferLeadership())).reason).toBe('OUTCOME_UNKNOWN');
+    expect((await failure(client.transferLeadership(0, { timeoutMs: 500 }))).reason).toBe('OUTCOME_UNKNOWN');
     expect(b.requests('TransferLeadership')).toHaveLength(0);
     await expect(client.transferLeadership(2)).resolves.toMatchObject({ leader: { memberId: 2 }, term: 4 });
+  });
+
+  it('does not occur if a transfer without a target takes longer than one try', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const answer = { leader: { memberId: 2, address: node.address }, term: 4 };
+    node.on('TransferLeadership', () => new Promise((resolve) => void setTimeout(resolve, 50, answer)));
+    const client = clientOf([node], { perTryTimeoutMs: 1 });
+    await expect(client.transferLeadership()).resolves.toMatchObject({ term: 4 });
+  });
+
+  it('advises an upgrade if a node does not know FinishRecovery', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('FinishRecovery', () => {
+      throw new SextonError('UNIMPLEMENTED', 'unknown method', { metadata: { grpc_code: 'UNIMPLEMENTED' } });
+    });
+    const error = await failure(clientOf([node]).finishRecovery());
+    expect(error).toMatchObject({ reason: 'UNIMPLEMENTED', message: expect.stringContaining('upgrade') });
   });
 
   it('is the reason of the caller’s signal after an abort', async () => {
