@@ -60,7 +60,8 @@ export const ALARMS = {
   NO_FAULT_TOLERANCE: {
     severity: 'critical',
     title: 'The cluster cannot lose another member.',
-    advice: () => 'start the members that are down, and repair stalled disks',
+    advice: () =>
+      "start the members that are down, and repair stalled disks; while a member's address changes, follow 'sexton doctor'",
     next: MEMBERS,
     mayNameStreams: false,
   },
@@ -271,7 +272,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'Scheduled backups do not complete.',
     advice: () =>
-      'check the place in --backup-to, its free space and its permissions; the leader retries within ten minutes',
+      'check the place in --backup-to, its free space and its permissions; the leader retries within two minutes',
     next: 'sexton status',
     mayNameStreams: true,
   },

@@ -50,7 +50,8 @@ export function rejoinAdvice(owner: DirectoryOwner): string {
     `     sexton member add --address ${address} ${endpoints}`,
     '   This prints the id of the new member, NEW below.',
     '2. On this machine, with all other settings unchanged, including --members:',
-    `     mv ${directory} ${shellWord(`${owner.directory}.old`)}`,
+    // With a fixed name, a second replacement would move the directory into the first one.
+    `     mv ${directory} ${directory}.$(date +%Y%m%dT%H%M%S)`,
     `     sexton serve --member-id NEW --data-dir ${directory} --advertise ${address} --join`,
     '3. On any machine, after the node has started; the command waits until the member has caught up:',
     `     sexton member promote NEW ${endpoints}`,

@@ -58,7 +58,7 @@ export async function replaceByHand(cluster: ChaosCluster, node: NodeProcess): P
   await carryOut(cluster, node, [
     `sexton member remove ${node.memberId} ${endpoints}`,
     `sexton member add --address ${node.address} ${endpoints}`,
-    `mv ${dataDirectory} ${dataDirectory}.old`,
+    `mv ${dataDirectory} ${dataDirectory}.$(date +%Y%m%dT%H%M%S)`,
     `sexton serve --member-id NEW --data-dir ${dataDirectory} --advertise ${node.address} --join`,
     `sexton member promote NEW ${endpoints}`,
   ]);
@@ -79,9 +79,7 @@ async function carryOut(
       .split(' ');
     const [program, ...args] = words;
     if (program === 'mv') {
-      // An earlier directory that was set aside is not this command's business.
-      await rm(`${dataDirectory}.old`, { recursive: true, force: true });
-      const { code, stderr } = await run('mv', args);
+      const { code, stderr } = await run('sh', ['-c', command]);
       if (code !== 0) throw new Error(`${command}: ${stderr}`);
     } else if (program === 'sexton' && args[0] === 'member' && args[1] === 'add') {
       newId = (await addMember(cluster, args)).memberId;

@@ -2,7 +2,8 @@
  * A member that lost its disk comes back as a new one, by the very commands that its refusal printed (S4, S6):
  * they are taken from the text and run as they stand, with NEW replaced by the id that the program printed.
  */
-import { readFile, rename, rm } from 'node:fs/promises';
+import { execSync } from 'node:child_process';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
@@ -54,7 +55,7 @@ async function follow(of: TestCluster, member: MemberProcess, commands: readonly
   for (const command of commands) {
     const [program, verb = '', ...args] = command.replaceAll('NEW', added).split(' ');
     if (program === 'mv') {
-      await rename(verb, assertDefined(args[0], 'where to move it'));
+      execSync(command);
     } else if (verb === 'serve') {
       const options = { ...member.options, logFile: join(of.directory, 'replacement.log') };
       replacement = new MemberProcess(options, serveArguments(of, member, args), process.env);
@@ -97,7 +98,7 @@ describe('a lost disk', () => {
     expect(commands.map((command) => command.split(' ').slice(0, 3).join(' '))).toEqual([
       'sexton member remove',
       'sexton member add',
-      `mv ${member.options.dataDirectory} ${member.options.dataDirectory}.old`,
+      `mv ${member.options.dataDirectory} ${member.options.dataDirectory}.$(date`,
       'sexton serve --member-id',
       'sexton member promote',
     ]);
