@@ -19,6 +19,8 @@ data:
   SEXTON_SCAN_REQUESTS_PER_SECOND: '50'
 ---
 # Which member each pod runs. A pod reads its entry when it starts, so a change here restarts no other member.
+# When you replace a member, give its entry the new SEXTON_MEMBER_ID and the second line SEXTON_JOIN=true, and run
+# `kubectl apply -k deploy/kubernetes`. Keep that entry: with the old id, the pod refuses its data directory.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,0 +1,75 @@
+# Steps 1 and 2 of a restore (docs/operating/backup.md#restore) in Kubernetes, with Helm or without. They turn logs-eu-1 into
+# logs-eu-2. The new cluster gets its own folder on each volume, so the old files stay where they are.
+#
+# First set the members' image in the pod below.
+#
+# 1. Stop the members, and start one such pod for each volume. If a volume is lost, first delete its claim and its pod, and wait
+#    until the StatefulSet has created a new claim.
+#
+#   kubectl -n sexton scale statefulset sexton --replicas 0
+#   kubectl -n sexton wait --for delete pod/sexton-1 pod/sexton-2 pod/sexton-3 --timeout 5m
+#   for id in 1 2 3; do sed "s/ORDINAL/$id/" deploy/kubernetes/restore/pod.yaml | kubectl -n sexton apply -f -; done
+#   kubectl -n sexton wait --for condition=Ready pod/restore-1 pod/restore-2 pod/restore-3 --timeout 5m
+#
+# 2. Save a backup from each volume that has survived, here the first. After an earlier restore, give the folder of that one.
+#    Then choose among these and the scheduled backups as the guide says, and put your choice into sexton.backup.
+#
+#   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /work/last.backup
+#   kubectl -n sexton cp restore-1:/work/last.backup last-1.backup
+#
+# 3. Restore each member. If you repeat the restore, choose another folder.
+#
+#   peers=sexton-peers.sexton.svc:7401
+#   for id in 1 2 3; do
+#     kubectl -n sexton cp sexton.backup restore-$id:/work/sexton.backup &&
+#     kubectl -n sexton exec restore-$id -- sexton restore /work/sexton.backup --cluster-id logs-eu-2 --member-id $id \
+#       --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
+#   done
+#   kubectl -n sexton delete pod restore-1 restore-2 restore-3
+#
+# 4. Give the members these settings, in config.yaml or in the chart's `settings`. If you have replaced a member, set its id
+#    back and remove SEXTON_JOIN, or remove the chart's `memberIds`.
+#
+#   SEXTON_CLUSTER_ID: logs-eu-2
+#   SEXTON_DATA_DIR: /var/lib/sexton/logs-eu-2
+#   SEXTON_TAKE_OVER_BUCKET_FROM: logs-eu-1
+#
+# 5. Apply the manifests or upgrade the release, and start the members. Then read the end of step 2 in the guide, and continue.
+#
+#   kubectl -n sexton scale statefulset sexton --replicas 3
+apiVersion: v1
+kind: Pod
+metadata:
+  name: restore-ORDINAL
+spec:
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 1000
+    runAsGroup: 1000
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile:
+      type: RuntimeDefault
+  containers:
+    - name: restore
+      image: sexton
+      imagePullPolicy: IfNotPresent
+      command: [tini, --, sleep, infinity]
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities:
+          drop: [ALL]
+      volumeMounts:
+        - name: data
+          mountPath: /var/lib/sexton
+        - name: work
+          mountPath: /work
+  volumes:
+    - name: data
+      persistentVolumeClaim:
+        claimName: data-sexton-ORDINAL
+    - name: work
+      emptyDir: {}
