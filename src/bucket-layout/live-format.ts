@@ -118,9 +118,10 @@ export type FormatFindingKind = Exclude<
 
 /**
  * What changes the explanation of a finding. `emptied`: the stream has no object left. `waiting`: the next retention run
- * removes the entry. `goneNode`: no retention run removes it. `schema`: the file is a schema.
+ * removes the entry. `goneNode`: no retention run removes it. `schema`: the file is a schema. `othersRemain`: only the
+ * snapshot with the policy is missing.
  */
-export type Circumstance = 'emptied' | 'waiting' | 'goneNode' | 'schema';
+export type Circumstance = 'emptied' | 'waiting' | 'goneNode' | 'schema' | 'othersRemain';
 
 export interface FindingFacts {
   /** Of the stream. '' = no tenant. */

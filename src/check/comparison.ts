@@ -10,7 +10,7 @@ import { leadsOutside } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import { Days } from './days.js';
 import type { CheckMemo, Seen } from './findings.js';
-import { Inventory } from './inventory.js';
+import { Inventory, type Excuses } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS, type Policies } from './retention.js';
@@ -93,10 +93,10 @@ export class Comparison {
   }
 
   /** The policies that explain a lost day. No policy explains the loss of a day that a check saw during the present hold. */
-  get #excuses(): Policies {
+  get #excuses(): Excuses {
     const { previous, stream } = this.#options;
     const wasHeld = stream.hold !== undefined && (previous?.completeMs ?? 0) > stream.hold.timeMs;
-    return wasHeld ? [] : this.#policies;
+    return { policies: wasHeld ? [] : this.#policies, untilMs: stream.hold?.timeMs };
   }
 
   get #policies(): Policies {

@@ -52,6 +52,8 @@ export interface Seen {
   readonly days?: string;
   /** The lowest and the highest id of a data file in the newest day. */
   readonly newest?: { readonly day: Day; readonly first: string; readonly last: string };
+  /** The stream had the snapshot with the policy. One that an ingest node has created lacks it until the query node loads it. */
+  readonly hadPolicyFile?: true;
 }
 
 /** What the next check of the same stream needs. About 30 bytes for each day, for at most `memoDaysMax` days. */

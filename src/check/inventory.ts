@@ -16,6 +16,13 @@ import type { CheckContext } from './metadata-reader.js';
 import type { Report } from './report.js';
 import { mayBeExpired, type Policies } from './retention.js';
 
+/** What may have deleted a day that is gone. */
+export interface Excuses {
+  readonly policies: Policies;
+  /** The beginning of a hold. A day that expires later is lost under the hold. */
+  readonly untilMs: number | undefined;
+}
+
 export function reportEmptied(report: Report, prefix: string): void {
   const file = { key: prefix, sizeBytes: 0, note: 'the whole stream' };
   report.add({ kind: 'MISSING_DATA', file, circumstance: 'emptied' });
@@ -35,6 +42,8 @@ export class Inventory {
   #newest: { readonly day: Day; first: string; last: string } | undefined;
   #hasMetNewestBefore = false;
   #hasSnapshot = false;
+  #hasPolicyFile = false;
+  #expectsPolicyFile: boolean;
   /** A settled manifest, or a settled file of an ingest node. */
   #needsSnapshot = false;
   #isJudged = false;
@@ -43,6 +52,7 @@ export class Inventory {
     const nowMs = context.storeNowMs();
     this.#context = context;
     this.#before = before;
+    this.#expectsPolicyFile = before?.hadPolicyFile === true;
     this.#firstDay = dayAt(nowMs - context.limits.memoDaysMax * DAY_MS);
     this.#lastDay = dayAt(nowMs + DAY_MS);
     this.#daysBefore = decodeDays(before?.days ?? '').filter((day) => this.#isInRange(day));
@@ -51,6 +61,7 @@ export class Inventory {
   /** Takes each current object of the listing. */
   add(key: LiveKey, { lastModifiedMs }: Listed): void {
     if (key.kind === 'snapshot') this.#hasSnapshot = true;
+    if (key.kind === 'snapshot' && key.hasPolicy) this.#hasPolicyFile = true;
     if (!this.#hasSnapshot && !this.#needsSnapshot && 'id' in key) {
       const part = WRITER_LAYOUT.keys.partOf(key.id);
       const isWriters = key.kind === 'manifest' || (part.kind === 'data' && part.nodeId !== undefined);
@@ -70,11 +81,11 @@ export class Inventory {
     if (this.#isInRange(day)) this.#wipedDays.add(day);
   }
 
-  /** Call it after a complete listing. `policies` must include one that was read after it. */
-  async judgeDays(policies: Policies): Promise<void> {
+  /** Call it after a complete listing. `excuses` must include a policy that was read after it. */
+  async judgeDays(excuses: Excuses): Promise<void> {
     const { report, prefix, format } = this.#context;
     this.#isJudged = true;
-    for (const day of this.lostDays(policies)) {
+    for (const day of this.lostDays(excuses)) {
       // A day that cannot be listed, for example because of a symbolic link, may still be there.
       const isDoubtful = report.incomplete.failure !== undefined;
       if (isDoubtful && !(await report.attempt(() => DayListing.list(this.#context, day)))) continue;
@@ -87,16 +98,20 @@ export class Inventory {
   /** Call it after a complete listing that had objects. Throws ListingFailed. */
   async judgeSnapshots(isActive: boolean): Promise<void> {
     const { lister, report, prefix, format } = this.#context;
+    const { keysPrefix, policyKey } = format.snapshots;
     // Residue has manifests without a snapshot, and is adopted as DELETED.
-    const isExpected = this.#before?.days !== undefined || (isActive && this.#needsSnapshot);
-    if (this.#hasSnapshot || !isExpected) return;
-    // The listing may have begun before the first snapshot was written.
-    for await (const page of lister.objects(prefix + format.snapshots.keysPrefix))
-      if (page.some(({ key, current }) => current && format.snapshots.makesStream(key.slice(prefix.length))))
-        return;
+    const expectsAny = this.#before?.days !== undefined || (isActive && this.#needsSnapshot);
+    const isMissing = this.#hasSnapshot ? this.#expectsPolicyFile && !this.#hasPolicyFile : expectsAny;
+    if (!isMissing) return;
+    const isWanted = (relative: string): boolean =>
+      this.#hasSnapshot ? relative === policyKey : format.snapshots.makesStream(relative);
+    // The listing may have begun before the snapshot was written.
+    for await (const page of lister.objects(prefix + keysPrefix))
+      if (page.some(({ key, current }) => current && isWanted(key.slice(prefix.length)))) return;
     report.add({
       kind: 'MISSING_SNAPSHOT',
-      file: { key: prefix + format.snapshots.policyKey, sizeBytes: 0 },
+      file: { key: prefix + policyKey, sizeBytes: 0 },
+      circumstance: this.#hasSnapshot ? 'othersRemain' : undefined,
     });
   }
 
@@ -104,34 +119,39 @@ export class Inventory {
   forgetLosses(): void {
     this.#daysBefore = [];
     this.#hasMetNewestBefore = true;
+    this.#expectsPolicyFile = false;
   }
 
   /**
    * What the next check must find again. It has no day that one of the policies covers, because they may be gone by then.
    * `excuses` apply to the days that are gone, and `policies` to the others.
    */
-  seen(excuses: Policies, policies: Policies): Seen | undefined {
+  seen(excuses: Excuses, policies: Policies): Seen | undefined {
     const before = this.#before;
     // The days of another writer may come and go by rules that Sexton does not know.
     if (!this.#hasSnapshot && before?.days === undefined) return before;
-    const isKept = (day: Day): boolean =>
-      this.#isInRange(day) && !mayBeExpired(this.#context, day, this.#days.has(day) ? policies : excuses);
+    const isCovered = (day: Day): boolean =>
+      this.#days.has(day) ? mayBeExpired(this.#context, day, policies) : this.#isExcused(day, excuses);
+    const isKept = (day: Day): boolean => this.#isInRange(day) && !isCovered(day);
     const days = encodeDays([...this.#daysBefore, ...this.#days].filter(isKept));
     const isPending = before?.newest !== undefined && !(this.#isJudged && this.#hasMetNewestBefore);
     const newest = [isPending ? before.newest : undefined, this.#newest].find(
       (one) => one && isKept(one.day),
     );
-    return { days, ...(newest && { newest }) };
+    const hadPolicyFile = this.#hasPolicyFile || this.#expectsPolicyFile;
+    return { days, ...(newest && { newest }), ...(hadPolicyFile && { hadPolicyFile }) };
   }
 
-  /** The days of the earlier checks that are gone, and that none of these policies explains. */
-  lostDays(policies: Policies): Day[] {
+  /** The days of the earlier checks that are gone, and that no excuse explains. */
+  lostDays(excuses: Excuses): Day[] {
     // A stream that is deleted and created again has the current day again, with files of later minutes.
     const replaced = this.#hasMetNewestBefore ? undefined : this.#before?.newest?.day;
     const gone = this.#daysBefore.filter((day) => !this.#days.has(day) || day === replaced);
-    return [...new Set([...gone, ...this.#wipedDays])].filter(
-      (day) => !mayBeExpired(this.#context, day, policies),
-    );
+    return [...new Set([...gone, ...this.#wipedDays])].filter((day) => !this.#isExcused(day, excuses));
+  }
+
+  #isExcused(day: Day, { policies, untilMs }: Excuses): boolean {
+    return mayBeExpired(this.#context, day, policies, untilMs);
   }
 
   #isInRange(day: Day): boolean {

@@ -56,9 +56,14 @@ export function isOverdue({ format, settledMs }: CheckContext, day: Day, retenti
   return format.expiryMs(day, retentionDays) <= settledMs - format.retentionPeriodMs;
 }
 
-/** Whether a run under one of these policies may have begun to delete the day by now. */
-export function mayBeExpired(context: CheckContext, day: Day, policies: Policies): boolean {
-  const latestMs = context.storeNowMs() + WRITER_SKEW_MS;
+/** Whether a run under one of these policies may have begun to delete the day by `timeMs`. */
+export function mayBeExpired(
+  context: CheckContext,
+  day: Day,
+  policies: Policies,
+  timeMs = context.storeNowMs(),
+): boolean {
+  const latestMs = timeMs + WRITER_SKEW_MS;
   return policies.some((days) => days !== undefined && context.format.expiryMs(day, days) <= latestMs);
 }
 

@@ -31,6 +31,7 @@ const time = optional(Number.isFinite);
 const SEEN = recordOf<Seen>({
   days: optional((days) => typeof days === 'string' && isEncodedDays(days)),
   newest: optional(recordOf<Seen['newest']>({ day: text, first: text, last: text })),
+  hadPolicyFile: optional((value) => value === true),
 });
 
 const MEMO = recordOf<CheckMemo>({

@@ -11,6 +11,13 @@ import {
 const FIX_HOSTNAME =
   'Upgrade Parseable to a version after 2.9.5 that has its pull request 1752, or give each node a fixed hostname.';
 const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
+const QUERY_SNAPSHOT_LOST: Explanation = {
+  effect: 'A query node that knows the stream fails every query of it. The files are still there.',
+  cause:
+    "Something has deleted the query node's snapshot, such as a lifecycle rule of the bucket. Those of the ingest nodes remain.",
+  remedy:
+    "Check the lifecycle rules. Restart the query node, which writes the file again from an ingest node's snapshot. Check again afterwards, because the new file can lack the retention policy, and lacks the days that a standalone node has written.",
+};
 
 const setPolicy = ({ name }: FindingFacts): string =>
   `PUT /api/v1/logstream/${encodeURIComponent(name)}/retention`;
@@ -33,13 +40,16 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause: 'Two ingest nodes received a new field with different types.',
     remedy: `Make the clients send these fields as text, and stop all nodes of Parseable. Copy the stream's folder .stream/ to a new directory outside the store, and keep it as the backup. Run there: \`${retypeCommand(columns)}\` Copy the hidden files in new/ back to .stream/, check again, and start the nodes. Queries then return the values of these columns as text.`,
   }),
-  MISSING_SNAPSHOT: () => ({
-    effect:
-      'Parseable no longer knows the stream, or forgets it at its next start. On a local disk, it can neither list its streams nor start. Queries return none of the stored rows. The files are still there.',
-    cause:
-      'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted or that an ingest node missed.',
-    remedy: `Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. ${restoreSteps('.stream/')} Check again afterwards, because an older snapshot does not list the newest days.`,
-  }),
+  MISSING_SNAPSHOT: ({ circumstances }) =>
+    circumstances.othersRemain !== undefined
+      ? QUERY_SNAPSHOT_LOST
+      : {
+          effect:
+            'Parseable no longer knows the stream, or forgets it at its next start. On a local disk, it can neither list its streams nor start. Queries return none of the stored rows. The files are still there.',
+          cause:
+            'Something has deleted the folder .stream/: a lifecycle rule of the bucket, or a delete in Parseable that was interrupted or that an ingest node missed.',
+          remedy: `Do not delete the stream: its purge would destroy the files. Check the lifecycle rules. ${restoreSteps('.stream/')} Check again afterwards, because an older snapshot does not list the newest days.`,
+        },
   PATH_OUTSIDE_STREAM: ({ dayCount }) => ({
     effect: `Parseable looks for the files of ${count(dayCount, 'day')} in another folder. Queries return none of their rows, or the rows of another stream.`,
     cause: 'The folder of the stream was renamed or copied, or was moved from a local disk to a bucket.',

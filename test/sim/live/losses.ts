@@ -10,6 +10,8 @@ interface Sight {
   always: string[];
   hadObjects: boolean;
   hadSnapshots: boolean;
+  /** At some moment. */
+  hadPolicyFile: boolean;
   /** The check was complete, and found no loss. */
   wasSound: boolean;
 }
@@ -51,11 +53,13 @@ export class Losses {
       }
     }
     for (const [day, isDue] of due) add('MISSING_DATA', `${PREFIX}date=${day}/`, isDue);
-    const wasSeen = (field: 'hadObjects' | 'hadSnapshots'): boolean =>
+    const wasSeen = (field: 'hadObjects' | 'hadSnapshots' | 'hadPolicyFile'): boolean =>
       this.#earlier.some((one) => one[field]);
     if (writtenMs.size === 0) add('MISSING_DATA', PREFIX, wasSeen('hadObjects'));
     if (snapshots.size === 0)
       add('MISSING_SNAPSHOT', POLICY_KEY, writtenMs.size > 0 && wasSeen('hadSnapshots'));
+    else if (!snapshots.has(POLICY_KEY) && wasSeen('hadPolicyFile'))
+      add('MISSING_SNAPSHOT', POLICY_KEY, false);
   }
 
   endCheck({ complete, findings }: StreamCheck): void {
@@ -80,12 +84,14 @@ export class Losses {
       always: [...data.keys()],
       hadObjects: true,
       hadSnapshots: true,
+      hadPolicyFile: false,
       wasSound: false,
     });
     for (const key of data.keys()) sight.ever.add(key);
     sight.always = sight.always.filter((key) => data.has(key));
     sight.hadObjects &&= writtenMs.size > 0;
     sight.hadSnapshots &&= snapshots.size > 0;
+    sight.hadPolicyFile ||= snapshots.has(POLICY_KEY);
     return sight;
   }
 }

@@ -61,7 +61,7 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'no-skew',
     "Retention runs by the clock of a node, not the store's.",
-    edit('retention', 'context.storeNowMs() + WRITER_SKEW_MS', 'context.storeNowMs()'),
+    edit('retention', 'timeMs + WRITER_SKEW_MS', 'timeMs'),
   ),
   mutant(
     'policy-not-read-again',
@@ -205,16 +205,12 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   mutant(
     'expired-day-lost',
     'Retention deletes days that an earlier check saw.',
-    edit('inventory', '(day) => !mayBeExpired(this.#context, day, policies)', '() => true'),
+    edit('inventory', '(day) => !this.#isExcused(day, excuses)', '() => true'),
   ),
   mutant(
     'expired-day-remembered',
     'The policy that has deleted a day may be gone at a later check.',
-    edit(
-      'inventory',
-      'this.#isInRange(day) && !mayBeExpired(this.#context, day, this.#days.has(day) ? policies : excuses)',
-      'this.#isInRange(day)',
-    ),
+    edit('inventory', 'this.#isInRange(day) && !isCovered(day)', 'this.#isInRange(day)'),
   ),
   mutant(
     'any-folder-inside',

@@ -8,7 +8,7 @@ import { isCheckMemo } from '../../../src/check/stored.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { ACKNOWLEDGED_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import { DAY_MS } from '../../../src/shared/time-units.js';
-import { dataKey, manifestJson, manifestKey, snapshotKey } from '../../sim/live/files.js';
+import { dataKey, manifestJson, manifestKey, snapshotJson, snapshotKey } from '../../sim/live/files.js';
 import { NOW_MS } from '../audit/bucket.js';
 import { signal, Streams } from './streams.js';
 
@@ -147,18 +147,55 @@ describe('a day that retention deletes', () => {
   it.each([
     ['during', NOW_MS - DAY_MS, true],
     ['before', NOW_MS + DAY_MS, false],
-  ])('is lost only if a check saw it during the hold: the check ran %s it', async (_, timeMs, isLost) => {
+  ])(
+    'is lost, although it expired before the hold, if a check saw it during the hold: the check ran %s it',
+    async (_, timeMs, isLost) => {
+      const streams = new Streams();
+      const days = [dayAt(NOW_MS - 9 * DAY_MS), dayAt(NOW_MS - DAY_MS)] as const;
+      const web = streams.create('web', days, 5);
+      const held = { ...web, hold: { timeMs } } as typeof web;
+      let { memo } = await streams.checkOne(held);
+      streams.removeDay(web, days[0]);
+      for (let checks = 0; checks < 2; checks++) {
+        const result = await streams.checkOne(held, {}, memo);
+        expect(result.findings.some(({ kind }) => kind === 'MISSING_DATA')).toBe(isLost);
+        ({ memo } = result);
+      }
+    },
+  );
+
+  it('is lost if it expired under the hold, although no check ran between the hold and the loss', async () => {
     const streams = new Streams();
-    const days = [dayAt(NOW_MS - 9 * DAY_MS), dayAt(NOW_MS - DAY_MS)] as const;
-    const web = streams.create('web', days, 5);
-    const held = { ...web, hold: { timeMs } } as typeof web;
-    let { memo } = await streams.checkOne(held);
-    streams.removeDay(web, days[0]);
+    const days = [9, 3, 1].map((age) => dayAt(NOW_MS - age * DAY_MS));
+    const web = streams.create('web', days, 10);
+    let { memo } = await streams.checkOne(web);
+    for (const day of days.slice(0, 2)) streams.removeDay(web, day);
+    const held = { ...web, hold: { timeMs: NOW_MS + 4 * DAY_MS } } as typeof web;
     for (let checks = 0; checks < 2; checks++) {
-      const result = await streams.checkOne(held, {}, memo);
-      expect(result.findings.some(({ kind }) => kind === 'MISSING_DATA')).toBe(isLost);
+      const result = await streams.checkOne(held, { storeNowMs: () => NOW_MS + 9 * DAY_MS }, memo);
+      expect(result.findings.find(({ kind }) => kind === 'MISSING_DATA')?.days).toEqual([days[1]]);
       ({ memo } = result);
     }
+  });
+});
+
+describe("the query node's snapshot", () => {
+  it('is missing from its loss until it is back, but not if no check has seen it', async () => {
+    const streams = new Streams();
+    const web = streams.create('web', DAYS);
+    const key = snapshotKey('web/');
+    let { memo } = await streams.checkOne(web);
+    streams.bucket.remove(key);
+    expect((await streams.checkOne(web)).findings).toEqual([]);
+    for (let checks = 0; checks < 2; checks++) {
+      const result = await streams.checkOne(web, {}, JSON.parse(JSON.stringify(memo)) as never);
+      expect(result.findings).toMatchObject([{ kind: 'MISSING_SNAPSHOT', files: [{ key }] }]);
+      expect(result.findings[0]?.remedy).toContain('Restart the query node');
+      ({ memo } = result);
+    }
+    expect(isCheckMemo(memo)).toBe(true);
+    streams.put(key, snapshotJson([]));
+    expect((await streams.checkOne(web, {}, memo)).findings).toEqual([]);
   });
 });
 
