@@ -27,6 +27,8 @@ export interface ScenarioResult {
   /** The rule of proto/INGEST_CLIENT.md that the scenario is about. */
   readonly rule: number;
   readonly passed: boolean;
+  /** The scenario is for clients of the other form. `passed` is true then. */
+  readonly skipped: boolean;
   /** What the client does if it passes, or what it did instead. */
   readonly text: string;
   readonly tookMs: number;
@@ -61,7 +63,7 @@ async function play(
   const clock = systemClock;
   const startMs = clock.monotonicMs();
   const stage = new Stage({ command, env, clock, signal });
-  const result = { scenario: name, tookMs: 0, output: '' };
+  const result = { scenario: name, skipped: false, tookMs: 0, output: '' };
   try {
     let applies = true;
     await stage.play(async () => {
@@ -75,6 +77,7 @@ async function play(
       ...result,
       rule,
       passed: true,
+      skipped: !applies,
       text: applies ? title + stage.remark : `only for clients of the ${form} form`,
       tookMs: clock.monotonicMs() - startMs,
     };

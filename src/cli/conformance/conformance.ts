@@ -18,7 +18,8 @@ proto/INGEST_CLIENT.md that was checked. That page explains the rules and what t
 
 All scenarios together take about 2.5 minutes one after another, and 40 s with --parallel 4. A client that hangs fails a scenario after 20 s.
 
-Exit status: 0 if the client has passed all scenarios, otherwise 1.
+SKIP marks a scenario for the other form of client, simple or watch.
+Exit status: 1 if the client has failed a scenario, otherwise 0.
 
 Examples:
   sexton conformance ingest -- ./my-client --verbose
@@ -82,7 +83,8 @@ async function conformance(
   return passed ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
 }
 
-function resultText({ scenario, rule, passed, text, tookMs }: ScenarioResult, paint: Paint): string {
+function resultText({ scenario, rule, passed, skipped, text, tookMs }: ScenarioResult, paint: Paint): string {
   const took = `${(tookMs / 1000).toFixed(1)} s`.padStart(6);
-  return `${paint(passed ? 'OK   ' : 'ERROR')}  rule ${String(rule).padEnd(2)}  ${scenario.padEnd(15)}  ${took}  ${printable(text)}\n`;
+  const verdict = skipped ? 'SKIP ' : paint(passed ? 'OK   ' : 'ERROR');
+  return `${verdict}  rule ${String(rule).padEnd(2)}  ${scenario.padEnd(15)}  ${took}  ${printable(text)}\n`;
 }

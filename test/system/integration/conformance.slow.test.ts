@@ -45,6 +45,15 @@ it('the TypeScript client keeps all rules', async () => {
   expect(Object.fromEntries(verdicts)).toEqual(Object.fromEntries(SCENARIOS.map(({ name }) => [name, true])));
 });
 
+it('a scenario for the other form is shown as skipped', async () => {
+  const [program] = examplesIn('proto/INGEST_CLIENT.md');
+  const file = join(directory, 'watching.mjs');
+  writeFileSync(file, (await transform(program!.text, { loader: 'ts', format: 'esm' })).code);
+  const args = ['conformance', 'ingest', '--scenario', 'late-read', '--', process.execPath, file];
+  const { code, stdout } = await runProgram(args);
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^SKIP +rule 4 +late-read /)]);
+});
+
 /** Uploads without the guard when the session says that the stream is gone. */
 const IGNORANT = `
 import { setTimeout as sleep } from 'node:timers/promises';
