@@ -7,7 +7,7 @@
  * differ, the prefix is explored again. If they differ each time, nothing is reported about the prefix, and the audit
  * is not complete. Nothing is concluded from a failed listing.
  */
-import { CAUTIOUS_KEYS, incarnationAt } from '../bucket-layout/default-layout.js';
+import { CAUTIOUS_KEYS, endsInIncarnation, incarnationAt } from '../bucket-layout/default-layout.js';
 import { parseObject } from '../bucket-layout/json-object.js';
 import { nameOfPrefix, WRITER_LAYOUT, ownerByLooks } from '../bucket-layout/layouts.js';
 import { isHidden, lastSegment, isTenantName } from '../bucket-layout/segments.js';
@@ -76,6 +76,16 @@ interface Found {
 
 const NO_FINDINGS: Look = { findings: [], foreign: new Tally(), descended: false };
 
+/** Parseable's own streams do not belong in the catalog, so only their size is of interest. */
+function isWritersOwn({ kind, stream, name, prefix }: Finding): boolean {
+  return (
+    kind === 'UNKNOWN_STREAM' &&
+    stream === undefined &&
+    internalNote(name) !== undefined &&
+    !endsInIncarnation(prefix)
+  );
+}
+
 export class PrefixExplorer {
   readonly #deps: ExplorerDeps;
 
@@ -105,7 +115,7 @@ export class PrefixExplorer {
   }
 
   async #explore(prefix: string, place: Place): Promise<Tally> {
-    const { catalog, signal, put, incomplete } = this.#deps;
+    const { catalog, signal, put, incomplete, includeUsage } = this.#deps;
     try {
       let descend = true;
       for (let looks = 1; looks <= LOOKS_MAX; looks++) {
@@ -115,7 +125,7 @@ export class PrefixExplorer {
         descend &&= !look.descended;
         const after = await catalog.lookUp(prefix, signal);
         if (!isUnchanged(before, after)) continue;
-        for (const each of look.findings) await put(each);
+        for (const each of look.findings) if (includeUsage || !isWritersOwn(each)) await put(each);
         return look.foreign;
       }
       incomplete(`${prefix}: its streams changed during each listing`);

@@ -165,7 +165,7 @@ describe('objects without an owner', () => {
     const { findings, said, summary } = await world.audit();
     expect(said).toEqual(expect.arrayContaining(['RESIDUE new/', 'UNFINISHED_UPLOAD web/']));
     expect(findings.filter(({ leftover }) => leftover)).toMatchObject([{ prefix: 'gone/', tooYoung: true }]);
-    expect([...summary!.byKind.keys()]).toEqual(['PURGED_PREFIX', 'UNKNOWN_STREAM']);
+    expect([...summary!.byKind.keys()]).toEqual(['PURGED_PREFIX']);
   });
 
   it('does not count late objects as leftovers, because the purge removes them', async () => {

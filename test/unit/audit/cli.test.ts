@@ -181,8 +181,8 @@ describe('sexton adopt', () => {
     expect(stdout).toMatch(/^api .*adopted/m);
     expect(stdout).toMatch(/^web .*adopted/m);
     // Young or not is no reason to skip a live stream.
-    expect(stderr).toBe('skipped pmeta/: an internal stream of Parseable\n');
-    expect((await world.audit()).said).toEqual(['RESIDUE gone/', 'UNKNOWN_STREAM pmeta/']);
+    expect(stderr).toBe('');
+    expect((await world.audit()).said).toEqual(['RESIDUE gone/']);
   });
 
   it('waits for a fenced prefix, at most for the given time', async () => {
