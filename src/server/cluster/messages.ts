@@ -20,6 +20,7 @@ import type {
 } from '../../node/api/cluster-api.js';
 import type { Configuration, Member, MemberId, Role } from '../../raft/types.js';
 import { unlessEmpty, unlessZero } from '../../shared/absent.js';
+import { worstFirst } from '../../shared/alarm-table.js';
 import { isHostPort } from '../../shared/host-port.js';
 import {
   toDuration,
@@ -134,7 +135,7 @@ export function toLeaderStatus(view: LeaderView): GetLeaderStatusResponse__Outpu
     openSessions: summary.sessions.OPEN,
     objectStore: toObjectStore(view),
     appliedDigest: Buffer.from(summary.digest, 'hex'),
-    alarms: view.alarms.map(toAlarm),
+    alarms: worstFirst(view.alarms).map(toAlarm),
     links: view.links.map(toLink),
     featureLevelWaitsFor: [...view.featureLevelWaitsFor],
     nextPurge: nextPurge
@@ -223,7 +224,7 @@ export function toNodeStatus(
     diskSyncP99: toPositiveDuration(view.diskSyncP99Ms),
     members: toMembers(core.configuration, view.httpAddresses),
     appliedDigest: Buffer.from(view.digest, 'hex'),
-    alarms: view.alarms.map(toAlarm),
+    alarms: worstFirst(view.alarms).map(toAlarm),
     links: view.links.map(toLink),
   };
 }

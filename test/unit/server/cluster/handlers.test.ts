@@ -41,6 +41,15 @@ const transfer = (at: GrpcFixture, targetMemberId: number) =>
   unary(at.cluster, at.cluster.TransferLeadership, { targetMemberId });
 
 describe('GetLeaderStatus', () => {
+  it('has the worst alarm first', async () => {
+    const kinds = ['INSECURE', 'TIME_UNKNOWN'] as const;
+    leader.cluster.alarms = kinds.map((kind) => ({ kind, memberId: 1, message: '', raisedMs: undefined }));
+    expect((await leaderStatus(atLeader)).alarms.map(({ kind }) => kind)).toEqual([
+      'ALARM_KIND_TIME_UNKNOWN',
+      'ALARM_KIND_INSECURE',
+    ]);
+  });
+
   it('returns the leader’s view', async () => {
     leader.apply({ kind: 'createStream', tenant: '', name: 'app', prefix: undefined, labels: [] });
     const message = 'member 3 at 127.0.0.1:7403 is unreachable';
