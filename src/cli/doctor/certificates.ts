@@ -25,7 +25,7 @@ export type CertificateLook =
       /** Why it does not belong to the host; undefined: it does. */
       readonly wrongName: string | undefined;
     }
-  | { readonly kind: 'none' | 'unreachable'; readonly problem: string };
+  | { readonly kind: 'none' | 'unreachable'; readonly problem: string; readonly isPlaintext?: boolean };
 
 /** `ca` contains the CA certificates (PEM) to trust. If it is undefined, the system's CA certificates are used. */
 export async function lookAtCertificate(endpoint: string, ca: Buffer | undefined): Promise<CertificateLook> {
@@ -56,10 +56,11 @@ export async function lookAtCertificate(endpoint: string, ca: Buffer | undefined
       end({ kind: 'unreachable', problem: nameLookups.delayOf(host) ?? 'no answer in time' }),
     );
     socket.on('error', (cause: NodeJS.ErrnoException) =>
-      end({
-        kind,
-        problem: cause.code === 'ERR_SSL_WRONG_VERSION_NUMBER' ? 'it answers without TLS' : errorText(cause),
-      }),
+      end(
+        cause.code === 'ERR_SSL_WRONG_VERSION_NUMBER'
+          ? { kind, problem: 'it answers without TLS', isPlaintext: true }
+          : { kind, problem: errorText(cause) },
+      ),
     );
     socket.on('secureConnect', () => {
       const certificate = socket.getPeerCertificate(true);

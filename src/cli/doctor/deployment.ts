@@ -16,6 +16,8 @@ export interface NodeLook {
   readonly status: NodeStatus | SextonError;
   /** The node did not answer, and shows a certificate: it speaks TLS, and the caller does not. */
   readonly speaksTls: boolean;
+  /** The opposite case: the caller speaks TLS, and the node answers without it. */
+  readonly lacksTls?: boolean;
 }
 
 export interface DeploymentLook {
@@ -61,7 +63,8 @@ function onNode(command: NextCommand, endpoint: string): NextCommand {
 /** Nothing listens at any endpoint. A node that hangs, refuses the caller or speaks TLS is a cluster. */
 export function hasNoCluster({ nodes }: Pick<DeploymentLook, 'nodes'>): boolean {
   return nodes.every(
-    ({ status, speaksTls }) => status instanceof Error && status.reason === 'UNREACHABLE' && !speaksTls,
+    ({ status, speaksTls, lacksTls }) =>
+      status instanceof Error && status.reason === 'UNREACHABLE' && !speaksTls && lacksTls !== true,
   );
 }
 
@@ -130,8 +133,16 @@ function judgeLeaderAddress({ leader }: DeploymentLook, answered: readonly Answe
 
 function judgeReachability(nodes: readonly NodeLook[], answered: readonly Answered[]): Finding[] {
   const addresses = new Set(answered.flatMap(({ status }) => status.members.map(({ address }) => address)));
-  const found = nodes.flatMap(({ endpoint, isNamed, status, speaksTls }) => {
+  const found = nodes.flatMap(({ endpoint, isNamed, status, speaksTls, lacksTls }) => {
     if (!(status instanceof Error)) return [];
+    if (lacksTls === true)
+      return [
+        error(
+          `${endpoint} answers without TLS, but this command uses it`,
+          'give the node a certificate with --tls-cert-file, or omit the TLS flags here',
+          `openssl s_client -connect ${quoted(endpoint)} </dev/null`,
+        ),
+      ];
     if (speaksTls)
       return [
         error(

@@ -37,9 +37,10 @@ export async function examineDeployment(
       return { endpoint, isNamed, status: await client.nodeStatus(endpoint, call), speaksTls: false };
     } catch (error) {
       if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
-      const mayBeTls = !usesTls && (error.reason === 'UNREACHABLE' || error.reason === 'DEADLINE_EXCEEDED');
-      const look = mayBeTls ? await lookAtCertificate(endpoint, undefined) : undefined;
-      return { endpoint, isNamed, status: error, speaksTls: look?.kind === 'shown' };
+      const mayDiffer = error.reason === 'UNREACHABLE' || (!usesTls && error.reason === 'DEADLINE_EXCEEDED');
+      const look = mayDiffer ? await lookAtCertificate(endpoint, undefined) : undefined;
+      const lacksTls = usesTls && look?.kind === 'none' && look.isPlaintext === true;
+      return { endpoint, isNamed, status: error, speaksTls: !usesTls && look?.kind === 'shown', lacksTls };
     }
   };
   // A node answers at once or not at all. The time limit is therefore the best estimate.
@@ -99,9 +100,9 @@ export async function examineCertificates(
       ? undefined
       : Buffer.from(readUserFile({ field: '--tls-ca-file', path: caFile }, parseCertificates).pem);
   const found = await Promise.all(
-    nodes.map(async ({ endpoint }) =>
-      judgeCertificate(endpoint, await lookAtCertificate(endpoint, ca), nowMs),
-    ),
+    nodes
+      .filter(({ lacksTls }) => lacksTls !== true)
+      .map(async ({ endpoint }) => judgeCertificate(endpoint, await lookAtCertificate(endpoint, ca), nowMs)),
   );
   if (certFile === undefined) return found.flat();
   const { certificates } = readUserFile({ field: '--tls-cert-file', path: certFile }, parseCertificates);

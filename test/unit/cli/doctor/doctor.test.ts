@@ -61,6 +61,15 @@ async function examine(url: string, env: NodeJS.ProcessEnv, ...flags: string[]):
   return run(['doctor', `--endpoints=${await startLeader()}`, `--object-store=${url}`, ...flags], { env });
 }
 
+it('reports a node without TLS once, and in its own words', async () => {
+  const endpoint = await startLeader();
+  const { status, stdout } = await run(['doctor', `--endpoints=${endpoint}`, '--tls']);
+  expect([status, stdout.match(/^ERROR.*/gm)]).toEqual([
+    2,
+    [`ERROR    ${endpoint} answers without TLS, but this command uses it`],
+  ]);
+});
+
 it.each([
   ['GATEWAY_GONE', 'ERROR', 1, 'warning'],
   ['PURGE_BLOCKED', 'WARNING', 2, 'error'],
