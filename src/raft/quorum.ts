@@ -45,23 +45,3 @@ export function voteResult(voters: readonly MemberId[], votes: ReadonlyMap<Membe
   if (granted >= needed) return 'won';
   return voters.length - refused < needed ? 'lost' : 'pending';
 }
-
-/**
- * A picture for logs and failing tests: one bar for each voter, as long as its rank, and the index that a majority
- * has reached. `undefined`: not known.
- *
- *     xx>  7         (id 1)
- *     x>   5         (id 2)
- *     ?              (id 3)
- *     q    5
- */
-export function describeQuorum(reached: readonly (readonly [MemberId, LogIndex | undefined])[]): string {
-  const known = reached.map(([, index]) => index ?? 0);
-  const width = reached.length + 2;
-  const lines = reached.map(([id, index]) => {
-    if (index === undefined) return `${'?'.padEnd(width)}${' '.repeat(10)}(id ${id})`;
-    const rank = known.filter((other) => other < index).length;
-    return `${('x'.repeat(rank) + '>').padEnd(width)}${String(index).padEnd(10)}(id ${id})`;
-  });
-  return [...lines, `${'q'.padEnd(width)}${quorumIndex(known)}`].join('\n');
-}

@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { IMAGE_FLAGS } from '../../bench/systems/image-flags.js';
 import { readDockerfile, readText, root, type Instruction } from './deploy-files.js';
 
 const stages = readDockerfile('deploy/Dockerfile');
@@ -93,6 +94,12 @@ describe('deploy/Dockerfile', () => {
     expect(execForm(last(runtime, 'CMD'))).toEqual(['serve']);
     expect(last(runtime, 'STOPSIGNAL')).toBe('SIGTERM');
     expect(texts(runtime, 'RUN').join('\n')).toMatch(/apt-get install -y --no-install-recommends tini\b/);
+  });
+
+  it('gives Node the flags with which the benchmarks measure', () => {
+    const options = /NODE_OPTIONS=("[^"]*"|\S+)/.exec(texts(runtime, 'ENV').join('\n'))?.[1] ?? '';
+    const entrypoint = execForm(last(runtime, 'ENTRYPOINT')).join(' ');
+    expect(`${options} ${entrypoint}`.match(/--\w[^\s"]*/g)).toEqual(IMAGE_FLAGS);
   });
 
   it('checks the health of the node itself, in exec form', () => {

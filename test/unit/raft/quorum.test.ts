@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { describeQuorum, quorumIndex, quorumSize, voteResult } from '../../../src/raft/quorum.js';
+import { quorumIndex, quorumSize, voteResult } from '../../../src/raft/quorum.js';
 
 describe('quorumSize', () => {
   it.each([
@@ -66,22 +66,5 @@ describe('voteResult', () => {
         ]),
       ),
     ).toBe('pending');
-  });
-});
-
-describe('describeQuorum', () => {
-  it('draws how far each voter is', () => {
-    expect(
-      describeQuorum([
-        [1, 7],
-        [2, 5],
-        [3, undefined],
-      ]),
-    ).toMatchInlineSnapshot(`
-      "xx>  7         (id 1)
-      x>   5         (id 2)
-      ?              (id 3)
-      q    5"
-    `);
   });
 });
