@@ -100,6 +100,8 @@ async function runSteps(context: DemoContext): Promise<number> {
 
   say.step("Show the cluster, as 'sexton status' does");
   await hooks.printStatus(cluster.endpoints);
+  if ((await client.leaderStatus()).purges.objectsDeletedTotal < (expected.get(deletedName) ?? 0))
+    say.detail("'at least': the killed leader had deleted more objects than it had counted in the log");
   const hasNoAlarm = await checkAlarms(context);
   const isCorrect = await checkBucket(context, deletedName, expected);
   return hasNoAlarm && isCorrect ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
