@@ -11,7 +11,7 @@ import { mayHaveLostSuccessor } from '../catalog/cluster/after-restore.js';
 import { prefixViolations } from '../catalog/names.js';
 import { tombstoneOf } from '../catalog/streams/milestones.js';
 import type { StreamRecord } from '../catalog/types.js';
-import { joinNotes, quoted } from '../shared/text.js';
+import { joinNotes, quoted, streamWord } from '../shared/text.js';
 import type { BucketFacts } from './bucket-facts.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
@@ -150,7 +150,7 @@ export function numberedNote(prefix: string): string | undefined {
 
 function adoptCommand(prefix: string, named = nameOfPrefix(prefix)): string {
   const { tenant = '', name = 'NAME' } = named ?? {};
-  return `sexton adopt ${quoted(tenant === '' ? name : `${tenant}/${name}`)} --prefix ${quoted(prefix)}`;
+  return `sexton adopt ${quoted(streamWord({ tenant, name }))} --prefix ${quoted(prefix)}`;
 }
 
 /** Why AdoptStream would refuse the prefix, whatever it contains; undefined: it would not. */

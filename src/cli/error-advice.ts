@@ -7,9 +7,10 @@ import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { neededRole, refusedStream } from '../shared/refusal-texts.js';
-import { quoted } from '../shared/text.js';
+import { quoted, streamWord } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
+import { parseStreamName } from './streams/selection.js';
 
 export { quoted };
 
@@ -130,7 +131,8 @@ export function nextCommandFor(io: CliIo, error: SextonError): string | undefine
 function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: SextonError): string | undefined {
   const isPolicy = command?.parent?.name() === 'policy';
   if (isPolicy && (reason === 'ETAG_MISMATCH' || reason === 'OUTCOME_UNKNOWN')) return 'sexton policy get';
-  const stream = refusedStream(rawMessage);
+  const refused = refusedStream(rawMessage);
+  const stream = refused && streamWord(parseStreamName(refused));
   if (
     stream !== undefined &&
     (reason === 'STREAM_EXISTS' || reason === 'STREAM_HELD' || reason === 'ETAG_MISMATCH')

@@ -1,6 +1,6 @@
 /** The commands that the purger's messages suggest. Each one runs as it is printed, and selects only the stream that it is about. */
 import type { StreamRecord } from '../catalog/types.js';
-import { quoted } from '../shared/text.js';
+import { quoted, streamWord } from '../shared/text.js';
 import { cutText, LAST_ERROR_MAX_BYTES } from './failure.js';
 
 /** A long key must not push the advice out of a message. */
@@ -10,8 +10,8 @@ export function shownKey(key: string): string {
   return JSON.stringify(cutText(key, SHOWN_KEY_BYTES_MAX));
 }
 
-function streamArgument({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>): string {
-  return quoted(tenant === '' ? name : `${tenant}/${name}`);
+function streamArgument(stream: Pick<StreamRecord, 'tenant' | 'name'>): string {
+  return quoted(streamWord(stream));
 }
 
 const target = (stream: StreamRecord): string =>

@@ -34,6 +34,11 @@ export function quoted(argument: string): string {
   return `'${argument.replaceAll("'", String.raw`'\''`)}'`;
 }
 
+/** A stream as an argument of `sexton`. The name `-x` alone would be read as a flag, so it gets its empty tenant: `/-x`. */
+export function streamWord({ tenant, name }: { readonly tenant: string; readonly name: string }): string {
+  return tenant === '' && !name.startsWith('-') ? name : `${tenant}/${name}`;
+}
+
 /** Joins the notes that exist into one text. Undefined: no note exists. */
 export function joinNotes(notes: readonly (string | undefined)[]): string | undefined {
   const present = notes.filter((note) => note !== undefined);

@@ -1,14 +1,16 @@
 /** `sexton stream hold` and `release`. */
 import type { SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/text.js';
+import { EXIT_STATUS } from '../../shared/fatal.js';
+import { printable, streamWord } from '../../shared/text.js';
 import { clientCommand } from '../client-command.js';
 import { writeOptions, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
+import { confirmMany } from '../streams/many-streams.js';
 import { printChange } from '../streams/other-incarnations.js';
-import { releaseHolds } from '../streams/release-holds.js';
+import { releaseHolds, type ReleaseTarget } from '../streams/release-holds.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
 import { allHolds, bytes, counted, qualifiedName } from '../terminal/format.js';
 
@@ -34,7 +36,12 @@ export const holdCommand = clientCommand({
   run: async (io, flags, client, name: string) => {
     const { reason } = flags;
     if (reason === undefined) throw invalidArgument('--reason', 'is required');
-    const held = await client.guards.hold({ ...selectedStream(name, flags), reason }, writeOptions(flags));
+    const target = selectedStream(name, flags);
+    const held = await client.guards
+      .hold({ ...target, reason }, writeOptions(flags))
+      .catch((error: unknown) => {
+        throw flags.incarnation === undefined ? withAdoption(error, target) : error;
+      });
     const others = await printChange(io, flags, client, held);
     const covered = flags.validateOnly || flags.incarnation !== undefined ? [held] : [held, ...others];
     for (const each of covered) warnOfEarlierHold(io, each, reason);
@@ -54,6 +61,10 @@ export const releaseCommand = clientCommand({
   ],
   run: async (io, flags, client, name: string) => {
     const target = { ...selectedStream(name, flags), reason: flags.reason };
+    if (!flags.validateOnly && io.ask !== undefined) {
+      const refused = await confirmResumedPurges(io, client, target);
+      if (refused !== undefined) return refused;
+    }
     const { newest, older } = await releaseHolds(client, target, writeOptions(flags));
     await printChange(io, flags, client, newest);
     const left = allHolds(newest).length;
@@ -61,14 +72,46 @@ export const releaseCommand = clientCommand({
       io.stderr(
         `${printable(qualifiedName(newest))} stays held: ${counted(left, 'hold remains', 'holds remain')}\n`,
       );
-    if (older.length === 0) return;
+    if (older.length === 0) return EXIT_STATUS.OK;
     const numbers = [...older, newest].map(({ incarnation }) => incarnation).join(', ');
     const verb = flags.validateOnly ? 'would be' : 'were';
     io.stderr(
       `incarnations ${numbers} of ${printable(qualifiedName(newest))} ${verb} released${flags.reason === undefined ? '' : ' from this hold'}\n`,
     );
+    return EXIT_STATUS.OK;
   },
 });
+
+/** A new stream may be in the bucket before it is in the catalog. */
+function withAdoption(error: unknown, stream: Pick<Stream, 'tenant' | 'name'>): unknown {
+  if (!(error instanceof SextonError) || error.reason !== 'STREAM_NOT_FOUND') return error;
+  const advice = `If Parseable has this stream, add it to the catalog with 'sexton adopt ${streamWord(stream)} --yes', and repeat the hold`;
+  return new SextonError(error.reason, `${error.rawMessage}. ${advice}`, {
+    metadata: error.metadata,
+    cause: error,
+  });
+}
+
+/** Returns an exit status if the person declines. Only a terminal is asked, because released scripts expect no question. */
+async function confirmResumedPurges(
+  io: CliIo,
+  client: SextonClient,
+  target: ReleaseTarget,
+): Promise<number | undefined> {
+  const resumed = (await client.listIncarnations(target)).filter((stream) => {
+    const [hold, ...others] = allHolds(stream);
+    const isNamed = stream.incarnation === (target.incarnation ?? stream.incarnation);
+    const isLast =
+      hold !== undefined && others.length === 0 && hold.reason === (target.reason ?? hold.reason);
+    return stream.state === 'PURGING' && isNamed && isLast;
+  });
+  if (resumed.length === 0) return undefined;
+  const lines = resumed.map(
+    (stream) =>
+      `${printable(qualifiedName(stream))}, incarnation ${stream.incarnation}, is PURGING: without this hold, its purge destroys the remaining objects at once.\n`,
+  );
+  return confirmMany(io, lines.join(''), 'Release the hold?');
+}
 
 /** A node up to version 0.5.0 answers a second hold with success, and drops it. */
 function warnOfEarlierHold(io: CliIo, stream: Stream, reason: string): void {
@@ -95,7 +138,7 @@ function warnOfBegunPurge(io: CliIo, stream: Stream): void {
     );
   if (purge?.beginTimeMs === undefined) return;
   const gone = `${counted(purge.objectsDeleted, 'object')}, ${bytes(purge.bytesDeleted)}`;
-  const get = printable(`sexton stream get ${qualifiedName(stream)} --incarnation ${incarnation}`);
+  const get = printable(`sexton stream get ${streamWord(stream)} --incarnation ${incarnation}`);
   io.stderr(
     `the purge had begun, and has stopped. Already gone: at least ${gone}; '${get}' shows the final count in a moment\n`,
   );

@@ -4,7 +4,7 @@ import { Argument } from 'commander';
 import type { PurgePage, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { formatDuration } from '../duration.js';
@@ -199,7 +199,7 @@ async function progressOf(
 /** What a person must lift before the purge advances. */
 function guardsBefore(stream: Stream, { summary }: PurgePage): string[] {
   const { hold, purge } = stream;
-  const target = `${qualifiedName(stream)} --incarnation ${stream.incarnation}`;
+  const target = `${streamWord(stream)} --incarnation ${stream.incarnation}`;
   const pause =
     summary.pauseReason === 'RESTORED' ? 'the pause of the outdated catalog' : 'the pause of all purges';
   return [

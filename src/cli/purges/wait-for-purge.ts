@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Purge, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { count, qualifiedName, time, phaseName } from '../terminal/format.js';
@@ -66,7 +66,7 @@ function tooLate(stream: Stream, limitMs: number): SextonError {
       : ', but not purged yet';
   return new SextonError(
     'DEADLINE_EXCEEDED',
-    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${name}' shows what it waits for`,
+    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${streamWord(stream)}' shows what it waits for`,
   );
 }
 

@@ -2,7 +2,7 @@
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { type ClientFlags, clientCommand } from '../client-command.js';
 import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
@@ -108,7 +108,7 @@ function graceNote(stream: Stream, cause: string): string {
   const name = printable(qualifiedName(stream));
   return (
     `note: ${name} ${cause}: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
-    `An admin can end it earlier with 'sexton purge now ${name} --incarnation ${stream.incarnation}'\n`
+    `An admin can end it earlier with 'sexton purge now ${printable(streamWord(stream))} --incarnation ${stream.incarnation}'\n`
   );
 }
 

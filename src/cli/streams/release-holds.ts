@@ -4,7 +4,7 @@ import { SextonError } from '../../shared/errors.js';
 import { allHolds, holdText } from '../terminal/format.js';
 import { othersWithData } from './other-incarnations.js';
 
-type Target = Pick<Stream, 'tenant' | 'name'> & {
+export type ReleaseTarget = Pick<Stream, 'tenant' | 'name'> & {
   readonly incarnation?: number;
   readonly reason?: string | undefined;
 };
@@ -15,7 +15,7 @@ type Target = Pick<Stream, 'tenant' | 'name'> & {
  */
 export async function releaseHolds(
   client: SextonClient,
-  target: Target,
+  target: ReleaseTarget,
   options: NonNullable<Parameters<SextonClient['guards']['release']>[1]>,
 ): Promise<{ readonly newest: Stream; readonly older: readonly Stream[] }> {
   if (target.reason !== undefined) await refuseOlderNode(client, target);
@@ -46,7 +46,11 @@ export async function releaseHolds(
 const HOLDS_SHOWN_MAX = 20;
 
 /** Adds the holds from which the admin can choose. */
-async function withHolds(client: SextonClient, target: Target, error: SextonError): Promise<SextonError> {
+async function withHolds(
+  client: SextonClient,
+  target: ReleaseTarget,
+  error: SextonError,
+): Promise<SextonError> {
   const texts = (await client.listIncarnations(target))
     .filter(({ incarnation }) => incarnation === (target.incarnation ?? incarnation))
     .flatMap((stream) =>
@@ -57,7 +61,7 @@ async function withHolds(client: SextonClient, target: Target, error: SextonErro
 }
 
 /** A node up to version 0.5.0 ignores the reason, and would end the hold of another case. */
-async function refuseOlderNode(client: SextonClient, target: Target): Promise<void> {
+async function refuseOlderNode(client: SextonClient, target: ReleaseTarget): Promise<void> {
   const streams = await client.listIncarnations(target);
   if (
     streams.some(

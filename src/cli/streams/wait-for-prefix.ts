@@ -7,12 +7,12 @@
 import { InvalidArgumentError } from 'commander';
 import { type Clock, delay, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { printable, quoted } from '../../shared/text.js';
+import { printable, quoted, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { formatDuration, parseDuration } from '../duration.js';
 import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { qualifiedName, time } from '../terminal/format.js';
+import { time } from '../terminal/format.js';
 
 const DEFAULT_LIMIT = '5m';
 /**
@@ -83,7 +83,7 @@ export async function whenPrefixIsFree<T>(
 function holdAdvice({ metadata }: SextonError): string {
   const { owner_tenant: tenant = '', owner_name: name } = metadata;
   if (name === undefined) return '';
-  return `. Its purge removes the objects there. If you need them and have no copy, run: sexton stream hold ${quoted(qualifiedName({ tenant, name }))} --reason recovery`;
+  return `. Its purge removes the objects there. If you need them and have no copy, run: sexton stream hold ${quoted(streamWord({ tenant, name }))} --reason recovery`;
 }
 
 function freeTimeOf({ metadata }: SextonError): number | undefined {

@@ -8,6 +8,7 @@ import type {
   UsageTrend,
 } from '../../client/index.js';
 import { DAY_MS } from '../../shared/time-units.js';
+import { streamWord } from '../../shared/text.js';
 import { findingText, noDamageText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvColumns } from '../terminal/csv.js';
@@ -149,7 +150,7 @@ export function streamUsageText(
     [
       'damage',
       stream.damaged
-        ? `found; 'sexton check ${name}' shows the current state`
+        ? `found; 'sexton check ${streamWord(stream)}' shows the current state`
         : noDamageText(Number(findings.some((one) => one.acknowledged))),
     ],
     ...optional(leftOut !== '', verdict === 'INCOMPLETE' ? 'NOT CHECKED' : 'left out', leftOut),

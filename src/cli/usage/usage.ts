@@ -3,7 +3,7 @@ import type { ListUsageInput, ScanState, SextonClient, StreamUsage, UsagePage } 
 import { delay, systemClock } from '../../shared/clock.js';
 import { USAGE_ORDERS } from '../../shared/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import {
   CLIENT_FLAGS_WITH_CSV,
   clientHelp,
@@ -12,6 +12,7 @@ import {
   withClient,
 } from '../client-command.js';
 import { localCommand } from '../command.js';
+import { DOCTOR } from '../error-advice.js';
 import { limitFlag } from '../flags/common.js';
 import { flag, type FlagValues, onlyGiven, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -119,7 +120,12 @@ async function run(
   );
   const { scans, totals, streams, nextPageToken } = listed;
   const nowMs = Date.now();
-  if (totals === undefined) return reportNoResults(io, flags, noResultsText(scans, nowMs));
+  if (totals === undefined) {
+    const { ready, problem } = (await client.leaderStatus()).objectStore;
+    const hasFailed = scans.failureCount > 0;
+    const cause = ready || hasFailed ? '' : `; the store is not ready: ${problem}`;
+    return reportNoResults(io, flags, noResultsText(scans, nowMs) + cause, hasFailed || !ready);
+  }
   const isRead =
     stream !== undefined && streams.length > 0 && streams.every(({ verdict }) => verdict !== 'INCOMPLETE');
   const status = isRead || (scans.last?.incompleteReason ?? '') === '' ? EXIT_STATUS.OK : EXIT_STATUS.ERROR;
@@ -195,12 +201,19 @@ function oneStreamText(name: string, { scans, streams }: UsagePage, nowMs: numbe
     return streams.map((stream) => streamUsageText(stream, scans, nowMs, look)).join('\n');
   return (
     `The last scan (${ago(scans.last?.endTimeMs, nowMs)}) has no size for '${printable(name)}': the stream is empty, newer or purged, or could not be listed.\n` +
-    `'sexton check ${printable(name)}' counts a live stream now.\n`
+    `'sexton check ${printable(streamWord(parseStreamName(name)))}' counts a live stream now.\n`
   );
 }
 
 /** A caller with credentials may be a reader, who cannot start a scan. The client does not know the caller's role. */
-function reportNoResults(io: CliIo, flags: UsageFlags, text: string): number {
+function reportNoResults(io: CliIo, flags: UsageFlags, text: string, wouldScanFail: boolean): number {
+  if (wouldScanFail)
+    return reportError(
+      io,
+      new Error(`${text}. When the cause is gone, an operator can run '${SCAN_NOW}'`),
+      errorFormat(flags),
+      DOCTOR,
+    );
   if ((flags.tokenFile ?? flags.tlsCertFile) === undefined)
     return reportError(io, new Error(text), errorFormat(flags), SCAN_NOW);
   return reportError(

@@ -4,7 +4,7 @@ import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { REFUSAL_SHOWN_MS } from '../../shared/refused-events.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
-import { quoted } from '../../shared/text.js';
+import { quoted, streamWord } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
 import { durationText, NAMED_MAX, nameOf, some } from '../leader/alarm-text.js';
@@ -107,7 +107,7 @@ function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
 }
 
 function undeleteCommand(stream: StreamRecord): string {
-  return `sexton stream undelete ${quoted(nameOf(stream))} --incarnation ${stream.incarnation}`;
+  return `sexton stream undelete ${quoted(streamWord(stream))} --incarnation ${stream.incarnation}`;
 }
 
 function releaseCommand(nodeIds: readonly string[]): string {

@@ -11,9 +11,10 @@
 import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
+import { streamWord } from '../../shared/text.js';
 import { readName, clearOrder, orderDelete } from '../catalog-access.js';
 import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
-import { type StreamKey, nameOf } from '../stream-key.js';
+import type { StreamKey } from '../stream-key.js';
 import type { MissingStream } from './missing-streams.js';
 import type { NewStream } from './new-streams.js';
 
@@ -104,7 +105,7 @@ export async function deleteMissing(
       if (clearance === 'held') return 'the stream is held';
       // Parseable's own delete empties the prefix. A stream that still has objects may have lost only its metadata.
       if (missed.objectCount > 0)
-        return `it still has objects in the bucket; see 'sexton check ${nameOf(latest)}'`;
+        return `it still has objects in the bucket; see 'sexton check ${streamWord(latest)}'`;
       if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
       await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;

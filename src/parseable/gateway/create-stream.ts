@@ -11,6 +11,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream, StreamAnswer, Timed } from '../../client/index.js';
+import { streamWord } from '../../shared/text.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
 import {
@@ -84,7 +85,7 @@ function blocked(dead: Refusal, stream: Stream, clusterTimeMs: number): Refusal 
   if (state !== 'DELETED' || purgeAfterMs <= clusterTimeMs)
     return adding('shortly after its purge has ended; to see the progress: sexton purge list');
   const until = new Date(purgeAfterMs).toISOString();
-  const command = `sexton purge now ${nameOf(stream)} --incarnation ${incarnation}`;
+  const command = `sexton purge now ${streamWord(stream)} --incarnation ${incarnation}`;
   return {
     ...adding(
       `${until}, and then until its purge has ended. An admin of Sexton can destroy the data earlier: ${command}`,

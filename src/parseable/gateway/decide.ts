@@ -13,6 +13,7 @@
  *   reach the store (503).
  */
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
+import { streamWord } from '../../shared/text.js';
 import type { StreamList } from './list-filter.js';
 import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
@@ -193,7 +194,7 @@ export function deadRefusal(
   const until = purgeAfterMs === undefined ? undefined : new Date(purgeAfterMs).toISOString();
   // A pause, a hold or a node that is away keeps a stream DELETED beyond its grace period.
   const limit = (purgeAfterMs ?? -Infinity) > clusterTimeMs ? until : 'its purge begins';
-  const command = `sexton stream undelete ${nameOf(stream)} --incarnation ${incarnation}`;
+  const command = `sexton stream undelete ${streamWord(stream)} --incarnation ${incarnation}`;
   return {
     status,
     reason: 'STREAM_DELETED',

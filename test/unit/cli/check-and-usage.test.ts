@@ -247,6 +247,14 @@ describe('sexton usage', () => {
     expect((await sexton('usage web')).stdout).toMatch(/^NOT CHECKED +too large$/m);
   });
 
+  it('advises no scan at once if the last one has failed', async () => {
+    const { sexton, scans } = await served();
+    scans.state = { ...scans.state, failures: 1, lastFailure: 'access denied' };
+    expect((await sexton('usage')).stderr).toMatch(
+      /access denied\. When the cause.*\nNext: sexton doctor/,
+    );
+  });
+
   it('explains that there is no scan, and scans on request', async () => {
     const { create, sexton, scans } = await served();
     scans.state = { ...scans.state, everyMs: undefined };

@@ -8,14 +8,15 @@ import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans } from '../../support/fake-scans.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
 import { wireStream } from '../../support/scripted-node.js';
-import { create, markDeleted } from '../catalog/support/memory-catalog.js';
+import { beginDrain, beginPurge, create, markDeleted } from '../catalog/support/memory-catalog.js';
 import { run, testIo } from './run.js';
 import { ask, cluster, seconds, stopNodes, T0 } from './scripted-cluster.js';
 
+let node: FakeNode;
 let server: GrpcFixture;
 
 beforeEach(async () => {
-  const node = new FakeNode();
+  node = new FakeNode();
   node.raiseFeatureLevel();
   for (const command of [create('web'), create('kept'), create('old'), markDeleted('old')])
     node.apply(command);
@@ -147,6 +148,44 @@ it('stream get shows that the leader blocks a purge that is committed as WAITING
   node!.on('ListStreams', () => ({ streams: [] }));
   node!.on('ListPurges', () => ({ purges: [{ stream: inPhase('BLOCKED') }], summary: {}, storeLoad: {} }));
   expect((await ask([node!], ['stream', 'get', 'web'])).stdout).toMatch(/^purge +BLOCKED/m);
+});
+
+it('an advised command runs for a name that looks like a flag', async () => {
+  await sexton('stream create /-x');
+  const { stderr } = await sexton('stream create /-x');
+  const advised = /^Next: sexton (.*)/m.exec(stderr)?.[1] ?? '';
+  expect(await run(advised.split(' '))).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^stream +-x$/m),
+  });
+});
+
+it('a hold of an unknown name says how to adopt the stream', async () => {
+  expect((await sexton('stream hold fresh --reason x')).stderr).toContain(
+    "'sexton adopt fresh --yes', and repeat the hold",
+  );
+});
+
+it('a release asks a person only if a purge would continue', async () => {
+  node.apply(create('gone'));
+  const { incarnation } = JSON.parse((await sexton('stream get gone -o json')).stdout) as {
+    incarnation: number;
+  };
+  node.apply(markDeleted('gone', { gracePeriodMs: 0 }));
+  node.apply(beginPurge(incarnation, node.apply(beginDrain(incarnation)).index));
+  for (const reason of ['a', 'b']) await sexton(`stream hold gone --reason ${reason}`);
+  const release = (line: string, answer: string) =>
+    run(['stream', 'release', ...line.split(' '), `--endpoints=${server.address}`], {
+      ask: () => Promise.resolve(answer),
+    });
+  expect((await release('kept', 'n')).status).toBe(0);
+  expect((await release('gone --reason a', 'n')).status).toBe(0);
+  expect(await release('gone', 'n')).toMatchObject({
+    status: 5,
+    stderr: expect.stringContaining('is PURGING'),
+  });
+  expect((await sexton('stream list --all --held')).stdout).toContain('gone');
+  expect((await release('gone', 'y')).status).toBe(0);
 });
 
 it('usage does not tell a caller who may be a reader to scan', async () => {
