@@ -88,6 +88,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
   await client.guards.removePolicy();
   expect((await runProgram(args, env)).code).toBe(EXIT_STATUS.PORT_IN_USE);
+  expect((await runProgram([...args, '--dry-run'], env)).stdout).toContain('The settings are valid');
   first.kill('SIGKILL');
   // The parts share its pipes, which close when the last of them has ended.
   await once(first, 'close');
