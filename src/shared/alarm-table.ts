@@ -125,8 +125,8 @@ export const ALARMS = {
   },
   GATEWAY_WITHOUT_NODES: {
     severity: 'critical',
-    title: 'Events fail, because a gateway reaches no ingest node.',
-    advice: () => "start Parseable's nodes, or repair the network between the gateway and them",
+    title: 'Events or queries fail, because a gateway lacks a working node.',
+    advice: () => "start or repair the Parseable node, or correct the gateway's flags",
     next: 'sexton status',
     mayNameStreams: true,
   },
@@ -248,7 +248,7 @@ export const ALARMS = {
   },
   INGEST_NODE_DOWN: {
     severity: 'warning',
-    title: 'An ingest node or a query node cannot be used.',
+    title: 'There is a problem with a Parseable node.',
     advice: () => 'correct what the alarm says about the node; the alarm then ends by itself',
     next: SESSIONS,
     mayNameStreams: true,
