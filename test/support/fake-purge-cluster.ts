@@ -106,6 +106,11 @@ export class FakeCatalog {
     });
   }
 
+  /** Deletes the stream, and takes it past its last look. */
+  markDraining(name: string): StreamRecord {
+    return this.must({ kind: 'beginDrain', incarnation: this.markDeleted(name).incarnation });
+  }
+
   pause(name: string | undefined, paused: boolean): void {
     this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: undefined, paused });
   }

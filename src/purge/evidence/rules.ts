@@ -101,10 +101,6 @@ export function expectsOnlyLateUploads(stream: StreamRecord): boolean {
   return signs.some((evidence) => counts(evidence, stream));
 }
 
-export function mayHaveNewEvents(stream: StreamRecord, nowMs: number): boolean {
-  return nowMs > tombstoneOf(stream).deleteTimeMs + EVENT_MARGIN_MS;
-}
-
 /** So soon after the delete, a time of creation proves nothing. The purge reads the metadata again before each request (P12). */
 export function isTooEarlyForMetadata(stream: StreamRecord, nowMs: number): boolean {
   return nowMs < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS;

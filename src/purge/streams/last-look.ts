@@ -10,8 +10,6 @@
  * `evidence/rules.ts` decides the first two. `held-back-streams.ts` keeps the results. Nothing is committed about them:
  * a new leader looks again.
  */
-import { internalPrefixNote, layoutOf } from '../../bucket-layout/layouts.js';
-import { mayHaveLostUndelete } from '../../catalog/cluster/after-restore.js';
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { ObjectInfo } from '../../objectstore/object-store.js';
@@ -20,7 +18,7 @@ import { MINUTE_MS } from '../../shared/time-units.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
 import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { OR_CLOCK, SignsOfUse } from '../evidence/findings.js';
-import { counts, isTooEarlyForMetadata, mayHaveNewEvents } from '../evidence/rules.js';
+import { counts, isTooEarlyForMetadata } from '../evidence/rules.js';
 import { PurgeFailure, StreamRecreated } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
@@ -32,21 +30,6 @@ import { findStreamAbove } from '../pass/survey.js';
 
 /** A store's clock may be so far behind without delaying a purge. */
 const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
-
-/**
- * A look can find nothing new right after a delete without a grace period. The purge then checks each page for data of others, unless
- * a session's node may empty the prefix first.
- */
-export function needsLook({ cluster, clock }: PurgeEnvironment, stream: StreamRecord): boolean {
-  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
-  return (
-    purgeAfterMs > deleteTimeMs ||
-    mayHaveNewEvents(stream, clock.wallMs()) ||
-    (cluster.summary().sessions.OPEN > 0 && layoutOf(stream).writer !== undefined) ||
-    mayHaveLostUndelete(stream, cluster.lostRevisions()) ||
-    internalPrefixNote(stream.prefix) !== undefined
-  );
-}
 
 /** Returns if the stream may pass its point of no return. Throws PurgeFailure, PurgeStopped. */
 export async function lastLook(deletion: PrefixDeletion): Promise<void> {

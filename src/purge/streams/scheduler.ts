@@ -23,7 +23,7 @@ import { DeleteTimes } from './delete-times.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { HeldBackStreams } from './held-back-streams.js';
-import { lastLook, needsLook } from './last-look.js';
+import { lastLook } from './last-look.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
 
@@ -272,10 +272,8 @@ export class PurgeScheduler {
     const { incarnation } = stream;
     let look: PurgeAttempt | undefined;
     if (stream.state === 'DELETED') {
-      if (needsLook(this.#env, stream)) {
-        look = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
-        if (!(await this.#passesLook(look, slot))) return;
-      }
+      look = new PurgeAttempt(this.#env, stream, false, () => this.#slots.size);
+      if (!(await this.#passesLook(look, slot))) return;
       this.heldBack.forget(incarnation);
     }
     const purging = await this.#begun(stream);

@@ -53,10 +53,10 @@ async function open(context: Context): Promise<readonly Contestant[]> {
     await fill(name, 0, FIRST_OBJECT_MS);
     return { rate: objects / seconds, seconds, cpuSeconds, storeCpuSeconds };
   };
-  const ofSexton = (objects: number, gracePeriodMs?: number): Promise<Figures> =>
+  const ofSexton = (objects: number): Promise<Figures> =>
     measure(objects, async (name) => {
       await system.client.createStream({ name, prefix: `${name}/` });
-      return () => purge(system.client, name, gracePeriodMs);
+      return () => purge(system.client, name);
     });
   const ofLimit = (objects: number): Promise<Figures> =>
     measure(objects, (name) => {
@@ -67,7 +67,6 @@ async function open(context: Context): Promise<readonly Contestant[]> {
   await ofSexton(context.scaled(OBJECTS / 10));
   return [
     { name: 'Sexton', round: () => ofSexton(context.scaled(OBJECTS)) },
-    { name: 'without a look', round: () => ofSexton(context.scaled(OBJECTS), 0) },
     { name: 'a tenth', round: () => ofSexton(context.scaled(OBJECTS / 10)) },
     { name: limit.name, round: () => ofLimit(context.scaled(OBJECTS)) },
   ];

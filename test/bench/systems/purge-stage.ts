@@ -10,7 +10,7 @@ const BUCKET = 'bench';
 const REGION = 'us-east-1';
 const FIRST_OBJECT_MS = Date.UTC(2026, 0, 1);
 const PURGE_TIMEOUT_MS = 3_600_000;
-/** A purge after any grace period takes the last look, as a default purge does. The shortest one adds no wait to the figures. */
+/** The shortest grace period adds no wait to the figures. */
 export const GRACE_PERIOD_MS = 1;
 
 export class PurgeStage {
@@ -60,12 +60,8 @@ export class PurgeStage {
 }
 
 /** Deletes the stream, and resolves when it is PURGED. */
-export async function purge(
-  client: SextonClient,
-  name: string,
-  gracePeriodMs = GRACE_PERIOD_MS,
-): Promise<void> {
-  await client.deleteStream({ name, gracePeriodMs });
+export async function purge(client: SextonClient, name: string): Promise<void> {
+  await client.deleteStream({ name, gracePeriodMs: GRACE_PERIOD_MS });
   await until(
     `${name} is purged`,
     async () => ((await client.getStream({ name })).stream.state === 'PURGED' ? true : undefined),

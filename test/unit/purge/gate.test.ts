@@ -24,7 +24,7 @@ describe('a numbered folder that another program has used before', () => {
     const key = `${stream.prefix}${folder}01/17/access.log.gz`;
     world.store.put(key);
     world.store.numbersOf = () => ({ writtenMs: stream.createTimeMs - 2 * HOUR_MS });
-    world.catalog.markDeleted('web');
+    world.catalog.markDraining('web');
     world.lead();
     await world.untilPhase(stream, 'BLOCKED');
     expect(recordOf(world, stream).purge.lastError).toContain(`"${key}" is older than the stream`);
@@ -116,7 +116,7 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
     await world.clock.advance(MINUTE_MS);
     const stream = plainStream(world, 'mine', prefix);
     world.store.put(`${prefix}web/date=2026-01-01/a.parquet`);
-    world.catalog.markDeleted('mine');
+    world.catalog.markDraining('mine');
     world.lead();
     await world.untilPhase(stream, 'BLOCKED');
     expect(world.catalog.retry('mine', true).ok).toBe(true);
@@ -131,7 +131,7 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
     const stream = plainStream(world, 'mine', 'mine/');
     for (const key of ['.tmp/a', '.parseable.json', 'date=2026-01-01/k=/.stream.json'])
       world.store.put(`mine/${key}`);
-    world.catalog.markDeleted('mine');
+    world.catalog.markDraining('mine');
     world.lead();
     await world.untilPhase(stream, 'BLOCKED');
     world.store.remove('mine/.parseable.json');

@@ -41,7 +41,7 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
       world.store.numbersOf = (key) => (isMended ? {} : /1(\.data)?\.parquet$/.test(key) ? first : second);
       const dead = world.stream('app', 3, 'app/');
       world.store.putUpload('app/part-1.parquet');
-      world.catalog.markDeleted('app');
+      world.catalog.markDraining('app');
       const { purger } = world.lead();
       await world.clock.advance(60_000);
       const isNumber = [first, second].every(

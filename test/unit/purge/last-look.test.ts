@@ -90,6 +90,13 @@ describe('the last look', () => {
     await scene.world.until(scene.stream, 'PURGED', MINUTE_MS);
   });
 
+  it('is taken without a grace period too', async () => {
+    const { world, put, untilBlocked } = deleted('web/', {}, 0);
+    put('contract.pdf');
+    world.lead();
+    expect(await untilBlocked()).toContain('web/contract.pdf');
+  });
+
   it('shows every doubt that one answer would override, also during the grace period', async () => {
     const { world, put, untilBlocked } = deleted('web/', { pageKeys: 5 });
     world.lead();

@@ -55,7 +55,7 @@ describe('P6: throttling is back-pressure', () => {
   it('LIST never outruns DELETE: the limit bounds the pages in memory', async () => {
     const world = new PurgeWorld({ pageKeys: 10 });
     const stream = world.stream('app', 3_000);
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     let worst = 0;
     world.onRequest = (request) => {
       if (request.kind === 'listObjects') {
@@ -213,7 +213,7 @@ describe('P5: one stream never delays another', () => {
     ] as const) {
       const world = new PurgeWorld();
       const stream = world.stream('app', 10);
-      world.catalog.markDeleted('app');
+      world.catalog.markDraining('app');
       world.onRequest = (request) =>
         request.kind === kind
           ? {
@@ -238,7 +238,7 @@ describe('P5: one stream never delays another', () => {
     await world.clock.advance(1_000);
     gone = true;
     world.onRequest = () => (gone ? { error: storeError('NO_SUCH_BUCKET') } : undefined);
-    world.catalog.markDeleted('first');
+    world.catalog.markDraining('first');
     world.catalog.markDeleted('second');
     await world.untilPhase(first, 'BLOCKED');
     await world.clock.advance(20_000);
@@ -274,14 +274,14 @@ describe('P5: one stream never delays another', () => {
       const world = new PurgeWorld({ latencyMs: 200 });
       for (let at = 0; at < 60; at++) {
         world.stream(`bad${at}`, 1);
-        world.catalog.markDeleted(`bad${at}`);
+        if (at % 2 === 0) world.catalog.markDraining(`bad${at}`);
+        else world.catalog.markDeleted(`bad${at}`); // It fails in its last look.
       }
       world.onRequest = (request) =>
         request.kind === 'listObjects' && request.prefix.startsWith('bad')
           ? { error: storeError('TRANSIENT') }
           : undefined;
       const { purger } = world.lead({ streamConcurrency: slots, transientBackoffMaxMs: 2_000 });
-      // Streams that wait longer than a minute already fail in their last look.
       await world.clock.runUntil(
         () => world.catalog.summary().purges.RETRYING + purger.status().heldBack.size === 60,
       );
@@ -296,7 +296,7 @@ describe('P5: one stream never delays another', () => {
     const world = new PurgeWorld();
     for (const name of ['bad1', 'bad2', 'bad3']) {
       world.stream(name, 1);
-      world.catalog.markDeleted(name);
+      world.catalog.markDraining(name);
     }
     world.onRequest = (request) =>
       request.kind === 'listObjects' && request.prefix.startsWith('bad')
@@ -315,7 +315,7 @@ describe('P5: one stream never delays another', () => {
   it('a listing that breaks off in the middle is retried, then RETRYING', async () => {
     const world = new PurgeWorld({ pageKeys: 10 });
     const stream = world.stream('app', 100);
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     let down = true;
     world.onRequest = (request) =>
       down && request.kind === 'listObjects' && request.page !== undefined

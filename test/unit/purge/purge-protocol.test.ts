@@ -339,7 +339,7 @@ describe('P7: data first', () => {
     const world = new PurgeWorld({ pageKeys: 10 });
     const stream = world.stream('app', 5);
     for (let at = 0; at < 200; at++) world.store.put(`${stream.prefix}.stream/.ingestor.${at}.stream.json`);
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     world.lead();
     await world.clock.runUntil(() => world.store.requestsOf('delete').length > 0);
     const requests = world.store.requestsOf('listObjects').map(({ request }) => request);
@@ -402,7 +402,7 @@ describe('P7: data first', () => {
     const stream = world.stream('app', 10);
     const alive = world.stream('alive', 10);
     world.store.strayKey = world.store.keys(alive.prefix)[0];
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     world.lead();
     await world.untilPhase(stream, 'BLOCKED');
     expect(world.catalog.stream(stream.incarnation)?.purge.lastError).toContain('cannot be trusted');

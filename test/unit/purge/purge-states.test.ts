@@ -45,7 +45,7 @@ describe('P5: a blocked purge', () => {
     async (reason, poison) => {
       const world = new PurgeWorld({ latencyMs: 10 });
       const bad = world.stream('bad', 30);
-      world.catalog.markDeleted('bad');
+      world.catalog.markDraining('bad');
       const heal = poison(world);
       world.lead({ streamConcurrency: 1 });
       await world.untilPhase(bad, 'BLOCKED', 600_000);
@@ -76,7 +76,7 @@ describe('P5: a blocked purge', () => {
   it('by untrusted listings deletes nothing, and the others continue once the listings are right', async () => {
     const world = new PurgeWorld();
     const bad = world.stream('bad', 30);
-    world.catalog.markDeleted('bad');
+    world.catalog.markDraining('bad');
     world.store.strayKey = 'live/1';
     world.lead();
     await world.untilPhase(bad, 'BLOCKED');

@@ -12,7 +12,7 @@ describe('the trace of a purge', () => {
     const spans = new RecordedSpans();
     const world = new PurgeWorld({ pageKeys: 100 });
     const stream = world.stream('web', 250);
-    world.catalog.markDeleted('web');
+    world.catalog.markDraining('web');
     world.lead({}, { tracer: new Tracer(spans.api) });
     await world.until(stream, 'PURGED');
     await world.assertClean();
@@ -45,7 +45,7 @@ describe('the trace of a purge', () => {
     const stream = world.stream('web', 5);
     world.onRequest = ({ kind }) =>
       kind === 'delete' ? { error: storeError('ACCESS_DENIED', 'key 0000001.parquet') } : undefined;
-    world.catalog.markDeleted('web');
+    world.catalog.markDraining('web');
     world.lead({}, { tracer: new Tracer(spans.api) });
     await world.untilPhase(stream, 'BLOCKED');
     await world.assertClean();

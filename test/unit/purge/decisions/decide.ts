@@ -15,7 +15,7 @@ import type { StoreReadiness } from '../../../../src/purge/store/store-readiness
 import { StoreRequests } from '../../../../src/purge/store/store-requests.js';
 import { watchGracePeriods } from '../../../../src/purge/streams/grace-watch.js';
 import { HeldBackStreams } from '../../../../src/purge/streams/held-back-streams.js';
-import { lastLook, needsLook } from '../../../../src/purge/streams/last-look.js';
+import { lastLook } from '../../../../src/purge/streams/last-look.js';
 import { NoProgressCounter } from '../../../../src/purge/streams/no-progress-counter.js';
 import { PurgeAttempt } from '../../../../src/purge/streams/purge-attempt.js';
 import { runPurge } from '../../../../src/purge/streams/purge-job.js';
@@ -78,7 +78,6 @@ async function run(env: PurgeEnvironment, stream: StreamRecord): Promise<Result>
   }
   const attempt = new PurgeAttempt(env, stream, true, () => 1);
   if (stream.state === 'PURGING') return [(await runPurge(attempt)).kind];
-  if (!needsLook(env, stream)) return ['skipped'];
   try {
     await lastLook(attempt.deletion);
     return ['passed'];

@@ -61,7 +61,7 @@ describe('a purge of many folders', () => {
         world.store.put(`${stream.prefix}date=2026-01-${date}/${String(at).padStart(3, '0')}`);
       }
     }
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     return stream;
   };
   const surveys = (world: PurgeWorld): number =>

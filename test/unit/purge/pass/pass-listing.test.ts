@@ -42,7 +42,7 @@ const OBJECTS = 2 + KEYS.length;
 function fill(world: PurgeWorld, prefix?: string): StreamRecord {
   const stream = world.stream('app', 0, prefix);
   for (const key of KEYS) world.store.put(stream.prefix + key);
-  world.catalog.markDeleted('app');
+  world.catalog.markDraining('app');
   return stream;
 }
 

@@ -14,7 +14,7 @@ it.each([
   const store = Object.assign(world.store.as('leader'), {
     assertPurgeable: () => (calls++ < accepted ? Promise.resolve() : Promise.reject(refusal)),
   });
-  world.catalog.markDeleted('app');
+  world.catalog.markDraining('app');
   world.lead({}, { store });
   await world.untilPhase(stream, 'BLOCKED', 60_000);
   expect(world.catalog.stream(stream.incarnation)?.purge.lastError).toMatch(/^unmount it; /);
