@@ -175,6 +175,8 @@ const OTHER_FEATURES = {
   outdatedCatalog: 40,
   /** A purge remembers that the prefix was emptied. */
   wasEmptied: 41,
+  /** A discard of new writes ends when the prefix is first emptied. */
+  discardEnds: 42,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -82,7 +82,7 @@ export interface PurgeProgress extends PurgeTotals {
   readonly beginTimeMs: number | undefined;
   /**
    * An operator decided to delete what nodes write after the tombstone too. The purge then does not wait for nodes that load the
-   * stream again, and does not look for a new incarnation below the prefix.
+   * stream again, and does not look for a new incarnation below the prefix. The decision ends when the prefix is first emptied.
    */
   readonly discardNewWrites: boolean;
   /** That decision covers dot folders that are older than the stream. Before the level of `keptObjects` it promised to spare them. */
@@ -411,7 +411,7 @@ export interface ForgetStream {
 /** By an operator: retry a BLOCKED or RETRYING purge now. */
 export interface RetryPurge extends StreamTarget {
   readonly kind: 'retryPurge';
-  /** Sets {@link PurgeProgress.discardNewWrites} permanently. */
+  /** Sets {@link PurgeProgress.discardNewWrites}. */
   readonly discardNewWrites: boolean;
   readonly isNotAdmin?: true | undefined;
 }

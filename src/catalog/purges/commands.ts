@@ -163,13 +163,22 @@ export function markEmptied(context: ExecutionContext, command: MarkEmptied): Ou
     return settled(transition, before, command.incarnation);
   return moved(context, before, transition, {
     purge: {
-      ...before.purge,
+      ...afterEmptying(context.reader, before.purge),
       ...NO_FAILURE,
       ...largerTotals(before.purge, command),
       phase: 'RUNNING',
       emptied: { revision: context.index, countsExact: command.countsExact },
     },
   });
+}
+
+/**
+ * P8: a discard answers for what the prefix held, and not for a copy that is put into the emptied folder. A discard after the first
+ * emptying stays, because clients that never stop would otherwise raise the same question in every round.
+ */
+function afterEmptying(reader: ExecutionContext['reader'], purge: PurgeProgress): PurgeProgress {
+  const isFirst = purge.wasEmptied === undefined && purge.emptied === undefined;
+  return isFirst && hasFeature(reader, 'discardEnds') ? { ...purge, discardNewWrites: false } : purge;
 }
 
 function withoutEmptied({ emptied: _emptied, ...purge }: PurgeProgress): PurgeProgress {
@@ -235,7 +244,10 @@ export function amendReceipt({ reader }: ExecutionContext, command: AmendReceipt
   if (before.state !== 'PURGED') {
     const amendment = mergeAmendments(before.amendment, command);
     const wasEmptied = command.nodeFinished && amendment.deletedByNode !== undefined;
-    return annotated(before, { amendment, ...(wasEmptied && { purge: { ...before.purge, wasEmptied } }) });
+    return annotated(before, {
+      amendment,
+      ...(wasEmptied && { purge: { ...afterEmptying(reader, before.purge), wasEmptied } }),
+    });
   }
   if (command.deletedByNode !== undefined)
     return refused(refuseStream('PURGE_STARTED', before, 'is PURGED; its counts are final'));

@@ -9,7 +9,7 @@ import { readGuards } from '../guards/state.js';
 import { RECEIPT_NUMBERS_KEY, receiptKey } from '../keys.js';
 import { added, bool, Layout, object, optional, text, textOrNone, varint } from '../layout.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from '../limits.js';
-import { purgeEndOf, tombstoneOf } from '../streams/milestones.js';
+import { purgeEndOf, tombstoneOf, wasDiscarded } from '../streams/milestones.js';
 import type {
   Amendment,
   CatalogReader,
@@ -216,7 +216,7 @@ function receiptOf(
     ...largerTotals(NO_TOTALS, purge),
     versionsDeleted: purge.versionsDeleted ?? 0,
     countsExact,
-    discardedNewWrites: purge.discardNewWrites,
+    discardedNewWrites: wasDiscarded(stream),
     mayRemain,
     sweep: stream.sweep,
   };

@@ -50,3 +50,8 @@ export function reliesOnClock(stream: StreamRecord): boolean {
   const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
   return purgeAfterMs > deleteTimeMs && stream.graceEnd === undefined;
 }
+
+/** Whether an operator has ever discarded new writes. The answer can end during the purge, but its part about dot folders stays. */
+export function wasDiscarded({ purge }: StreamRecord): boolean {
+  return purge.discardNewWrites || purge.discardsDotFolders === true;
+}

@@ -249,11 +249,8 @@ export class AbsenceWorld {
     const { bucket, client } = this.#stage;
     const keys = [isStreamJson, isParquet].map((is) => bucket.keys(prefixOf(NAME)).find(is)!);
     const bodies = keys.map((key) => bucket.contents.current(key)!.body);
-    this.#lateWrite = () => {
-      if (!this.#isDiscarded) keys.forEach((key, at) => bucket.seed(key, bodies[at]!));
-    };
+    this.#lateWrite = () => keys.forEach((key, at) => bucket.seed(key, bodies[at]!));
     await this.#untilReached('emptied');
-    if (this.#isDiscarded) return;
     await this.#until(async () => {
       const { purges } = await client.listPurgesPage({ phases: ['BLOCKED'] });
       return purges.length > 0 && keys.every((key) => bucket.contents.current(key) !== undefined);

@@ -6,6 +6,7 @@
  */
 import { incarnationOfMetadata, SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
 import { parseStreamMetadata } from '../../../src/bucket-layout/parseable/stream-metadata.js';
+import { wasDiscarded } from '../../../src/catalog/streams/milestones.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
@@ -112,11 +113,11 @@ export class Caretaker {
    */
   async #restartIfAsked(stream: StreamRecord): Promise<void> {
     const { client, trace, nodes, hasMissed, isHealed } = this.#deps;
-    const { name, purge } = stream;
+    const { name } = stream;
     const holder = nodes.find(
       (node) =>
         node.entryOf(name) !== undefined &&
-        (hasMissed(node, stream) || (node.kind === 'standalone' && purge.discardNewWrites)),
+        (hasMissed(node, stream) || (node.kind === 'standalone' && wasDiscarded(stream))),
     );
     if (holder === undefined || !isHealed()) return;
     const { alarms } = await client.leaderStatus();

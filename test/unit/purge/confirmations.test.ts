@@ -1,5 +1,6 @@
 /** P15: the purge of a stream that nodes must confirm. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { readReceipt } from '../../../src/catalog/purges/receipts.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { NodesVerdict } from '../../../src/purge/purge-cluster.js';
 import { amend } from '../catalog/support/memory-catalog.js';
@@ -98,6 +99,51 @@ describe('an emptied stream', () => {
     await expectWaitInRound(1);
     world.catalog.release('app');
     await world.until(dead, 'PURGED', MINUTE_MS);
+  });
+});
+
+describe('an early discard', () => {
+  function discardedStream(): StreamRecord {
+    const stream = world.stream('web', 1, 'web/');
+    world.catalog.markDeleted('web');
+    world.catalog.retry('web', true);
+    return stream;
+  }
+  const purgeOf = ({ incarnation }: StreamRecord) => world.catalog.stream(incarnation)?.purge;
+
+  it('does not cover a copy that is put into the emptied folder, but a second one does, and lasts', async () => {
+    const stream = discardedStream();
+    const keys = world.store.keys('web/');
+    await world.clock.advance(5 * MINUTE_MS);
+    for (const key of keys) world.store.put(key, streamJson(stream.createTimeMs - MINUTE_MS));
+    world.catalog.nodesVerdict = ({ name, purge }) =>
+      name === 'web' && purge.emptied && !purge.wasEmptied ? 'occupied' : 'awaited';
+    await world.clock.advance(5 * MINUTE_MS);
+    expect([purgeOf(stream)?.blockedReason, world.store.keys('web/')]).toEqual(['STREAM_REBORN', keys]);
+    world.catalog.retry('web', true);
+    await world.clock.advance(5 * MINUTE_MS);
+    expect([purgeOf(stream)?.discardNewWrites, world.store.keys('web/')]).toEqual([true, []]);
+  });
+
+  it('ends when a standalone node has emptied the folder, and is still named in the receipt', async () => {
+    const stream = discardedStream();
+    const { incarnation } = stream;
+    world.catalog.must({ kind: 'beginDrain', incarnation });
+    const deletedByNode = { objects: 3, bytes: 3 };
+    world.catalog.must({
+      kind: 'amendReceipt',
+      tenant: '',
+      name: 'web',
+      incarnation,
+      deletedByNode,
+      mayRemain: [],
+      nodeFinished: true,
+    });
+    expect(purgeOf(stream)).toMatchObject({ wasEmptied: true, discardNewWrites: false });
+    for (const key of world.store.keys('web/')) world.store.remove(key);
+    world.catalog.nodesVerdict = ({ name }) => (name === 'web' ? 'forgotten' : 'awaited');
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    expect(readReceipt(world.catalog.reader, 1)?.discardedNewWrites).toBe(true);
   });
 });
 
