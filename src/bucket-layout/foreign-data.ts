@@ -17,6 +17,11 @@ export function foreignSignOf(keys: KeyRules, relative: string): string | undefi
   const at = relative.indexOf(`/${keys.metadataKeysPrefix}`);
   if (at >= 0 && !relative.startsWith(keys.metadataFolder) && keys.makesStream(relative.slice(at + 1)))
     return 'the metadata of another complete stream';
+  return backupSignOf(relative);
+}
+
+/** The only sign that counts below a default prefix too, because `--backup-to` may name any folder. */
+export function backupSignOf(relative: string): string | undefined {
   return BACKUP_NAME.test(relative) ? 'a backup of a Sexton cluster' : undefined;
 }
 

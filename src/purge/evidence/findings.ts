@@ -140,13 +140,14 @@ export class SignsOfUse {
     this.#rules = rules;
   }
 
-  saw(key: string, writtenMs: number): void {
+  saw(key: string, writtenMs: number, storeTimeMs: number): void {
     const rules = this.#rules;
     const first = this.#first;
     const relative = key.slice(rules.stream.prefix.length);
     if (rules.layout.keys.makesStream(relative)) {
       this.#hasMetadata = true;
-      this.hasNewMetadata ||= rules.mayBeNewMetadata(writtenMs);
+      // The writer's clock may agree with ours or with the store's.
+      this.hasNewMetadata ||= rules.mayBeNewMetadata(Math.max(writtenMs, storeTimeMs));
     }
     if (rules.isStray(relative)) {
       this.#strayCount++;

@@ -8,7 +8,7 @@
  * `relative` is a key without the prefix of its stream. `writtenMs` is real time, not the store's.
  */
 import type { BucketLayout } from '../../bucket-layout/bucket-layout.js';
-import { foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
+import { backupSignOf, foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
 import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import { endsInIncarnation, layoutOf } from '../../bucket-layout/layouts.js';
 import {
@@ -30,9 +30,9 @@ export const LATE_OBJECTS_MAX = 9;
 const NUMBERED_FOLDER = /^\d+\//;
 
 /**
- * `stops`: nothing more is deleted. `asks`: the same, until an operator chooses `--discard-new-writes`. That answer is permanent, and
- * covers every `asks` of the later phases too. `-`: the phase does not look for this evidence. To fill such a cell, also
- * let the phase run the collector in `findings.ts` that has the evidence.
+ * `stops`: nothing more is deleted. `asks`: the same, until an operator chooses `--discard-new-writes`. That answer covers every
+ * `asks` until the prefix is first emptied (`catalog/purges/commands.ts`). `-`: the phase does not look for this evidence. To fill such
+ * a cell, also let the phase run the collector in `findings.ts` that has the evidence.
  */
 type Effect = 'stops' | 'asks' | '-';
 /** `chosen`: only below a prefix that a caller chose. `refill`: a purge whose prefix has already been empty. */
@@ -50,6 +50,7 @@ const EVIDENCE = {
   // Somebody else has data here (P13).
   prefixInsideOthers:   ['all',    'stops',   'stops', 'stops', 'stops'],
   foreignName:          ['chosen', 'stops',   'stops', 'stops', 'stops'],
+  backupName:           ['all',    'stops',   'stops', 'stops', 'stops'],
   internalStream:       ['all',    'stops',   '-',     '-',     '-'],
   symbolicLink:         ['all',    'stops',   '-',     '-',     '-'],
   olderDotFolder:       ['chosen', 'asks',    'asks',  'asks',  'stops'],
@@ -101,7 +102,7 @@ export function expectsOnlyLateUploads(stream: StreamRecord): boolean {
   return signs.some((evidence) => counts(evidence, stream));
 }
 
-/** So soon after the delete, a time of creation proves nothing. The purge reads the metadata again before each request (P12). */
+/** So soon after the delete, unclear metadata is normal for a young stream. The purge reads the metadata again before each request (P12). */
 export function isTooEarlyForMetadata(stream: StreamRecord, nowMs: number): boolean {
   return nowMs < tombstoneOf(stream).deleteTimeMs + 2 * SKEW_MS;
 }
@@ -140,7 +141,8 @@ export class Rules {
 
   /** What the name shows: a tenant's marker, another complete stream, or a backup. */
   foreignNameOf(relative: string): string | undefined {
-    return counts('foreignName', this.stream) ? foreignSignOf(this.layout.keys, relative) : undefined;
+    if (counts('foreignName', this.stream)) return foreignSignOf(this.layout.keys, relative);
+    return counts('backupName', this.stream) ? backupSignOf(relative) : undefined;
   }
 
   isInOlderDotFolder(relative: string, writtenMs: number): boolean {

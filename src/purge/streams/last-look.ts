@@ -85,7 +85,7 @@ async function readSigns(
     for (const { key, lastModifiedMs, isLink } of objects) {
       if (isLink) occupants.sawLink(key);
       occupants.saw(key, lastModifiedMs, true);
-      signs.saw(key, lastModifiedMs - offsetMs);
+      signs.saw(key, lastModifiedMs - offsetMs, lastModifiedMs);
     }
   }
   if (!rules.mayHaveLostUndelete || !env.capabilities().multipartUploads) return signs;
@@ -99,12 +99,14 @@ async function readSigns(
 /** What shows that the metadata belongs to a later incarnation. Throws PurgeFailure if that is unclear. */
 async function otherIncarnation(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream, verifier } = deletion;
-  if (isTooEarlyForMetadata(stream, env.clock.wallMs())) return undefined;
+  const isTooEarly = isTooEarlyForMetadata(stream, env.clock.wallMs());
   try {
     await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoneListed());
     return undefined;
   } catch (error) {
     if (error instanceof StreamRecreated) return `${error.message} ${OR_CLOCK}`;
+    if (isTooEarly && error instanceof PurgeFailure && error.blockedReason === 'METADATA_UNCLEAR')
+      return undefined;
     throw error;
   }
 }

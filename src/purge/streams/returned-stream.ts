@@ -20,7 +20,7 @@ export async function assertNotReturned(deletion: PrefixDeletion): Promise<void>
     'STREAM_REBORN',
     `the folder should be empty by now, but ${doubt}. ` +
       'Somebody may have put the stream back, or the store has kept objects without reporting an error. The stream cannot be undeleted. ' +
-      `Copy what you need to another place, and then purge the folder with \`${discardCommand(stream)}\`. ` +
+      `Copy what you need to another place, including any folder .stream/, and then purge the folder with \`${discardCommand(stream)}\`. ` +
       'Copy nothing back before you have created the stream again: see "Recover a purged stream" in docs/operating/backup.md',
   );
 }

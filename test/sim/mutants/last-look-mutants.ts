@@ -32,7 +32,12 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'standalone-node-empties-data-of-others',
     'A delete without a grace period gets no look, and a standalone node empties a folder with data of others.',
-    { file: LAST_LOOK, find: 'cluster.summary().sessions.OPEN > 0', replace: 'false' },
+    {
+      file: 'src/purge/streams/scheduler.ts',
+      find: 'if (!(await this.#passesLook(look, slot))) return;',
+      replace:
+        'if (stream.purgeAfterMs !== stream.deleteTimeMs && !(await this.#passesLook(look, slot))) return;',
+    },
   ),
   mutant(
     'stray-folder-purged-with-a-stream',

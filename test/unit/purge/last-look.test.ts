@@ -97,6 +97,28 @@ describe('the last look', () => {
     expect(await untilBlocked()).toContain('web/contract.pdf');
   });
 
+  it('keeps a backup below a default prefix, whatever the answer', async () => {
+    const { world, put, untilBlocked } = deleted(undefined, {}, 0);
+    put('backups/logs-20261221T041500Z.backup');
+    world.catalog.retry('web', true);
+    world.lead();
+    expect(await untilBlocked()).toContain('a backup of a Sexton cluster');
+  });
+
+  it("asks about a stream that looks new because our clock is behind the writer's and the store's", async () => {
+    const { world, put, untilBlocked } = deleted('web/', {}, 0);
+    const createdMs = world.clock.wallMs() + HOUR_MS - MINUTE_MS;
+    put('.stream/.stream.json', streamJson(createdMs));
+    world.store.numbersOf = () => ({ writtenMs: createdMs });
+    const store = world.store.as('leader-1');
+    const probe: typeof store.probe = async (call) => ({
+      ...(await store.probe(call)),
+      clockOffsetMs: HOUR_MS,
+    });
+    world.lead({}, { store: { ...store, probe } });
+    expect(await untilBlocked()).toContain("a node's clock was ahead");
+  });
+
   it('shows every doubt that one answer would override, also during the grace period', async () => {
     const { world, put, untilBlocked } = deleted('web/', { pageKeys: 5 });
     world.lead();

@@ -8,7 +8,7 @@ const READ = 'get .stream/.stream.json';
 const LIST_METADATA = 'listObjects .stream';
 const PROOF = ['listUploads', 'listObjects', 'listVersions'];
 
-/** Its metadata is written right before the delete, so a last look that comes late enough reads it. */
+/** Its metadata is written right before the delete, so the last look reads it. */
 function deleted(world: PurgeWorld, name: string, prefix?: string, graceMs = 1): StreamRecord {
   const stream = world.stream(name, 8, prefix);
   world.catalog.markDeleted(name, graceMs);
@@ -32,7 +32,7 @@ describe.each([
     [
       'chosen',
       'web/',
-      ['listObjects', list, READ, LIST_METADATA, 'delete', list, LIST_METADATA, 'delete', ...PROOF],
+      ['listObjects', READ, list, LIST_METADATA, 'delete', list, LIST_METADATA, 'delete', ...PROOF],
     ],
   ])('with a %s prefix needs exactly these requests', async (_kind, prefix, expected) => {
     const world = new PurgeWorld({ versioning });
@@ -40,17 +40,6 @@ describe.each([
     world.lead();
     await world.until(stream, 'PURGED');
     expect(requestsFor(world, stream)).toEqual(expected);
-    await world.assertClean();
-  });
-
-  it('needs no more requests at the end of a queue, where the last look reads the metadata', async () => {
-    const world = new PurgeWorld({ versioning, latencyMs: 500 });
-    const streams = ['a', 'b', 'c', 'd'].map((name) => deleted(world, name, `${name}/`));
-    world.lead({ streamConcurrency: 1 });
-    for (const stream of streams) await world.until(stream, 'PURGED', MINUTE_MS);
-    const requests = streams.map((stream) => requestsFor(world, stream));
-    expect(requests.map((each) => each.indexOf(READ))).toEqual([2, 2, 1, 1]);
-    expect(requests.map((each) => each.length)).toEqual([11, 11, 11, 11]);
     await world.assertClean();
   });
 
