@@ -48,7 +48,7 @@ function purge(names: readonly string[], before: (prefix: string) => void = () =
   const { prefix, incarnation } = catalog.create('web');
   put(...names.map((name) => prefix + name));
   before(prefix);
-  catalog.markDeleted('web');
+  catalog.markDraining('web');
   let sequence = 0;
   const leader = new FakeLeader(catalog, () => sequence++);
   const options = { blockedBackoffInitialMs: 20, blockedBackoffMaxMs: 50 };
