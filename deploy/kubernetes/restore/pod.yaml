@@ -14,15 +14,15 @@
 # 2. Save a backup from each volume that has survived, here the first. After an earlier restore, give the folder of that one.
 #    Then choose among these and the scheduled backups as the guide says, and put your choice into sexton.backup.
 #
-#   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /work/last.backup
-#   kubectl -n sexton cp restore-1:/work/last.backup last-1.backup
+#   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /backups/last.backup
+#   kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup
 #
 # 3. Restore each member. If you repeat the restore, choose another folder.
 #
 #   peers=sexton-peers.sexton.svc:7401
 #   for id in 1 2 3; do
-#     kubectl -n sexton cp sexton.backup restore-$id:/work/sexton.backup &&
-#     kubectl -n sexton exec restore-$id -- sexton restore /work/sexton.backup --cluster-id logs-eu-2 --member-id $id \
+#     kubectl -n sexton cp sexton.backup restore-$id:/backups/sexton.backup &&
+#     kubectl -n sexton exec restore-$id -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id $id \
 #       --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
 #   done
 #   kubectl -n sexton delete pod restore-1 restore-2 restore-3
@@ -65,11 +65,11 @@ spec:
       volumeMounts:
         - name: data
           mountPath: /var/lib/sexton
-        - name: work
-          mountPath: /work
+        - name: backups
+          mountPath: /backups
   volumes:
     - name: data
       persistentVolumeClaim:
         claimName: data-sexton-ORDINAL
-    - name: work
+    - name: backups
       emptyDir: {}
