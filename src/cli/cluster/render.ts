@@ -167,12 +167,20 @@ export function memberState(
   return reachable ? (state ?? 'UNKNOWN').toLowerCase() : 'unreachable';
 }
 
+/** What keeps a delete request that arrives after its purge from harming a new stream. */
+function lateDeleteText({ conditionalDelete, versioned }: ObjectStoreStatus): string {
+  if (conditionalDelete) return 'conditions protect a reused prefix';
+  return versioned ? 'only versioning protects a reused prefix' : 'a purged prefix is never reused';
+}
+
 function storeText(store: ObjectStoreStatus): string {
   if (!store.ready) return `${store.description} (not ready: ${store.problem})`;
   if (store.probeTimeMs === undefined) return store.description;
   const capabilities = [
     store.versioned ? 'versioned' : 'not versioned',
-    store.enforcesExpiry ? 'refuses expired requests' : 'accepts expired requests',
+    store.enforcesExpiry
+      ? 'refuses expired requests'
+      : `accepts expired requests, so ${lateDeleteText(store)}`,
     store.conditionalDelete ? 'conditional deletes' : 'no conditional deletes',
     `batches of ${store.deleteBatchLimit}`,
     ...(store.clock === undefined ? [] : [`clock ${clockText(store.clock)}`]),

@@ -247,12 +247,16 @@ describe('sexton usage', () => {
     expect((await sexton('usage web')).stdout).toMatch(/^NOT CHECKED +too large$/m);
   });
 
+  it('advises no scan at once if the store is not ready', async () => {
+    const { sexton, node } = await served();
+    node.cluster.purges = { ...node.cluster.purges, stopKind: 'storage', notReadyReason: 'no access' };
+    expect((await sexton('usage')).stderr).toMatch(/not ready: no access\..*\nNext: sexton doctor/);
+  });
+
   it('advises no scan at once if the last one has failed', async () => {
     const { sexton, scans } = await served();
     scans.state = { ...scans.state, failures: 1, lastFailure: 'access denied' };
-    expect((await sexton('usage')).stderr).toMatch(
-      /access denied\. When the cause.*\nNext: sexton doctor/,
-    );
+    expect((await sexton('usage')).stderr).toMatch(/access denied\. When the cause.*\nNext: sexton doctor/);
   });
 
   it('explains that there is no scan, and scans on request', async () => {

@@ -142,7 +142,7 @@ describe('status', () => {
       purges          1 running, 0 waiting, 0 retrying, 1 blocked, 2 paused individually; NOTHING IS PURGED: members differ
       next purge      see 'sexton purge list'
       deleted         at least 5,000,000 objects, 1.5 GiB
-      object store    s3://logs (versioned, accepts expired requests, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
+      object store    s3://logs (versioned, accepts expired requests, so conditions protect a reused prefix, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
       late objects    3 objects were written after the purge of their stream, and then deleted
       oldest pending  due for 1h 30m
       store requests  4 in flight (current limit 5, maximum 16), 19.9/s (limit 20/s), 3 waiting, throttled 2 times, sending again in 2s
