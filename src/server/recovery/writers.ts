@@ -5,12 +5,14 @@
  * - Until the finish they discard data only for a delete from after the resume. The catalog may have lost a create or an undelete.
  */
 import type { BackupDoubt } from '../../backup/better-backup.js';
+import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
 import { isInherited } from '../../catalog/cluster/recovery.js';
 import { describeName } from '../../catalog/refusals.js';
 import type { SessionsApi } from '../../node/api/session-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
+import { joinNotes } from '../../shared/text.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
@@ -20,6 +22,8 @@ const RETRY_AFTER_MS = 1_000;
 const WAIT_MS_MAX = 1_000;
 const POLL_MS = 20;
 const NOT_COMPARED = 'the leader has not yet compared its catalog with the bucket and the backups';
+const CREATED_IN_RECOVERY =
+  "a recovery is open. If the catalog has lost a stream of this name, the new one does not own its objects: 'sexton audit' names their folder";
 
 type WriterHandlers = HandlersOf<
   'CreateStream' | 'GetStream' | 'ListStreams' | 'WatchStreams' | 'MutateStreams'
@@ -67,7 +71,8 @@ export function withRulesForWriters<Handlers extends WriterHandlers>(
   const read = <T>(call: CallScope, answer: Promise<T>): Promise<T> =>
     call.principal.role === 'ingest' ? answer.finally(() => admitWriter(deps, call)) : answer;
   const refusing: WriterHandlers = {
-    CreateStream: (request, call) => admitted(call, () => handlers.CreateStream(request, call)),
+    CreateStream: (request, call) =>
+      admitted(call, async () => withRecoveryNote(deps, await handlers.CreateStream(request, call))),
     GetStream: (request, call) => {
       const answer = handlers.GetStream(request, call);
       return request.forWriter || call.principal.role === 'ingest'
@@ -79,6 +84,16 @@ export function withRulesForWriters<Handlers extends WriterHandlers>(
     MutateStreams: (call, scope) => admitted(scope.call, () => handlers.MutateStreams(call, scope)),
   };
   return { ...handlers, ...refusing };
+}
+
+/** The writers' errors name the lost streams, and creating one looks like the remedy. */
+function withRecoveryNote(
+  { sessions }: WriterDeps,
+  answer: ResponseOf<'CreateStream'>,
+): ResponseOf<'CreateStream'> {
+  const phase = sessions.recovery()?.phase ?? 'none';
+  if (phase === 'none' || !endsInIncarnation(answer.stream?.prefix ?? '')) return answer;
+  return { ...answer, note: joinNotes([answer.note || undefined, CREATED_IN_RECOVERY]) ?? '' };
 }
 
 async function answerWriter(

@@ -199,6 +199,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'backups-of-the-predecessor-ignored': 2,
   'second-restore-hides-a-backup': 251,
   'finish-despite-objections': 2,
+  'finish-without-the-absent-member': 69000014,
   'finish-with-an-inherited-discard': 41,
   'delete-marker-taken-for-a-successor': 14,
   'simple-writer-omits-for-writer': 2,

@@ -29,6 +29,14 @@ it('a read for a writer is refused, whatever the role', async () => {
   );
 });
 
+it('a create says that it does not own the objects of a lost stream', async () => {
+  const { node, call } = await restored();
+  const create = (name: string) => call('bob', 'StreamService/CreateStream', { name });
+  expect(await create('orders')).toMatchObject({ note: expect.stringContaining('sexton audit') });
+  node.sessions.recoveryState = { phase: 'none', inheritedUpTo: 0 };
+  expect(await create('web')).toMatchObject({ note: '' });
+});
+
 it('the role ingest opens no pipeline', async () => {
   const { leader, bearer } = await restored();
   const errors = await once(leader.streams.mutateStreams(bearer('writer')).resume(), 'error');
