@@ -8,7 +8,6 @@ import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { nameLookups } from '../../shared/name-lookups.js';
-import { nameOf, type StreamKey } from '../stream-key.js';
 import { bodyBytesOf, headersForClient, headersForNode, type HeaderValues } from './headers.js';
 import type { NodeConnection } from './node-connections.js';
 import { lateBodyRefusal, type Refusal } from './refusal.js';
@@ -30,8 +29,7 @@ export interface AttemptOptions {
   readonly totalTimeoutMs?: number | undefined;
   /** Return the answer instead of streaming it to the client, up to this many bytes. */
   readonly answerBytesMax?: number;
-  /** Set if the request has events. */
-  readonly eventsFor?: readonly StreamKey[] | undefined;
+  readonly hasEvents?: boolean;
   /** Called once for each request. */
   readonly onSettled?: (outcome: 'answered' | 'broken') => void;
 }
@@ -139,7 +137,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs, this.#lastByteMs);
     if (status >= 500) this.#noteFailedEvents();
-    else if (status < 300 && this.#options.eventsFor !== undefined) this.#upstream.failedEvents.accepted();
+    else if (status < 300 && this.#options.hasEvents === true) this.#upstream.failedEvents.accepted();
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
     // These answers never have a body, but undici treats one that states a length as incomplete.
@@ -255,10 +253,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   #noteFailedEvents(): void {
-    const { eventsFor } = this.#options;
-    if (eventsFor === undefined) return;
-    const sender = [this.#req.headers['x-forwarded-for'], ...eventsFor.map(nameOf)].join(' ');
-    this.#upstream.failedEvents.failed(sender, this.#settings.clock.monotonicMs());
+    if (this.#options.hasEvents === true)
+      this.#upstream.failedEvents.failed(this.#settings.clock.monotonicMs());
   }
 
   #failAnswer(why: string): void {

@@ -230,7 +230,7 @@ export class GatewayServer {
         expectsContinue: exchange.expectsContinue,
         onSettled,
         totalTimeoutMs,
-        eventsFor: exchange.route.kind === 'events' ? counts : undefined,
+        hasEvents: exchange.route.kind === 'events',
       }),
     );
     if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);

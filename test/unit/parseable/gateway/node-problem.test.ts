@@ -30,18 +30,17 @@ it('names a query node that is down, until it answers', () => {
 
 describe('a node that fails events', () => {
   it.each([
-    { senders: 'ababa', everyMs: 15_000, isNamed: true },
-    { senders: 'aaaaaaaa', everyMs: 15_000, isNamed: false },
-    { senders: 'abababab', everyMs: 1_000, isNamed: false },
-    { senders: 'abab', everyMs: 60_000, isNamed: false },
-    { senders: 'abab+abab', everyMs: 15_000, isNamed: false },
-    { senders: 'ababa+', everyMs: 15_000, isNamed: false },
-  ])('is named after a minute without an accepted event (+): %j', ({ senders, everyMs, isNamed }) => {
+    { events: '-----', everyMs: 15_000, isNamed: true },
+    { events: '--------', everyMs: 1_000, isNamed: false },
+    { events: '----', everyMs: 60_000, isNamed: false },
+    { events: '----+----', everyMs: 15_000, isNamed: false },
+    { events: '-----+', everyMs: 15_000, isNamed: false },
+  ])('is named after a minute without an accepted event (+): %j', ({ events, everyMs, isNamed }) => {
     const { a, at } = deployment();
-    for (const [step, sender] of senders.split('').entries())
-      if (sender === '+') a.failedEvents.accepted();
-      else a.failedEvents.failed(sender, step * everyMs);
-    const endMs = senders.length * everyMs;
+    for (const [step, event] of events.split('').entries())
+      if (event === '+') a.failedEvents.accepted();
+      else a.failedEvents.failed(step * everyMs);
+    const endMs = events.length * everyMs;
     expect(at(endMs)).toEqual(isNamed ? expect.stringMatching(/only errors .* http:\/\/a:1 for/) : undefined);
     expect(at(endMs + 15 * 60_000)).toBeUndefined();
   });
@@ -53,7 +52,7 @@ describe('a node that fails events', () => {
     const seen: string[] = [];
     const [{ failedEvents }] = world.pools.ingest.upstreams as [Upstream];
     failedEvents.accepted = () => void seen.push('accepted');
-    failedEvents.failed = (sender) => void seen.push(sender);
+    failedEvents.failed = () => void seen.push('failed');
     const headers = { authorization: WRITER, 'x-p-stream': 'web' };
     for (const status of [500, 400, 200, 'broken'] as const) {
       node.handler = (_request, response) => {
@@ -64,6 +63,6 @@ describe('a node that fails events', () => {
       await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' });
       await call(world.port, 'GET', '/api/v1/liveness');
     }
-    expect(seen).toEqual(['127.0.0.1 web', 'accepted', '127.0.0.1 web']);
+    expect(seen).toEqual(['failed', 'accepted', 'failed']);
   });
 });
