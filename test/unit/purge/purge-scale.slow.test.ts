@@ -136,7 +136,7 @@ describe('a large purge', () => {
     const world = new PurgeWorld({ pageKeys: 100, latencyMs: 50 });
     const stream = world.stream('app', 20_000);
     world.stream('next', 10);
-    world.catalog.markDeleted('app');
+    world.catalog.markDraining('app');
     await world.clock.advance(5_000);
     world.catalog.markDeleted('next');
     const { purger } = world.lead({ streamConcurrency: 1 });
