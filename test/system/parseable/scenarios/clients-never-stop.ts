@@ -8,7 +8,7 @@ import type { Stream } from '../../../../src/client/index.js';
 import { DISCARD_FLAG } from '../names.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { eventsOf, type TestStream } from '../test-stream.js';
-import { untilTrue } from '../waiting.js';
+import { until, untilTrue } from '../waiting.js';
 
 const ON_EACH = 100;
 const SEND_EVERY_MS = 1_000;
@@ -109,6 +109,11 @@ export const clientsNeverStop: Scenario = {
   run: waitForThem,
 };
 
+async function discard(stage: Stage, stream: TestStream): Promise<void> {
+  const { code, stderr } = await stage.world.program(...RETRY, stream.name, DISCARD_FLAG);
+  stage.must(code === 0, `purge retry ${DISCARD_FLAG} ended with ${code}: ${stderr.trim()}`);
+}
+
 async function discardTheirs(stage: Stage): Promise<void> {
   const stream = await stage.filledStream(ON_EACH);
   const clients = new Clients(stage, stream);
@@ -118,8 +123,14 @@ async function discardTheirs(stage: Stage): Promise<void> {
     await stream.delete();
     await untilPurgeNamesClients(stage, stream);
     const orderedMs = Date.now();
-    const { code, stderr } = await stage.world.program(...RETRY, stream.name, DISCARD_FLAG);
-    stage.must(code === 0, `purge retry ${DISCARD_FLAG} ended with ${code}: ${stderr.trim()}`);
+    await discard(stage, stream);
+    // The order ends when the folder is first emptied, so the purge may ask once more.
+    const outcome = await until('the purge ends or asks again', stream.purgedWithinMs, async () => {
+      const { state, purge } = (await stream.inCatalog()) ?? {};
+      if (state !== 'PURGING') return 'ended';
+      return purge?.phase === 'BLOCKED' && !purge.discardNewWrites ? 'asked' : undefined;
+    });
+    if (outcome === 'asked') await discard(stage, stream);
     purged = await stream.untilPurged();
     stage.note(`PURGED ${seconds(Date.now() - orderedMs)} s after the order, while clients send`);
   } finally {

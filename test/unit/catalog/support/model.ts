@@ -19,6 +19,7 @@ interface Incarnation {
   tombstone: number;
   drain: number;
   emptied: number | undefined;
+  wasEmptied: boolean;
   discards: boolean;
   progress: string;
   totals: [objects: number, bytes: number, attempts: number];
@@ -211,6 +212,7 @@ export class ModelCatalog {
       tombstone: 0,
       drain: 0,
       emptied: undefined,
+      wasEmptied: false,
       discards: false,
       nextSweepMs: 0,
       sweeps: 0,
@@ -317,6 +319,7 @@ export class ModelCatalog {
         if (stream.state === 'PURGED') return 'PURGE_STARTED';
         const nextMs = command.phase === 'RUNNING' ? undefined : command.nextAttemptTimeMs;
         const before = JSON.stringify([stream.progress, stream.totals, stream.emptied]);
+        stream.wasEmptied ||= stream.emptied !== undefined && this.#featureLevel >= 41;
         stream.emptied = undefined;
         stream.progress = `${command.phase},${command.lastError ?? ''},${nextMs ?? 0}`;
         stream.totals = [
@@ -330,6 +333,8 @@ export class ModelCatalog {
         if (stream.state === 'ACTIVE') return 'STREAM_NOT_DELETED';
         if (stream.state === 'DELETED' || stream.state === 'DRAINING') return 'PURGE_PENDING';
         if (stream.state === 'PURGED') return 'PURGE_STARTED';
+        if (stream.emptied === undefined && !stream.wasEmptied && this.#featureLevel >= 42)
+          stream.discards = false;
         stream.emptied = index;
         stream.progress = 'RUNNING,,0';
         stream.totals[0] = Math.max(stream.totals[0], command.objectsDeleted);
