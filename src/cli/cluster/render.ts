@@ -17,7 +17,7 @@ import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
-import { verdictLine } from './verdict.js';
+import { isEarlyForAlarms, verdictLine } from './verdict.js';
 
 /** `1, 2, and 3` */
 const LIST = new Intl.ListFormat('en');
@@ -87,7 +87,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
       return `${paint('ALARM')}  ${named}${printable(message)}\n`;
     })
     .join('');
-  return `${verdictLine(status.alarms, paint, purges, { alarmsFollow: true })}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
+  return `${verdictLine(status.alarms, paint, purges, { alarmsFollow: true, isEarly: isEarlyForAlarms(status, nowMs) })}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
 }
 
 /** What is destroyed next, when, and on whose order. */
@@ -99,9 +99,13 @@ function nextPurgeText({ nextPurge, streamCounts, purges }: LeaderStatus, nowMs:
   if (stream === undefined) return 'none; every deleted stream is held, paused or waits for approval';
   const { state, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
   const leftMs = purgeAfterMs - nowMs;
+  const seesNothingDue =
+    purges.oldestPendingAgeMs === undefined && purges.stopReason === undefined && !purges.clusterPaused;
   let when = state === 'PURGING' ? 'in progress' : 'due now';
   if (stream.purge?.phase === 'BLOCKED') when = 'blocked';
   else if (state === 'DELETED' && leftMs > 0) when = `in ${formatDuration(leftMs)}, at ${time(purgeAfterMs)}`;
+  else if (state === 'DELETED' && leftMs < -MINUTE_MS && seesNothingDue)
+    when = "due by this computer's clock, but not yet by the cluster's";
   if (purges.stopReason !== undefined) when += ' if purges continue';
   const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending` : '';
   return `${qualifiedName(stream)}, ${when}; deleted${by(deletedBy)} at ${time(deleteTimeMs)}${more}`;

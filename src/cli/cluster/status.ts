@@ -15,7 +15,7 @@ import { jsonLine, printAnswer, tableLook } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { withNodeAlarms } from './alarm-advice.js';
 import { leaderStatusText, nodeStatusTable } from './render.js';
-import { noLeaderLine, verdictLine } from './verdict.js';
+import { isEarlyForAlarms, noLeaderLine, verdictLine } from './verdict.js';
 
 interface NodeAnswer {
   readonly endpoint: string;
@@ -131,7 +131,9 @@ function queryEachNode(client: SextonClient, timeoutMs: number): Promise<readonl
 function firstLine(io: CliIo, reading: Reading): string {
   return reading.leader === undefined
     ? noLeaderLine(reading.error, paintFor(io))
-    : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges);
+    : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges, {
+        isEarly: isEarlyForAlarms(reading.leader, Date.now()),
+      });
 }
 
 function asText(io: CliIo, reading: Reading): string {

@@ -1,8 +1,9 @@
 /** The first line of `sexton status`: whether all is well, and if not, what to do first. */
-import type { Alarm, PurgeSummary } from '../../client/index.js';
+import type { Alarm, LeaderStatus, PurgeSummary } from '../../client/index.js';
 import { worstFirst } from '../../shared/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { adviceFor } from './alarm-advice.js';
 
@@ -18,16 +19,27 @@ export function retryingText({ retrying, sweepsRetrying }: Failing): string | un
     : undefined;
 }
 
+/** A new leader needs this long to find an overdue purge again: five minutes without progress, and two to notice it. */
+const OVERDUE_FOUND_AFTER_MS = 7 * MINUTE_MS;
+
+/** Whether a due purge is older than the leader's term, so that the last leader may have had an alarm that this one has not raised yet. */
+export function isEarlyForAlarms({ leaderSinceMs, purges }: LeaderStatus, nowMs: number): boolean {
+  const ledMs = nowMs - (leaderSinceMs ?? -Infinity);
+  return ledMs < OVERDUE_FOUND_AFTER_MS && (purges.oldestPendingAgeMs ?? 0) > Math.max(ledMs, MINUTE_MS);
+}
+
 export function verdictLine(
   alarms: readonly Alarm[],
   paint: Paint = plain,
   purges?: Failing,
-  { alarmsFollow = false } = {},
+  { alarmsFollow = false, isEarly = false } = {},
 ): string {
   const [worst] = worstFirst(alarms);
   const retrying = purges && retryingText(purges);
   if (worst === undefined && retrying !== undefined)
     return `${paint('WARNING')}  ${retrying}${purges?.retrying === 0 ? '' : "; see 'sexton purge list'"}\n`;
+  if (worst === undefined && isEarly)
+    return `${paint('OK')}  no alarm so far, but the leader is new, and counts the waits of purges from zero; see 'sexton purge list'\n`;
   if (worst === undefined) return `${paint('OK')}  all is well\n`;
   const more = alarms.length === 1 ? '' : ` (${alarms.length - 1} more below)`;
   const name = worst.kind === 'UNKNOWN' ? '' : `${worst.kind}${more}: `;

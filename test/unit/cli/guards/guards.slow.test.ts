@@ -219,6 +219,8 @@ it('status says what is destroyed next, when, and on whose order', async () => {
   expect(await line()).toMatch(
     /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
   );
+  world.node.cluster.nextPurge = { stream: { ...stream, purgeAfterMs: 2_000 }, streamCount: 1 };
+  expect(await line()).toMatch(/^web, due by this computer's clock, but not yet by the cluster's;/);
   const blocked = { ...stream, state: 'PURGING', purge: { ...web.purge, phase: 'BLOCKED' } } as const;
   world.node.cluster.nextPurge = { stream: blocked, streamCount: 1 };
   expect(await line()).toMatch(/^web, blocked;/);

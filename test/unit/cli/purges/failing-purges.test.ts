@@ -1,6 +1,6 @@
 /** What the command line says while purges cannot finish. */
 import { expect, it } from 'vitest';
-import { verdictLine } from '../../../../src/cli/cluster/verdict.js';
+import { isEarlyForAlarms, verdictLine } from '../../../../src/cli/cluster/verdict.js';
 import { purgeDetails, purgeRow } from '../../../../src/cli/purges/render.js';
 import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
 import { plain } from '../../../../src/cli/terminal/style.js';
@@ -21,6 +21,20 @@ it.each([
 ])('status without an alarm and with %j begins with %s', (purges, line) => {
   expect(verdictLine([], plain, purges)).toMatch(line);
 });
+
+it.each([
+  [1, 30, /^OK +no alarm so far, but the leader is new/],
+  [1, undefined, /all is well/],
+  [5, 2, /all is well/],
+  [8, 30, /all is well/],
+])(
+  'status after %d min of a term, with a purge that is %s min old, begins with %s',
+  (ledMinutes, ageMinutes, line) => {
+    const status = { leaderSinceMs: 0, purges: { oldestPendingAgeMs: ageMinutes && ageMinutes * 60_000 } };
+    const isEarly = isEarlyForAlarms(status as never, ledMinutes * 60_000);
+    expect(verdictLine([], plain, undefined, { isEarly })).toMatch(line);
+  },
+);
 
 it('a purge that is held with all others shows why', () => {
   const purge = { stream: stream('DELETED', { phase: 'HELD' }), waitingNodeIds: [], takenUp: [] };
