@@ -22,7 +22,7 @@
 #   peers=sexton-peers.sexton.svc:7401
 #   for id in 1 2 3; do
 #     kubectl -n sexton cp sexton.backup restore-$id:/backups/sexton.backup &&
-#     kubectl -n sexton exec restore-$id -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id $id \
+#     kubectl -n sexton exec restore-$id -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id ${id} \
 #       --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
 #   done
 #   kubectl -n sexton delete pod restore-1 restore-2 restore-3
