@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
 import { hasIncidents, recordIncidents } from './incidents.js';
+import { hasLevel42, recordRecovery } from './level-42.js';
 import {
   fillLevels30To33,
   hasLevels30To33,
@@ -14,7 +15,7 @@ import {
   RESTORED_FLAGS,
 } from './levels-30-to-33.js';
 import { fillLevels35To41, hasLevels35To41 } from './levels-35-to-41.js';
-import { command, createCluster, load, startMember, until } from './program.js';
+import { clientOf, command, createCluster, startMember, until } from './program.js';
 import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
 import { clientTypes, runningSurface, staticSurface } from './surface.js';
@@ -61,11 +62,6 @@ async function guard(run: (line: string) => Promise<string>, bucket: string): Pr
     'usage --scan',
   ];
   for (const line of lines) await run(line);
-}
-
-async function clientOf(checkout: string, endpoints: string[]): Promise<SextonClient> {
-  const library = await load<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
-  return new library.SextonClient({ endpoints, requestTimeoutMs: 60_000 });
 }
 
 const levelAgreed = (client: SextonClient, { featureLevel }: Release): Promise<void> =>
@@ -137,7 +133,9 @@ for (const release of RELEASES) {
   const hasCluster = existsSync(recordingOf(release, 'cluster.json'));
   const incidents = recordingOf(release, 'incidents.json');
   const lacksIncidents = hasIncidents(release) && !existsSync(incidents);
-  if (hasMember && hasCluster && !lacksIncidents) continue;
+  const recovery = recordingOf(release, 'recovery.json');
+  const lacksRecovery = hasLevel42(release) && !existsSync(recovery);
+  if (hasMember && hasCluster && !lacksIncidents && !lacksRecovery) continue;
   const scratch = await mkdtemp(join(tmpdir(), 'sexton-release-'));
   try {
     const checkout = await buildRelease(release, scratch);
@@ -145,6 +143,7 @@ for (const release of RELEASES) {
     if (!hasCluster) await recordCluster(release, checkout, join(scratch, 'cluster'));
     if (lacksIncidents)
       await writeStored(incidents, await recordIncidents(release, checkout, join(scratch, 'incidents')));
+    if (lacksRecovery) await writeStored(recovery, await recordRecovery(checkout, join(scratch, 'recovery')));
     process.stdout.write(`recorded ${release.name}\n`);
   } finally {
     await rm(scratch, { recursive: true, force: true });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { runCli } from '../../src/cli/run-cli.js';
+import type { SextonClient } from '../../src/client/index.js';
 import { freePorts, LocalCluster, MemberProcess } from '../../src/demo/local-cluster.js';
 import { testIo } from '../unit/cli/run.js';
 
@@ -16,6 +17,11 @@ export const programOf = (checkout: string): string => join(checkout, 'dist', 'c
 
 export function load<Module>(checkout: string, path: string): Promise<Module> {
   return import(pathToFileURL(join(checkout, 'dist', path)).href) as Promise<Module>;
+}
+
+export async function clientOf(checkout: string, endpoints: string[]): Promise<SextonClient> {
+  const library = await load<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
+  return new library.SextonClient({ endpoints, requestTimeoutMs: 60_000 });
 }
 
 /** Returns what the command printed. Rejects unless its exit status is one of `statuses`. */

@@ -27,7 +27,7 @@ export interface Shown {
   readonly scan: unknown;
 }
 
-type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json';
+type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json' | 'recovery.json';
 
 export function recordingOf({ name }: Release, kind: StoredKind | 'surface.txt'): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));

@@ -3,8 +3,10 @@ import { readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { isInherited, readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
 import { readMeta, readStreamByIncarnation } from '../../../src/catalog/queries.js';
+import { readAbsences } from '../../../src/catalog/sessions/absences.js';
 import { SextonClient, type Stream } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { assertDefined } from '../../../src/shared/assert.js';
@@ -13,6 +15,7 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { REPOSITORY } from '../../released/build.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
+import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
@@ -190,6 +193,21 @@ it.each(RELEASES.filter(hasIncidents))(
     expect(recordOf(findStream(streams, 'behind')).deleteLagMs).toBeGreaterThan(CLOCK_ERROR_MS / 2);
     const { deleteTimeMs = 0, realDeleteTimeMs = Infinity } = recordOf(findStream(streams, 'ahead'));
     expect(deleteTimeMs - realDeleteTimeMs).toBeGreaterThan(CLOCK_ERROR_MS / 2);
+  },
+);
+
+it.each(RELEASES.filter(hasLevel42))(
+  'release $name stored an unfinished recovery and a query node without a hot tier, which open whole',
+  async (release) => {
+    const { streams } = await unpack(release, directory, 'recovery.json');
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+
+    const { catalog, recordOf } = await catalogOf(member, 'released');
+    const recovery = readRecovery(catalog);
+    expect(recovery.phase).toBe('unfinished');
+    expect(isInherited(recordOf(findStream(streams, 'web')), recovery)).toBe(true);
+    expect(readAbsences(catalog).withoutHotTier).toEqual([QUERY_NODE]);
   },
 );
 

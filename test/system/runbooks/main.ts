@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { buildRelease, isInHistory, REPOSITORY } from '../../released/build.js';
 import { RELEASES } from '../../released/releases.js';
@@ -14,7 +15,11 @@ import type { RunOptions } from './run.js';
 
 const TOOLS = ['bash', 'chroot', 'curl', 'ip', 'nsenter', 'openssl', 'setpriv', 'unshare', 'useradd'];
 const NAMESPACES = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc'];
-const RELEASE = assertDefined(RELEASES.at(-1), 'the last release');
+/** The procedures for upgrades need a feature level that can rise. */
+const RELEASE = assertDefined(
+  RELEASES.findLast(({ featureLevel = 0 }) => featureLevel < NEWEST_LEVEL),
+  'an earlier release',
+);
 
 const { values: flags } = parseArgs({
   options: { seed: { type: 'string', default: '1' }, only: { type: 'string' }, previous: { type: 'string' } },
