@@ -11,7 +11,7 @@ const BACKUP_NAME = /-\d{8}T\d{6}Z(?:\.recent)?\.backup$/;
 export function foreignSignOf(keys: KeyRules, relative: string): string | undefined {
   // The values of custom partitions can give the folders of a day almost any name.
   if (relative.startsWith(keys.dataFolderStart) && !relative.includes(`/${keys.metadataFolder}`))
-    return undefined;
+    return backupSignOf(relative);
   if (relative === keys.tenantMarker || relative.endsWith(`/${keys.tenantMarker}`))
     return 'the marker of a Parseable tenant';
   const at = relative.indexOf(`/${keys.metadataKeysPrefix}`);

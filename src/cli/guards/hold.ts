@@ -9,6 +9,7 @@ import { flag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import { confirmMany } from '../streams/many-streams.js';
+import { adoptionAdvice } from '../streams/newer-stream.js';
 import { printChange } from '../streams/other-incarnations.js';
 import { releaseHolds, type ReleaseTarget } from '../streams/release-holds.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
@@ -82,10 +83,10 @@ export const releaseCommand = clientCommand({
   },
 });
 
-/** A new stream may be in the bucket before it is in the catalog. */
 function withAdoption(error: unknown, stream: Pick<Stream, 'tenant' | 'name'>): unknown {
-  if (!(error instanceof SextonError) || error.reason !== 'STREAM_NOT_FOUND') return error;
-  const advice = `If Parseable has this stream, add it to the catalog with 'sexton adopt ${streamWord(stream)} --yes', and repeat the hold`;
+  if (!(error instanceof SextonError)) return error;
+  if (error.reason !== 'STREAM_NOT_FOUND' && error.metadata['state'] !== 'PURGED') return error;
+  const advice = adoptionAdvice(stream, 'hold');
   return new SextonError(error.reason, `${error.rawMessage}. ${advice}`, {
     metadata: error.metadata,
     cause: error,

@@ -16,6 +16,7 @@ import { reason } from '../purges/render.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
 import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
 import { asListed, confirmMany } from '../streams/many-streams.js';
+import { hasDefaultPrefix, purgedBeforeNote } from '../streams/newer-stream.js';
 import { ETAG, incarnationFlag, selectedStream } from '../streams/selection.js';
 import { by, counted, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument, jsonLine } from '../terminal/print.js';
@@ -112,7 +113,9 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   }
   if (changes.some(({ after }) => !hasDefaultPrefix(after))) io.stderr(REUSE);
   for (const { after, endsGrace } of plans) {
-    if (!endsGrace) io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
+    if (after.state === 'PURGED') io.stderr(purgedBeforeNote(after));
+    else if (!endsGrace)
+      io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
     if (flags.wait !== undefined) {
       // A script has no line of progress, and nobody would learn that the purge needs a person.
       for (const text of (await progressOf(io, client, after)).waitsFor)
@@ -221,10 +224,6 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
     ...(waitsFor.length > 0 ? waitsFor : ['nothing']).map((text) => ['waits for', text] as const),
     ['name is free', nameText(stream)],
   ]);
-}
-
-function hasDefaultPrefix({ prefix, incarnation }: Stream): boolean {
-  return prefix.endsWith(`/${incarnation}/`);
 }
 
 function nameText(stream: Stream): string {

@@ -14,6 +14,7 @@ import { counted, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
+import { purgedBeforeNote } from './newer-stream.js';
 import { printChange } from './other-incarnations.js';
 import { requireOneOrMany, selectedStream, ETAG, incarnationFlag } from './selection.js';
 
@@ -75,7 +76,9 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
   }
   const before = gracePeriod === undefined ? undefined : await streamIfAny(client, input);
   let deleted = await client.deleteStream(input, writeOptions(flags));
-  if (deleted?.state === 'DELETED' && before?.etag === deleted.etag) io.stderr(repeatedDeleteNote(deleted));
+  if (deleted?.state === 'PURGED') io.stderr(purgedBeforeNote(deleted));
+  else if (deleted?.state === 'DELETED' && before?.etag === deleted.etag)
+    io.stderr(repeatedDeleteNote(deleted));
   else if (deleted?.purge?.gracePeriodRaised === true && wait !== undefined)
     io.stderr(raisedGraceNote(deleted));
   if (deleted !== undefined && wait !== undefined && !validateOnly)

@@ -8,7 +8,13 @@ import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans } from '../../support/fake-scans.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
 import { wireStream } from '../../support/scripted-node.js';
-import { beginDrain, beginPurge, create, markDeleted } from '../catalog/support/memory-catalog.js';
+import {
+  beginDrain,
+  beginPurge,
+  create,
+  markDeleted,
+  markPurged,
+} from '../catalog/support/memory-catalog.js';
 import { run, testIo } from './run.js';
 import { ask, cluster, seconds, stopNodes, T0 } from './scripted-cluster.js';
 
@@ -165,6 +171,17 @@ it('a hold of an unknown name says how to adopt the stream', async () => {
     "'sexton adopt fresh --yes', and repeat the hold",
   );
 });
+
+it.each(['stream delete again --wait', 'purge now again --yes --wait', 'stream hold again --reason x'])(
+  '%s says that a writer may have created the purged name again',
+  async (line) => {
+    const incarnation = node.apply(create('again', { prefix: 'again/' })).index;
+    node.apply(markDeleted('again', { gracePeriodMs: 0 }));
+    node.apply(beginPurge(incarnation, node.apply(beginDrain(incarnation)).index));
+    node.apply(markPurged(incarnation));
+    expect((await sexton(line)).stderr).toContain("'sexton adopt again --yes', and repeat the");
+  },
+);
 
 it('a release asks a person only if a purge would continue', async () => {
   node.apply(create('gone'));

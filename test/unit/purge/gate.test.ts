@@ -107,6 +107,7 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
     ['a complete stream', 'acme/', 'acme/web/.stream/.stream.json'],
     ['a complete stream of an old version', 'acme/', 'acme/web/.stream.json'],
     ['a backup', 'acme/', 'acme/logs-20261221T041500Z.backup'],
+    ['a backup in a day', 'acme/', 'acme/date=2026-12-21/logs-20261221T041500Z.backup'],
     ['a dot folder that is older than the stream', 'acme/', 'acme/.users/alice.json'],
     ['a dot folder as the prefix', 'web/.stream/', 'web/.stream/.schema'],
     ['a stream above', 'web/date=2026-01-01/', 'web/.stream/.stream.json'],
