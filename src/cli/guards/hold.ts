@@ -13,7 +13,7 @@ import { adoptionAdvice } from '../streams/newer-stream.js';
 import { printChange } from '../streams/other-incarnations.js';
 import { releaseHolds, type ReleaseTarget } from '../streams/release-holds.js';
 import { selectedStream, incarnationFlag } from '../streams/selection.js';
-import { allHolds, bytes, counted, qualifiedName } from '../terminal/format.js';
+import { allHolds, bytes, counted, qualifiedName, time } from '../terminal/format.js';
 
 const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
@@ -99,19 +99,19 @@ async function confirmResumedPurges(
   client: SextonClient,
   target: ReleaseTarget,
 ): Promise<number | undefined> {
-  const resumed = (await client.listIncarnations(target)).filter((stream) => {
-    const [hold, ...others] = allHolds(stream);
-    const isNamed = stream.incarnation === (target.incarnation ?? stream.incarnation);
-    const isLast =
-      hold !== undefined && others.length === 0 && hold.reason === (target.reason ?? hold.reason);
-    return stream.state === 'PURGING' && isNamed && isLast;
-  });
+  const { newest, older } = await releaseHolds(client, target, { validateOnly: true });
+  const resumed = [...older, newest].filter(({ state, hold }) => state !== 'ACTIVE' && hold === undefined);
   if (resumed.length === 0) return undefined;
-  const lines = resumed.map(
-    (stream) =>
-      `${printable(qualifiedName(stream))}, incarnation ${stream.incarnation}, is PURGING: without this hold, its purge destroys the remaining objects at once.\n`,
-  );
+  const lines = resumed.map((stream) => `${printable(withoutHoldText(stream))}\n`);
   return confirmMany(io, lines.join(''), 'Release the hold?');
+}
+
+function withoutHoldText(stream: Stream): string {
+  const { incarnation, state, purgeAfterMs = 0 } = stream;
+  const subject = `${qualifiedName(stream)}, incarnation ${incarnation}, is ${state}: without this hold, its purge`;
+  if (state === 'PURGING') return `${subject} destroys the remaining objects at once.`;
+  const when = purgeAfterMs > Date.now() ? `at ${time(purgeAfterMs)}` : 'at once';
+  return `${subject} can begin ${when}. To keep it, first run 'sexton stream undelete ${streamWord(stream)} --incarnation ${incarnation}'.`;
 }
 
 /** A node up to version 0.5.0 answers a second hold with success, and drops it. */

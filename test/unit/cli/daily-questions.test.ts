@@ -183,6 +183,17 @@ it.each(['stream delete again --wait', 'purge now again --yes --wait', 'stream h
   },
 );
 
+it('a release asks a person before a deleted stream can be purged', async () => {
+  node.apply(markDeleted('web', { gracePeriodMs: 0 }));
+  await sexton('stream hold web --reason case-1');
+  const line = ['stream', 'release', 'web', `--endpoints=${server.address}`];
+  expect(await run(line, { ask: () => Promise.resolve('n') })).toMatchObject({
+    status: 5,
+    stderr: expect.stringMatching(/is DELETED: .* can begin at once.*'sexton stream undelete web /),
+  });
+  expect((await sexton('stream list --all --held')).stdout).toContain('web');
+});
+
 it('a release asks a person only if a purge would continue', async () => {
   node.apply(create('gone'));
   const { incarnation } = JSON.parse((await sexton('stream get gone -o json')).stdout) as {
