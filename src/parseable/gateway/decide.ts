@@ -191,14 +191,14 @@ export function deadRefusal(
     return { status, reason: 'STREAM_PURGING', error, stream, state };
   }
   if (state !== 'DELETED') return undefined;
-  const until = purgeAfterMs === undefined ? undefined : new Date(purgeAfterMs).toISOString();
   // A pause, a hold or a node that is away keeps a stream DELETED beyond its grace period.
-  const limit = (purgeAfterMs ?? -Infinity) > clusterTimeMs ? until : 'its purge begins';
+  const isAhead = purgeAfterMs !== undefined && purgeAfterMs > clusterTimeMs;
+  const until = isAhead ? new Date(purgeAfterMs).toISOString() : undefined;
   const command = `sexton stream undelete ${streamWord(stream)} --incarnation ${incarnation}`;
   return {
     status,
     reason: 'STREAM_DELETED',
-    error: `stream ${nameOf(stream)} is deleted; until ${limit} it can be undeleted: ${command}`,
+    error: `stream ${nameOf(stream)} is deleted; until ${until ?? 'its purge begins'} it can be undeleted: ${command}`,
     stream,
     state,
     ...(until === undefined ? {} : { facts: { undeletable_until: until } }),

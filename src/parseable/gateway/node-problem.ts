@@ -17,7 +17,8 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
     queryOutage &&
       `reaches no query node, so the console and queries fail (${queryOutage}). Start that node, or restart the gateway with another one in --query`,
     failing.length > 0 &&
-      `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Parseable's log there has the cause: a P_STAGING_DIR that is full or not writable, or events that it cannot store`,
+      `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Parseable's log there has the cause: a P_STAGING_DIR that is full or not writable, or events that it cannot store. ` +
+        'After you have repaired that directory, stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
   ].filter((problem) => typeof problem === 'string');
   return problems.length === 0 ? undefined : problems.join('. It also ');
 }

@@ -64,6 +64,7 @@ describe('decide', () => {
       RULES,
     );
     expect(decision).toMatchObject({ refusal: { error: expect.stringContaining(text) as string } });
+    expect(JSON.stringify(decision).includes('undeletable_until')).toBe(clusterTimeMs === NOW_MS);
   });
 
   it.each([
