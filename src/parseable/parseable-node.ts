@@ -140,11 +140,15 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 const LIST_BYTES_MAX = 4 * 1024 * 1024;
 const EXCERPT_CHARS_MAX = 500;
 
-/** A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. */
+/**
+ * A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. On a
+ * local disk, a folder that a failed delete has left without metadata keeps it from starting.
+ */
 const CANNOT_DELETE_ADVICE =
-  'Parseable cannot delete a stream whose folder is gone, or that has a locked object or a snapshot. ' +
-  'Restart Parseable: it then forgets a stream that has lost its metadata, and the purge continues. ' +
-  "If the error remains, the metadata itself is protected: remove the snapshots and locks in the stream's folder .stream/";
+  "If the stream's folder still exists on a local disk, do not restart Parseable: give all of that folder to Parseable's user with chown -R, and the purge continues. " +
+  'Otherwise the folder is gone, or has a locked object or a snapshot. ' +
+  'Restart Parseable then, so that it forgets a stream without metadata. ' +
+  "If the error remains, remove the snapshots and locks in the stream's folder .stream/";
 
 export class ParseableNode {
   readonly url: string;

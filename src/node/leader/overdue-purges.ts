@@ -15,7 +15,7 @@ import type { SessionLeases } from './session-leases.js';
 
 /** A drain or a confirmation takes up to one upload deadline. It is overdue after two deadlines and this much more. */
 const OVERDUE_SLACK_MS = 60_000;
-/** A wait for an objection, or for a session that nobody holds any more, is shown after this time. */
+/** A wait with a known cause is shown after this time: an objection, a failed delete, or a session that nobody holds any more. */
 const SHOWN_AFTER_MS = 60_000;
 const UNREPORTED = 'its session has not reported that it is done with the stream; see the log of its program';
 
@@ -85,10 +85,10 @@ function lastingObjection(sessions: readonly Awaited[]): Cause | undefined {
 function lateSession(sessions: readonly Awaited[], waitedMs: number): Cause | undefined {
   const isExplained = sessions.some(({ isStalled }) => isStalled);
   const late = sessions.find(({ record, problem, workingMs }) => {
+    if (problem !== undefined) return workingMs > 0;
+    // A node that has recovered needs its time again.
     const limitMs = 2 * record.uploadDeadlineMs + OVERDUE_SLACK_MS;
-    if (waitedMs <= limitMs) return false;
-    // A node that has recovered needs its time again, unless this stream still fails.
-    return problem === undefined ? workingMs > limitMs && !isExplained : workingMs > 0;
+    return waitedMs > limitMs && workingMs > limitMs && !isExplained;
   });
   return late && causeOf(late);
 }

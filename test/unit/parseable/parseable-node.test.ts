@@ -78,7 +78,7 @@ describe('forgetting', () => {
     const fake = await start('Standalone');
     fake.poisoned.add('web');
     await expect(nodeOf(fake, 'standalone').forget(...cleared('web'), never)).rejects.toThrow(
-      /^answered 500: cannot remove web\. .* Restart Parseable/,
+      /^answered 500: cannot remove web\. .* do not restart Parseable.* Restart Parseable then/,
     );
   });
 

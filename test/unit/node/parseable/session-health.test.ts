@@ -223,7 +223,7 @@ describe('alarms', () => {
   });
 
   it('give the cause of an overdue purge, which delays no other and cannot be discarded', async () => {
-    const id = world.open(HELPER, NODE);
+    const id = world.open({ ...HELPER, uploadDeadlineMs: 300_000 }, NODE);
     const [web, api] = [world.draining('web'), world.draining('api')];
     const discarding = { ...web, purge: { ...web.purge, discardNewWrites: true } };
     const revision = world.catalog.index;
@@ -232,7 +232,7 @@ describe('alarms', () => {
     await world.keepAlive(id, revision, failing);
     expect([discarding, api].map((stream) => world.mayProceed(stream))).toEqual([false, true]);
     expect(world.service.waitingFor(web)).toMatchObject({ count: 1, nodeIds: [NODE], takenUp: [] });
-    await reportFor(60_000, id, revision, failing);
+    await reportFor(50_000, id, revision, failing);
     expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], 0]);
     await reportFor(10_000, id, revision, failing);
     expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: answered 500`]);
