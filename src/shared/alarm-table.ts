@@ -185,7 +185,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'The catalog has gone back in time, and earlier deletes are paused.',
     advice: () =>
-      `repeat the lost undeletes, holds, pauses and policy changes, then run 'sexton purge finish-recovery', which without --yes only shows what is left (${RECOVERY_GUIDE})`,
+      `adopt the lost streams, whose writers wait, and repeat the lost undeletes, holds, pauses and policy changes, then run 'sexton purge finish-recovery', which without --yes only shows what is left (${RECOVERY_GUIDE})`,
     next: DELETED,
     mayNameStreams: true,
   },

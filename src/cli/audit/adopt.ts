@@ -146,6 +146,7 @@ class Adoption {
   readonly #rows: RowBuffer;
   readonly #line: AuditProgressLine;
   #count = 0;
+  #skippedCount = 0;
   #status: number = EXIT_STATUS.OK;
 
   constructor(io: CliIo, flags: AdoptFlags, client: SextonClient) {
@@ -202,6 +203,7 @@ class Adoption {
       ? `its data is younger than --minimum-age (${age}), so a node may still write to it. Repeat this later`
       : '';
     const why = [young, finding.note].filter((part) => part !== '').join('; ');
+    this.#skippedCount++;
     // The rows stay in their buffer, so that they line up with the next ones.
     this.#line.clear();
     this.#io.stderr(`skipped ${printable(finding.prefix)}: ${printable(why)}\n`);
@@ -233,6 +235,10 @@ class Adoption {
           ? 'No stream can be adopted'
           : `Use --yes${this.#flags.validateOnly ? ' without --dry-run' : ''} to adopt ${streams}`;
       this.#io.stderr(`Nothing was changed. ${offer} as ${this.#flags.as}.\n`);
+    } else if (this.#skippedCount > 0) {
+      this.#io.stderr(
+        `${this.#count} adopted, ${this.#skippedCount} skipped. During a recovery, the writers of a skipped stream wait until you adopt it by name.\n`,
+      );
     }
     return this.#status;
   }

@@ -205,7 +205,7 @@ function judgeMembers(answered: readonly Answered[]): Finding[] {
       found.push(
         warning(
           differ('members', listed(ours.members), other, listed(theirs.members)),
-          'if this lasts, make --members equal on all nodes',
+          'if this lasts, make --members equal on all nodes; to move a member, follow docs/operating/members.md#change-an-address',
           MEMBERS,
         ),
       );

@@ -127,7 +127,8 @@ async function examine(
       look.leader instanceof Error ? undefined : look.leader.alarms,
     ),
   );
-  if (tls.usesTls && certificates.length === 0) findings.push(ok('the certificates are valid'));
+  if (tls.usesTls && certificates.length === 0 && look.nodes.every(({ lacksTls }) => lacksTls !== true))
+    findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
     findings.push(await examinePolicy(client));
     if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));

@@ -128,7 +128,7 @@ export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): Al
   if (space === undefined) return [];
   const { freeBytes, totalBytes } = space;
   if (freeBytes >= Math.min(DISK_FREE_MIN_BYTES, totalBytes * DISK_FREE_MIN_PART)) return [];
-  const message = `${Math.floor(freeBytes / 1024 ** 2)} MiB are free on the disk of the data directory: free more space`;
+  const message = `member ${memberId} has ${Math.floor(freeBytes / 1024 ** 2)} MiB left on the disk of its data directory: free more space`;
   return [{ kind: 'DISK_NEARLY_FULL', memberId, message, raisedMs: undefined }];
 }
 
