@@ -24,4 +24,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 0.6.0
+    newTag: 1.0.0
