@@ -91,7 +91,12 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     'hold-ignored-by-purges',
     'A held stream passes the point of no return (C7).',
     50,
-    { file: GUARDS, find: "  if (hold !== undefined) return 'held';\n", replace: '' },
+    // After that point the hold must count again, or the scheduler and the gate would disagree in an endless loop.
+    {
+      file: GUARDS,
+      find: "if (hold !== undefined) return 'held';",
+      replace: "if (hold !== undefined && purge.drainTimeMs !== undefined) return 'held';",
+    },
     {
       file: GUARDS,
       find: 'stream.hold === undefined ? undefined',
