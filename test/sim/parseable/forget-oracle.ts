@@ -29,6 +29,8 @@ interface Watched {
   /** Undefined: the guard is not in force. */
   readonly heldSinceMs: number | undefined;
   readonly pausedSinceMs: number | undefined;
+  /** When the emptying of the prefix ended an operator's discard. What a node has held since before then was given up. */
+  readonly discardEndedMs: number | undefined;
 }
 
 export class ForgetOracle {
@@ -53,7 +55,11 @@ export class ForgetOracle {
     if (after === undefined) return;
     const before = this.#streams.get(after.name);
     if (before !== undefined && before.record.incarnation > after.incarnation) return;
+    const same =
+      before?.record.incarnation === after.incarnation && after.state === 'PURGING' ? before : undefined;
+    const endsDiscard = same?.record.purge.discardNewWrites === true && !after.purge.discardNewWrites;
     this.#streams.set(after.name, {
+      discardEndedMs: endsDiscard ? this.#deps.nowMs() : same?.discardEndedMs,
       record: after,
       heldSinceMs: since(after.hold !== undefined, before?.heldSinceMs),
       pausedSinceMs: since(after.purge.paused, before?.pausedSinceMs),
@@ -64,7 +70,7 @@ export class ForgetOracle {
   deleteSent(node: ParseableNode, name: string, sent: Sent): void {
     const stream = this.#streams.get(name);
     if (stream === undefined) return;
-    const obstacle = this.#guardOf(stream, sent) ?? laterIncarnation(node, stream.record, sent);
+    const obstacle = this.#guardOf(stream, sent) ?? laterIncarnation(node, stream, sent);
     sent.deleted.add(stream.record.incarnation);
     if (obstacle === undefined) return;
     const facts = `the helper asks ${node.host} to forget ${name}#${stream.record.incarnation}, although ${obstacle}`;
@@ -80,12 +86,16 @@ export class ForgetOracle {
 }
 
 /** A standalone node creates the stream again after the helper's own delete, and the helper may drop that. */
-function laterIncarnation(node: ParseableNode, record: StreamRecord, sent: Sent): string | undefined {
+function laterIncarnation(
+  node: ParseableNode,
+  { record, discardEndedMs = -Infinity }: Watched,
+  sent: Sent,
+): string | undefined {
   const { name, incarnation, state, purge, deleteTimeMs = Infinity } = record;
   if (state !== 'PURGING' || purge.discardNewWrites) return undefined;
   if (node.kind === 'standalone' && sent.deleted.has(incarnation)) return undefined;
   const { incarnation: stream, sinceMs = Infinity } = node.entryOf(name) ?? {};
-  if (stream === undefined || sinceMs >= sent.previousMs) return undefined;
+  if (stream === undefined || sinceMs >= sent.previousMs || sinceMs < discardEndedMs) return undefined;
   const isLater = Date.parse(stream.createdAt) > deleteTimeMs + SKEW_MS;
   return isLater ? `the node holds a later incarnation, created at ${stream.createdAt}` : undefined;
 }
