@@ -125,7 +125,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'background-delete-counts-as-done': 92,
   'receipt-without-what-a-node-deleted': 43,
   'receipt-without-staged-events': 49,
-  'ingest-node-not-asked-again': 15,
+  'ingest-node-not-asked-again': 19,
   'gateway-takes-any-404-as-permission': 4666,
   'gateway-deletes-without-permission': 1,
   'gateway-creates-without-permission': 3566,
