@@ -142,8 +142,11 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
       await shows('#alarms li:first-child', /^The cluster cannot lose another member/);
       await shows('#alarms li', /The scan of 2026-03-02 09:15:00 UTC .*\(WEB: file in no manifest\)/);
       await shows('#alarms code', /^sexton purge resume --all$/);
-      for (const banner of await page.locator('#alarms li').allInnerTexts())
-        expect(banner).toMatch(/^[A-Z][^.]+\. [A-Z\d][^']*\.$/);
+      for (const banner of await page.locator('#alarms li').allInnerTexts()) {
+        expect(banner).toMatch(/^[A-Z][^.]+\. [A-Z\d].*\.$/);
+        // A command is shown as code, without its quotes. An apostrophe stands inside a word.
+        expect(banner).not.toMatch(/\B'|'\B/);
+      }
       await shows('.purge', /^evidencePaused \(held\)/);
       await shows('.purge', /^trialStopped/);
       await shows('#streams tr', /^evidenceDeleted \(held\)/);
