@@ -57,6 +57,15 @@ async function run(stage: Stage): Promise<void> {
     return objectStore.ready && purges.stopReason === 'RESTORED';
   });
   await second.client.resumePurges('cluster');
+  const names = (await second.client.finishRecovery({ validateOnly: true })).objections.map(
+    ({ name }) => name,
+  );
+  stage.must(
+    names.length === 0,
+    `nothing speaks against the end of the recovery; it names ${names.join(', ')}`,
+  );
+  await stage.mustHold(theirs.prefix, before, 'until the recovery is finished');
+  await second.client.finishRecovery();
   await stage.untilPurged(second.client, 'app');
   await stage.mustBeEmpty(theirs.prefix, 'after the bucket was taken over');
   first.cluster.start();
