@@ -41,6 +41,8 @@ export class AftermathOracle {
   readonly #missedBy = new Map<Incarnation, readonly string[]>();
   /** By name, while the stream is PURGING. */
   readonly #deletedByNode = new Map<string, number>();
+  /** The names whose purge has emptied the prefix. What arrives later and goes with a node's last delete, nobody can count. */
+  readonly #emptied = new Set<string>();
   /** By name: when metadata was last written. */
   readonly #metadataMs = new Map<string, number>();
 
@@ -55,7 +57,8 @@ export class AftermathOracle {
   /** Called when a Parseable node has removed an object. */
   removedByNode(key: string): void {
     const count = this.#deletedByNode.get(nameOf(key));
-    if (count !== undefined) this.#deletedByNode.set(nameOf(key), count + 1);
+    if (count !== undefined && !this.#emptied.has(nameOf(key)))
+      this.#deletedByNode.set(nameOf(key), count + 1);
   }
 
   committed(made: Committed): void {
@@ -66,12 +69,14 @@ export class AftermathOracle {
     if (before === undefined || after === undefined) return;
     if (!isDraining(before) && isDraining(after)) {
       this.#deletedByNode.set(after.name, 0);
+      this.#emptied.delete(after.name);
       this.#missedBy.set(
         after.incarnation,
         this.#deps.nodes.map(({ url }) => url).filter((url) => !this.#known.has(url)),
       );
     }
     if (isDraining(before) && !isDraining(after)) this.#noteStaged(after);
+    if (after.purge.emptied !== undefined) this.#emptied.add(after.name);
     if (before.state !== 'PURGING' || after.state !== 'PURGED') return;
     this.#missedBy.set(after.incarnation, [
       ...(this.#missedBy.get(after.incarnation) ?? []),
