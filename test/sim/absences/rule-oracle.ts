@@ -70,7 +70,7 @@ export class RuleOracle {
       (site.nodes.some((node) => node === who) && this.#isLongAway(who));
     if (!isMissed || absentees.all.some((other) => !this.#isLongAway(other))) return;
     // Only a leader raises these alarms, and this wait would keep the members away that could elect one.
-    const membersAway = stage.members.filter((member) => absentees.all.includes(member));
+    const membersAway = stage.members.filter((member) => absentees.has(member));
     if (2 * membersAway.length > stage.members.length) return;
     await stage.until(async () => (await this.alarms()).length > 0, `an alarm about ${who.host}`);
   }

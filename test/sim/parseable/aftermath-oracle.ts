@@ -41,7 +41,7 @@ export class AftermathOracle {
   readonly #missedBy = new Map<Incarnation, readonly string[]>();
   /** By name, while the stream is PURGING. */
   readonly #deletedByNode = new Map<string, number>();
-  /** The names whose purge has emptied the prefix. What arrives later and goes with a node's last delete, nobody can count. */
+  /** The names whose purge has emptied the prefix. What arrives later and goes with the query node's last delete, nobody can count. */
   readonly #emptied = new Set<string>();
   /** By name: when metadata was last written. */
   readonly #metadataMs = new Map<string, number>();
@@ -55,10 +55,10 @@ export class AftermathOracle {
   }
 
   /** Called when a Parseable node has removed an object. */
-  removedByNode(key: string): void {
+  removedByNode({ kind }: ParseableNode, key: string): void {
+    if (kind === 'query' && this.#emptied.has(nameOf(key))) return;
     const count = this.#deletedByNode.get(nameOf(key));
-    if (count !== undefined && !this.#emptied.has(nameOf(key)))
-      this.#deletedByNode.set(nameOf(key), count + 1);
+    if (count !== undefined) this.#deletedByNode.set(nameOf(key), count + 1);
   }
 
   committed(made: Committed): void {

@@ -202,8 +202,8 @@ export class Deployment {
 
   deleteApplied(request: DeleteRecord, removed: readonly Removed[]): void {
     this.oracle.deleteApplied(request, removed);
-    if (this.#nodes.some(({ host }) => host === request.label))
-      for (const { key } of removed) this.#aftermath.removedByNode(key);
+    const node = this.#nodes.find(({ host }) => host === request.label);
+    if (node !== undefined) for (const { key } of removed) this.#aftermath.removedByNode(node, key);
   }
 
   /** All hosts of the deployment on the network. */

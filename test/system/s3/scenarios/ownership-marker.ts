@@ -64,6 +64,10 @@ async function run(stage: Stage): Promise<void> {
     names.length === 0,
     `nothing speaks against the end of the recovery; it names ${names.join(', ')}`,
   );
+  await stage.throughout(3_000, 'the resume alone purges nothing', async () => {
+    const { stream } = await second.client.getStream({ name: 'app' });
+    return stream.state === 'DELETED';
+  });
   await stage.mustHold(theirs.prefix, before, 'until the recovery is finished');
   await second.client.finishRecovery();
   await stage.untilPurged(second.client, 'app');
