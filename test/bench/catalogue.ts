@@ -3,6 +3,7 @@ import { bulkBench } from './benches/bulk.js';
 import { readBench, writeBench } from './benches/calls.js';
 import { compactionBench } from './benches/compaction.js';
 import { DISTURBED_WRITE_BENCHES } from './benches/disturbed-writes.js';
+import { FLEET_BENCHES } from './benches/fleet.js';
 import { gatewayBench } from './benches/gateway.js';
 import { growthBench } from './benches/growth.js';
 import { idleBench } from './benches/idle.js';
@@ -11,7 +12,7 @@ import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
 import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { PURGE_BENCHES } from './benches/purges.js';
 import { regressionBench } from './benches/regression.js';
-import { sessionsBench } from './benches/sessions.js';
+import { sessionsBench, sessionsFailoverBench } from './benches/sessions.js';
 import { watchesBench } from './benches/watches.js';
 import type { Bench } from './suite/bench.js';
 
@@ -21,6 +22,7 @@ export const BENCHES: readonly Bench[] = [
   writeBench({ inFlight: 256 }),
   readBench(64),
   readBench(256),
+  ...FLEET_BENCHES,
   regressionBench,
   bulkBench,
   ...LEADER_LOSS_BENCHES,
@@ -35,6 +37,7 @@ export const BENCHES: readonly Bench[] = [
   compactionBench,
   watchesBench,
   sessionsBench,
+  sessionsFailoverBench,
   gatewayBench,
   ...PURGE_BENCHES,
   largePurgeBench,

@@ -6,16 +6,14 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-
-	"google.golang.org/grpc"
 )
 
 type etcd struct {
-	conn  *grpc.ClientConn
+	conn  invoker
 	value []byte
 }
 
-func newEtcd(conn *grpc.ClientConn, valueBytes int) etcd {
+func newEtcd(conn invoker, valueBytes int) etcd {
 	return etcd{conn, bytes.Repeat([]byte("x"), valueBytes)}
 }
 

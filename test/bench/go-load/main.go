@@ -1,6 +1,6 @@
 // The load program of the benchmarks: one client for Sexton and for etcd, so that a ratio compares the servers.
 // It keeps a number of calls in flight on one connection, checks every answer, and prints its figures as JSON.
-// A call that fails ends the program with status 1.
+// A call that fails ends the program with status 1. With -rate it is a fleet instead: see fleet.go.
 package main
 
 import (
@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 )
 
@@ -37,6 +38,12 @@ var (
 	warmUp     = flag.Duration("warm-up", time.Second, "not counted in the rate and the latencies")
 	sessions   = flag.Int("sessions", 0, "instead of calls, hold so many ingest sessions; -endpoint lists all members, the leader first")
 	duration   = flag.Duration("duration", 5*time.Second, "how long to measure")
+
+	rate        = flag.Float64("rate", 0, "begin so many calls a second, instead of keeping some in flight; -endpoint lists all members")
+	connections = flag.Int("connections", 60, "with -rate: connections, spread over the members")
+	deadline    = flag.Duration("deadline", 5*time.Second, "with -rate: the deadline of each call")
+	lean        = flag.Bool("lean", false, "with -rate: write unary calls without grpc-go and without TLS; see lean.go")
+	authority   = flag.String("ca-file", "", "use TLS, and trust this certificate authority")
 )
 
 // A store creates and reads records. Both methods fail unless the answer is the expected one.
@@ -61,6 +68,9 @@ func main() {
 	if *endpoint == "" || *inFlight < 1 {
 		log.Fatal("-endpoint is required, and -in-flight must be at least 1")
 	}
+	if *lean && (*api == "multiplexed" || *authority != "") {
+		log.Fatal("-lean excludes -api=multiplexed and -ca-file")
+	}
 	if *sessions > 0 {
 		holdSessions(strings.Split(*endpoint, ","), *sessions)
 		fmt.Println("open")
@@ -68,18 +78,28 @@ func main() {
 		check(err)
 		return
 	}
+	if *rate > 0 {
+		check(json.NewEncoder(os.Stdout).Encode(offer(strings.Split(*endpoint, ","))))
+		return
+	}
 	check(json.NewEncoder(os.Stdout).Encode(measure(callOf(open(connect(*endpoint))))))
 }
 
 func connect(endpoint string) *grpc.ClientConn {
+	security := insecure.NewCredentials()
+	if *authority != "" {
+		var err error
+		security, err = credentials.NewClientTLSFromFile(*authority, "")
+		check(err)
+	}
 	conn, err := grpc.NewClient(endpoint, grpc.WithNoProxy(),
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithTransportCredentials(security),
 		grpc.WithDefaultCallOptions(grpc.ForceCodec(encoded{})))
 	check(err)
 	return conn
 }
 
-func open(conn *grpc.ClientConn) store {
+func open(conn invoker) store {
 	switch *api {
 	case "etcd":
 		return newEtcd(conn, *valueBytes)
@@ -88,7 +108,7 @@ func open(conn *grpc.ClientConn) store {
 	case "unary":
 		return newSexton(unary(conn), *valueBytes)
 	case "multiplexed":
-		calls, err := newMultiplexer(context.Background(), conn)
+		calls, err := newMultiplexer(context.Background(), conn.(*grpc.ClientConn))
 		check(err)
 		return newSexton(calls.call, *valueBytes)
 	}
@@ -138,8 +158,11 @@ func measure(call func(ctx context.Context, nth int64) error) result {
 		log.Fatal("no call ended after the warm-up")
 	}
 	slices.Sort(all)
-	quantileMs := func(percent int) float64 { return all[len(all)*percent/100].Seconds() * 1000 }
-	return result{done.Load(), float64(len(all)) / elapsed.Seconds(), quantileMs(50), quantileMs(99), cpuSeconds()}
+	return result{done.Load(), float64(len(all)) / elapsed.Seconds(), quantileMs(all, 50), quantileMs(all, 99), cpuSeconds()}
+}
+
+func quantileMs(sorted []time.Duration, percent int) float64 {
+	return sorted[len(sorted)*percent/100].Seconds() * 1000
 }
 
 func cpuSeconds() float64 {

@@ -6,12 +6,15 @@ package main
 import (
 	"context"
 	"fmt"
+	"log"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 const (
@@ -22,24 +25,28 @@ const (
 	purgeStarted    = 4 // StreamEventType
 	// A node accepts 10,000 connections at most, and the benchmark needs some of its own.
 	sessionsPerConnection = 2
-	openedAtOnce          = 32
+	openedAtOnce          = 256
+	// The library's defaults.
+	patience   = 2 * time.Second
+	backoffMin = 25 * time.Millisecond
+	backoffMax = time.Second
 )
 
-// holdSessions returns when all sessions are open. They run until the program ends. Keep-alives go to the leader, which is the
-// first endpoint, and the watches are spread over all.
+// holdSessions returns when all sessions are open. They run until the program ends, and the loss of one ends it. Keep-alives go to the
+// leader, which is the first endpoint, and the watches are spread over all.
 func holdSessions(endpoints []string, count int) {
 	var next atomic.Int64
 	var openers sync.WaitGroup
 	for range openedAtOnce {
 		openers.Go(func() {
 			for group := int(next.Add(1) - 1); group*sessionsPerConnection < count; group = int(next.Add(1) - 1) {
-				leader := connect(endpoints[0])
-				watched := leader
-				if at := group % len(endpoints); at > 0 {
-					watched = connect(endpoints[at])
+				// gRPC connects at the first call.
+				var members []*grpc.ClientConn
+				for _, endpoint := range endpoints {
+					members = append(members, connect(endpoint))
 				}
 				for nth := group * sessionsPerConnection; nth < min(count, (group+1)*sessionsPerConnection); nth++ {
-					openSession(leader, watched, fmt.Sprint("node-", nth))
+					openSession(members, group%len(members), fmt.Sprint("node-", nth))
 				}
 			}
 		})
@@ -49,33 +56,54 @@ func holdSessions(endpoints []string, count int) {
 
 type session struct {
 	id        string
+	members   []*grpc.ClientConn
 	seen      atomic.Uint64
 	reportDue chan struct{}
 }
 
-func openSession(leader, watched *grpc.ClientConn, nodeID string) {
-	ctx := context.Background()
+func openSession(members []*grpc.ClientConn, watched int, nodeID string) {
 	var opened message
 	request := message{}.withString(1, nodeID).withBytes(2, seconds(ttlSeconds)) // node_id, ttl
-	check(leader.Invoke(ctx, ingestService+"OpenSession", request, &opened))
-	s := &session{id: string(opened.get(1).get(1)), reportDue: make(chan struct{}, 1)}
+	check(members[0].Invoke(context.Background(), ingestService+"OpenSession", request, &opened))
+	s := &session{id: string(opened.get(1).get(1)), members: members, reportDue: make(chan struct{}, 1)}
 	s.seen.Store(opened.get(1).number(6)) // opened_revision
-
-	watch, err := watched.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, service+"WatchStreams")
-	check(err)
-	// start_revision, all_tenants, progress_interval
-	check(watch.SendMsg(message{}.withNumber(1, s.seen.Load()).withNumber(3, 1).withBytes(5, seconds(progressSeconds))))
-	check(watch.RecvMsg(new(message))) // The header.
-	frames, err := leader.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, ingestService+"KeepAlive")
-	check(err)
-	go s.follow(watch)
-	go s.keepAlive(frames)
+	var ready sync.WaitGroup
+	ready.Add(2)
+	go s.onAnyMember(watched, sync.OnceFunc(ready.Done), s.follow)
+	go s.onAnyMember(0, sync.OnceFunc(ready.Done), s.keepAlive)
+	ready.Wait()
 }
 
-func (s *session) follow(watch grpc.ClientStream) {
-	for {
+// onAnyMember repeats a call for ever, as the library does: at once on the next member, and with a growing wait after each round.
+func (s *session) onAnyMember(first int, onAnswer func(), call func(*grpc.ClientConn, func()) error) {
+	failures := 0
+	for at := first; ; at++ {
+		err := call(s.members[at%len(s.members)], func() {
+			failures = 0
+			onAnswer()
+		})
+		if status.Code(err) == codes.FailedPrecondition {
+			log.Fatal("a session has ended: ", err)
+		}
+		if failures++; failures%len(s.members) == 0 {
+			step := min(backoffMax, backoffMin<<min(failures/len(s.members)-1, 10))
+			time.Sleep(step/2 + rand.N(step/2))
+		}
+	}
+}
+
+func (s *session) follow(member *grpc.ClientConn, onAnswer func()) error {
+	watch, err := member.NewStream(context.Background(), &grpc.StreamDesc{ServerStreams: true}, service+"WatchStreams")
+	if err == nil {
+		// start_revision, all_tenants, progress_interval
+		err = watch.SendMsg(message{}.withNumber(1, s.seen.Load()).withNumber(3, 1).withBytes(5, seconds(progressSeconds)))
+	}
+	for err == nil {
 		var response message
-		check(watch.RecvMsg(&response))
+		if err = watch.RecvMsg(&response); err != nil {
+			break
+		}
+		onAnswer()
 		s.seen.Store(max(s.seen.Load(), response.number(1))) // revision
 		for event := range response.get(3).all(1) {
 			if event.number(1) == purgeStarted && len(s.reportDue) == 0 {
@@ -83,20 +111,40 @@ func (s *session) follow(watch grpc.ClientStream) {
 			}
 		}
 	}
+	return err
 }
 
-func (s *session) keepAlive(frames grpc.ClientStream) {
-	// Spread out, like nodes that started at different times.
-	due := time.NewTimer(rand.N(frameInterval))
-	for sequence := uint64(1); ; sequence++ {
-		select {
-		case <-due.C:
-		case <-s.reportDue:
+func (s *session) keepAlive(member *grpc.ClientConn, onAnswer func()) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	impatience := time.AfterFunc(patience, cancel)
+	defer impatience.Stop()
+	frames, err := member.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, ingestService+"KeepAlive")
+	if err != nil {
+		return err
+	}
+	answers := make(chan error, 2)
+	go func() {
+		for err := error(nil); err == nil; answers <- err {
+			err = frames.RecvMsg(new(message))
 		}
-		due.Reset(frameInterval)
-		// session_id, sequence, drained_revision, counts_deletes
-		check(frames.SendMsg(message{}.withString(1, s.id).withNumber(2, sequence).withNumber(3, s.seen.Load()).withNumber(6, 1)))
-		check(frames.RecvMsg(new(message)))
+	}()
+	for sequence := uint64(1); ; sequence++ {
+		due := time.After(frameInterval)
+		// session_id, sequence, drained_revision, counts_deletes. If this fails, RecvMsg returns the cause.
+		_ = frames.SendMsg(message{}.withString(1, s.id).withNumber(2, sequence).withNumber(3, s.seen.Load()).withNumber(6, 1))
+		if err := <-answers; err != nil {
+			return err
+		}
+		impatience.Stop()
+		onAnswer()
+		select {
+		case <-due:
+		case <-s.reportDue:
+		case err := <-answers:
+			return err
+		}
+		impatience.Reset(patience)
 	}
 }
 

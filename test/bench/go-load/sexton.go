@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
-	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
@@ -32,7 +31,7 @@ var (
 // A caller makes one call. Requests, responses and errors are the same for unary and multiplexed calls.
 type caller func(ctx context.Context, called method, request message) (message, error)
 
-func unary(conn *grpc.ClientConn) caller {
+func unary(conn invoker) caller {
 	return func(ctx context.Context, called method, request message) (response message, err error) {
 		err = conn.Invoke(ctx, called.path, request, &response)
 		return response, err

@@ -25,8 +25,8 @@ export async function buildGoLoad(context: Context): Promise<GoLoad> {
 }
 
 /**
- * Resolves with the process that holds the sessions, when all are open. It ends with the benchmark, or when one of its calls
- * fails. `endpoints`: all members, the leader first.
+ * Resolves with the process that holds the sessions, when all are open. It ends with the benchmark, or when a session
+ * is lost. `endpoints`: all members, the leader first.
  */
 export async function holdGoSessions(
   context: Context,
