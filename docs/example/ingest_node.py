@@ -10,6 +10,7 @@ import base64
 import logging
 import math
 import os
+import random
 import re
 import secrets
 import shutil
@@ -33,7 +34,7 @@ import grpc
 import grpc_tools.protoc  # type: ignore[import-untyped]  # noqa: F401
 import httpx
 from botocore.config import Config
-from google.rpc.error_details_pb2 import ErrorInfo
+from google.rpc.error_details_pb2 import ErrorInfo, RetryInfo
 from google.rpc.status_pb2 import Status
 from sexton.v1.ingest_service_pb2 import (
     CloseSessionRequest,
@@ -88,14 +89,17 @@ class CallError(Exception):
     """A call to the cluster has failed. `reason` is empty if no node has answered."""
 
     def __init__(self, cause: Exception) -> None:
-        info, text = ErrorInfo(), repr(cause)
+        info, retry, text = ErrorInfo(), RetryInfo(), repr(cause)
         if isinstance(cause, grpc.aio.AioRpcError):
             text = cause.details() or cause.code().name
             if isinstance(status := cause.trailing_metadata().get("grpc-status-details-bin"), bytes):
                 for detail in Status.FromString(status).details:
                     detail.Unpack(info)  # Ignores details of other types.
+                    detail.Unpack(retry)
         super().__init__(text)
         self.reason: str = info.reason
+        # With jitter, so that refused nodes do not return together.
+        self.wait_s: float = retry.retry_delay.ToMilliseconds() / 1000 * random.uniform(1, 1.25)
 
 
 # ------------------------------------------------------------------------------------------------ protocol
@@ -122,6 +126,7 @@ class Session:
         self._known = 0
         self._pins: list[Pin] = []
         self._lease_until_s = 0.0
+        self._quiet_until_s = 0.0
         self._lease_timers: set[asyncio.Timeout] = set()
         self.is_over = False
 
@@ -140,11 +145,13 @@ class Session:
                 log.info("session %s is open", self._opened.session_id)
             except CallError as error:
                 log.warning("no session: %s", error)
-                await asyncio.sleep(PAUSE_S)
+                await asyncio.sleep(max(PAUSE_S, error.wait_s))
 
     @asynccontextmanager
     async def permit(self, name: str) -> AsyncIterator[tuple[Stream, float]]:
         """Allows one request to the store, and cancels it in time. Yields the stream and the deadline."""
+        if (wait_s := self._quiet_until_s - monotonic()) > 0:  # The cluster has refused a read.
+            await asyncio.sleep(wait_s)
         if monotonic() >= self._lease_until_s:
             raise TimeoutError("the lease has run out")
         async with asyncio.timeout_at(self._lease_until_s) as lease:  # Rule 6: ends the read too.
@@ -177,7 +184,7 @@ class Session:
                 log.warning("keep-alive failed: %s", error)
                 if error.reason in LASTING and monotonic() >= self._lease_until_s:
                     self.is_over = True
-                await asyncio.sleep(PAUSE_S / len(ENDPOINTS))
+                await asyncio.sleep(max(PAUSE_S / len(ENDPOINTS), error.wait_s))
 
     async def close(self) -> None:
         """Rule 15. If no node answers, purges wait until the lease has expired."""
@@ -202,6 +209,7 @@ class Session:
             if answer.stream.state == STREAM_STATE_ACTIVE:
                 return answer.stream
         except CallError as error:
+            self._quiet_until_s = max(self._quiet_until_s, monotonic() + error.wait_s)
             if error.reason != "STREAM_NOT_FOUND":
                 raise
         raise StreamGoneError(name)

@@ -71,6 +71,12 @@ export function isConclusive(refusal: SextonError): boolean {
   return refusal.advice === 'never' && !INCONCLUSIVE_REASONS.has(refusal.reason);
 }
 
+/** The retry time of a refusal, with jitter so that refused callers do not return together. 0: the error has none. */
+export function requestedWaitMs(error: unknown, random: Random): number {
+  const retryAfterMs = error instanceof SextonError ? error.retryAfterMs : undefined;
+  return retryAfterMs === undefined ? 0 : retryAfterMs * (1 + random.next() / 4);
+}
+
 export class RetryPlan {
   readonly #call: CallKind;
   readonly #limits: RetryLimits;
@@ -170,7 +176,7 @@ export class RetryPlan {
         return this.#afterPossibleProposal();
       case 'later':
         // Without a time, the server does not expect the condition to end soon. The caller must decide.
-        return retryAfterMs === undefined ? 'give-up' : retryAfterMs * (1 + this.#random.next() / 4);
+        return retryAfterMs === undefined ? 'give-up' : requestedWaitMs(failure.error, this.#random);
     }
   }
 

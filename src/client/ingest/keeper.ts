@@ -49,10 +49,14 @@ export class LeaseKeeper {
   #link: Link | undefined;
   #timer: Timer | undefined;
   #lastFrameMs = -Infinity;
+  /** When the last answered frame was sent, and the timeouts since then. */
+  #renewedMs: number;
+  #timeouts = 0;
   #stopped = false;
 
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
+    this.#renewedMs = deps.clock.monotonicMs();
     this.#reconnector = new Reconnector(deps, 'leader');
   }
 
@@ -90,16 +94,27 @@ export class LeaseKeeper {
   }
 
   #send(link: Link): void {
-    const { clock, perTryTimeoutMs, everyMs, frame } = this.#deps;
+    const { clock, frame } = this.#deps;
     this.#timer?.cancel();
     link.sequence += 1;
     link.sentMs = clock.monotonicMs();
     this.#lastFrameMs = link.sentMs;
-    const patienceMs = Math.min(perTryTimeoutMs, everyMs);
-    this.#timer = clock.setTimer(patienceMs, () => {
+    this.#timer = clock.setTimer(this.#patienceMs(link.sentMs), () => {
+      this.#timeouts += 1;
       this.#failed(link, new TransportError('timeout', link.endpoint, 'no answer to the keep-alive in time'));
     });
     link.call?.send({ ...frame(), sequence: link.sequence });
+  }
+
+  /**
+   * Each timeout doubles the wait for the next answer, because a new call costs a busy leader more than a frame. The wait shrinks again
+   * towards the end of the lease, when finding a node that answers matters most.
+   */
+  #patienceMs(nowMs: number): number {
+    const { perTryTimeoutMs, everyMs } = this.#deps;
+    const leaseLeftMs = this.#renewedMs + 3 * everyMs - nowMs;
+    const grownMs = Math.min(perTryTimeoutMs * 2 ** this.#timeouts, leaseLeftMs / 2);
+    return Math.min(everyMs, Math.max(perTryTimeoutMs, grownMs));
   }
 
   #sendAt(link: Link, atMs: number): void {
@@ -119,6 +134,8 @@ export class LeaseKeeper {
       return;
     }
     link.sentMs = undefined;
+    this.#renewedMs = sentMs;
+    this.#timeouts = 0;
     this.#reconnector.reset(link.endpoint);
     this.#deps.routing.onAnswered(link.endpoint);
     this.#sendAt(link, sentMs + this.#deps.everyMs);

@@ -9,6 +9,7 @@ import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
+import { requestedWaitMs } from '../calls/retry.js';
 import type { Timed } from '../streams/answers.js';
 import type { WatchOptions } from '../streams/watch.js';
 import type { WatchItem } from '../types.js';
@@ -48,6 +49,7 @@ export async function followStreams(
   let revision = 0;
   let rounds = 0;
   while (true) {
+    let requestedMs = 0;
     try {
       for await (const item of deps.watch({ ...filter, from: 'list', signal })) {
         if (item.kind === 'snapshot' && item.revision < revision) {
@@ -65,10 +67,11 @@ export async function followStreams(
         return new SextonError('INTERNAL', `the watch failed: ${errorText(error)}`, { cause: error });
       }
       if (onError(error) === 'end') return error;
+      requestedMs = requestedWaitMs(error, random);
     }
     rounds += 1;
     try {
-      await delay(clock, backoffMs(backoff, rounds, random), signal);
+      await delay(clock, Math.max(requestedMs, backoffMs(backoff, rounds, random)), signal);
     } catch {
       return undefined; // Only the signal ends a delay.
     }

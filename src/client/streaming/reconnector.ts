@@ -8,7 +8,7 @@
 import { backoffMs } from '../../shared/backoff.js';
 import type { CallRunnerDeps } from '../calls/call-runner.js';
 import type { Route } from '../calls/leader-routing.js';
-import type { TryFailure } from '../calls/retry.js';
+import { requestedWaitMs, type TryFailure } from '../calls/retry.js';
 
 export type ReconnectorDeps = Pick<CallRunnerDeps, 'routing' | 'clock' | 'random' | 'limits'>;
 
@@ -49,13 +49,13 @@ export class Reconnector {
     const { routing, clock } = this.#deps;
     if (routing.pick(this.#route, this.#tried, clock.monotonicMs()) !== undefined) return undefined;
     this.#tried.clear();
-    const retryAfterMs = last?.kind === 'refused' ? (last.error.retryAfterMs ?? 0) : 0;
-    return Math.max(retryAfterMs, this.nextBackoffMs());
+    return this.nextBackoffMs(last?.error);
   }
 
-  /** Each call returns a longer wait. */
-  nextBackoffMs(): number {
+  /** Each call returns a longer wait, and at least the one that `error` asks for. */
+  nextBackoffMs(error?: unknown): number {
+    const { limits, random } = this.#deps;
     this.#failures += 1;
-    return backoffMs(this.#deps.limits.backoff, this.#failures, this.#deps.random);
+    return Math.max(backoffMs(limits.backoff, this.#failures, random), requestedWaitMs(error, random));
   }
 }

@@ -14,7 +14,7 @@ import { Condition } from '../../shared/condition.js';
 import { SextonError, invalidArgument } from '../../shared/errors.js';
 import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
-import { isConclusive, type TryFailure } from '../calls/retry.js';
+import { isConclusive, requestedWaitMs, type TryFailure } from '../calls/retry.js';
 import { within } from '../options.js';
 import { Reconnector } from '../streaming/reconnector.js';
 import {
@@ -331,7 +331,7 @@ class Pipeline {
       this.#lastFailure = error;
       this.#window.returnToQueue(sequence);
       if (error.advice === 'later') {
-        this.#sendAfterMs = this.#deps.clock.monotonicMs() + (error.retryAfterMs ?? 0);
+        this.#sendAfterMs = this.#deps.clock.monotonicMs() + requestedWaitMs(error, this.#deps.random);
       } else {
         redirect = error;
       }

@@ -111,7 +111,7 @@ async function* follow(
         mustList = false;
       } catch (error) {
         if (scope.signal.aborted || !position.connected || !isTemporary(error)) throw error;
-        await delay(clock, reconnector.nextBackoffMs(), scope.signal);
+        await delay(clock, reconnector.nextBackoffMs(error), scope.signal);
         continue;
       }
     }

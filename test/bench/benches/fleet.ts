@@ -173,7 +173,9 @@ async function besideOwnWork(system: SextonSystem, flood: () => Promise<Figures>
     let isOver = false;
     const upload = async (): Promise<number> => {
       let longestMs = 0;
-      for (let lastMs = performance.now(); !isOver; await sleep(UPLOAD_PAUSE_MS)) {
+      let lastMs = performance.now();
+      while (!isOver) {
+        await sleep(UPLOAD_PAUSE_MS);
         try {
           const stream = await session.lookUp(kept);
           if (stream === undefined) throw new Error('a stream that nobody deleted is not ACTIVE');

@@ -26,10 +26,11 @@ const (
 	// A node accepts 10,000 connections at most, and the benchmark needs some of its own.
 	sessionsPerConnection = 2
 	openedAtOnce          = 256
+	openTriesMax          = 60
 	// The library's defaults.
-	patience   = 2 * time.Second
-	backoffMin = 25 * time.Millisecond
-	backoffMax = time.Second
+	firstPatience = 2 * time.Second
+	backoffMin    = 25 * time.Millisecond
+	backoffMax    = time.Second
 )
 
 // holdSessions returns when all sessions are open. They run until the program ends, and the loss of one ends it. Keep-alives go to the
@@ -59,13 +60,23 @@ type session struct {
 	members   []*grpc.ClientConn
 	seen      atomic.Uint64
 	reportDue chan struct{}
+	patience  time.Duration // For the answer to a keep-alive.
+	leaseEnd  time.Time
 }
 
 func openSession(members []*grpc.ClientConn, watched int, nodeID string) {
 	var opened message
 	request := message{}.withString(1, nodeID).withBytes(2, seconds(ttlSeconds)) // node_id, ttl
-	check(members[0].Invoke(context.Background(), ingestService+"OpenSession", request, &opened))
-	s := &session{id: string(opened.get(1).get(1)), members: members, reportDue: make(chan struct{}, 1)}
+	open := func() error {
+		return members[0].Invoke(context.Background(), ingestService+"OpenSession", request, &opened)
+	}
+	err := open()
+	for tries := 1; status.Code(err) == codes.ResourceExhausted && tries < openTriesMax; tries++ {
+		time.Sleep(backoffMax/2 + rand.N(backoffMax/2))
+		err = open()
+	}
+	check(err)
+	s := &session{id: string(opened.get(1).get(1)), members: members, patience: firstPatience, reportDue: make(chan struct{}, 1)}
 	s.seen.Store(opened.get(1).number(6)) // opened_revision
 	var ready sync.WaitGroup
 	ready.Add(2)
@@ -117,8 +128,12 @@ func (s *session) follow(member *grpc.ClientConn, onAnswer func()) error {
 func (s *session) keepAlive(member *grpc.ClientConn, onAnswer func()) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	impatience := time.AfterFunc(patience, cancel)
-	defer impatience.Stop()
+	impatience := time.AfterFunc(s.patience, cancel)
+	defer func() {
+		if impatience.Stop(); ctx.Err() != nil {
+			s.patience = max(firstPatience, min(2*s.patience, time.Until(s.leaseEnd)/2))
+		}
+	}()
 	frames, err := member.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, ingestService+"KeepAlive")
 	if err != nil {
 		return err
@@ -130,13 +145,14 @@ func (s *session) keepAlive(member *grpc.ClientConn, onAnswer func()) error {
 		}
 	}()
 	for sequence := uint64(1); ; sequence++ {
-		due := time.After(frameInterval)
+		sent, due := time.Now(), time.After(frameInterval)
 		// session_id, sequence, drained_revision, counts_deletes. If this fails, RecvMsg returns the cause.
 		_ = frames.SendMsg(message{}.withString(1, s.id).withNumber(2, sequence).withNumber(3, s.seen.Load()).withNumber(6, 1))
 		if err := <-answers; err != nil {
 			return err
 		}
 		impatience.Stop()
+		s.patience, s.leaseEnd = firstPatience, sent.Add(ttlSeconds*time.Second)
 		onAnswer()
 		select {
 		case <-due:
@@ -144,7 +160,7 @@ func (s *session) keepAlive(member *grpc.ClientConn, onAnswer func()) error {
 		case err := <-answers:
 			return err
 		}
-		impatience.Reset(patience)
+		impatience.Reset(s.patience)
 	}
 }
 

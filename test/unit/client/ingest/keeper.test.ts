@@ -120,16 +120,23 @@ describe('LeaseKeeper', () => {
     expect(answers).toEqual([]);
   });
 
-  it('follows the hint to the leader, and waits for the requested time', () => {
+  it('follows the hint to the leader, and waits for the requested time with jitter', () => {
     const { clock, transport, sent } = keeper(['a:1']);
     const metadata = { leader_address: 'c:1' };
     transport.link.end(new SextonError('NOT_LEADER', 'not here', { metadata }));
     expect(sent().at(-1)).toEqual(['c:1', 0, 1, 10]);
     transport.link.end(new SextonError('TOO_MANY_REQUESTS', 'busy', { retryAfterMs: 700 }));
-    clock.advanceSync(699);
+    clock.advanceSync(874);
     expect(sent()).toHaveLength(2);
     clock.advanceSync(1);
     expect(sent()).toHaveLength(3);
+  });
+
+  it('waits longer after each timeout, but never for more than half of what is left of the lease', () => {
+    const { clock, sent, answer } = keeper(['a:1', 'b:1', 'c:1', 'd:1', 'e:1', 'f:1', 'g:1', 'h:1']);
+    answer();
+    clock.advanceSync(30_000);
+    expect(sent().map(([, atMs]) => atMs)).toEqual([0, 10_000, 12_000, 16_000, 23_000, 26_500, 28_500]);
   });
 
   it('stops after a permanent refusal, unless `onRefused` returns false', () => {
