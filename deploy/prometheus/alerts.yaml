@@ -298,6 +298,16 @@ groups:
             The member answers, but stores nothing. Repair the disk, or replace the member: see docs/operating/members.md.
             Stop no other member until then.
 
+      - alert: SextonCallsRefused
+        expr: max by (job, namespace, member) (sexton_alarms{kind="calls_refused"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} is overloaded, and refuses calls'
+          description: >-
+            Slow down the clients that call most, or give the member more CPU time. Refused calls changed nothing, and can be repeated.
+
       - alert: SextonDiskVerySlow
         expr: max by (job, namespace, member) (sexton_alarms{kind="disk_slow"}) > 0
         for: 2m

@@ -211,7 +211,6 @@ function buildParts(deps: EngineDeps): EngineParts {
   const whyNoLeader = (): string | undefined => staleAddresses.problem;
   const reads = new Reads({
     clock,
-    maxPending: options.maxPendingReads,
     roundTimeoutMs: electionTimeoutMs(options),
     appliedIndex,
     hasLeader: () => core.leader !== undefined,

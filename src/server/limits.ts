@@ -54,6 +54,9 @@ export interface ServerLimits {
 /** All headers of one call or HTTP request, as large JWTs need. Each header of a call counts 32 bytes more, and a call above the limit loses its connection. */
 export const METADATA_BYTES_MAX = 64 * 1024;
 
+/** HTTP/2 announces it, and clients hold further calls back. A connection's calls all end in one turn when it breaks. */
+export const OPEN_CALLS_PER_CONNECTION_MAX = 4_096;
+
 export const SERVER_LIMITS: ServerLimits = {
   requestBytesMax: 4 * 1024 * 1024,
   mutationFrameBytesMax: 1024 * 1024,

@@ -14,6 +14,7 @@ import type { Method, RequestOf, ResponseOf } from '../rpc/methods.js';
 import { multiplexCallsDefinition } from '../rpc/multiplexed-calls.js';
 import { clusterServiceDefinition, ingestServiceDefinition, storageServiceDefinition } from '../rpc/proto.js';
 import { streamMethods } from '../rpc/stream-responses.js';
+import type { Lane } from './admission/call-admission.js';
 import {
   includesKeys,
   requirePrefix,
@@ -40,6 +41,8 @@ export interface MethodRow<Request = unknown, Response = unknown> {
    * than a call above the limit.
    */
   readonly carriesCalls?: true;
+  /** Where the call waits under load. Default: `ordinary`. The calls that a stream carries wait in the lanes of their own methods. */
+  readonly lane?: Lane;
   /** The limit of one encoded request. Default: `requestBytesMax`. */
   readonly bytesMax?: keyof ServerLimits;
 }
@@ -47,38 +50,44 @@ export interface MethodRow<Request = unknown, Response = unknown> {
 const METHODS = {
   CreateStream: { permission: 'create', limits: requirePrefix },
   GetStream: { permission: 'read', limits: requireStream },
-  ListStreams: { permission: 'read', limits: requireListedTenant },
-  WatchStreams: { permission: 'read', limits: requireListedTenant },
+  ListStreams: { permission: 'read', limits: requireListedTenant, lane: 'list' },
+  WatchStreams: { permission: 'read', limits: requireListedTenant, lane: 'control' },
   DeleteStream: { permission: 'delete', limits: requireStream },
-  UndeleteStream: { permission: 'delete', limits: requireStream },
+  UndeleteStream: { permission: 'delete', limits: requireStream, lane: 'control' },
   // Each mutation and each call in these two is also authorised like a single call.
-  MutateStreams: { permission: 'create', limits: inHandler, bytesMax: 'mutationFrameBytesMax' },
+  MutateStreams: {
+    permission: 'create',
+    limits: inHandler,
+    bytesMax: 'mutationFrameBytesMax',
+    lane: 'control',
+  },
   MultiplexCalls: {
     permission: 'read',
     limits: inHandler,
     bytesMax: 'multiplexedBytesMax',
     carriesCalls: true,
+    lane: 'control',
   },
 
   OpenSession: { permission: 'upload', limits: inHandler, needsLeader: true },
   // Its handler forwards the whole call to the leader.
-  KeepAlive: { permission: 'upload', limits: inHandler },
-  CloseSession: { permission: 'upload', limits: inHandler, needsLeader: true },
-  ListSessions: { permission: 'read', limits: inHandler, needsLeader: true },
+  KeepAlive: { permission: 'upload', limits: inHandler, lane: 'lease' },
+  CloseSession: { permission: 'upload', limits: inHandler, needsLeader: true, lane: 'control' },
+  ListSessions: { permission: 'read', limits: inHandler, needsLeader: true, lane: 'list' },
 
-  HoldStream: { permission: 'operate', limits: requireStream },
+  HoldStream: { permission: 'operate', limits: requireStream, lane: 'control' },
   ReleaseHold: { permission: 'administer', limits: requireStream },
   ApprovePurge: { permission: 'administer', limits: requireStream },
   EndGracePeriod: { permission: 'administer', limits: requireStream },
   // The policy applies to everybody, and its answer names no stream.
   GetPolicy: { permission: 'read', limits: inHandler },
   SetPolicy: { permission: 'administer', limits: wholeCluster('set the policy') },
-  ListReceipts: { permission: 'read', limits: requireListedTenant },
+  ListReceipts: { permission: 'read', limits: requireListedTenant, lane: 'list' },
   AmendReceipt: { permission: 'operate', limits: requireStream },
 
-  ListPurges: { permission: 'read', limits: requireListedTenant, needsLeader: true },
+  ListPurges: { permission: 'read', limits: requireListedTenant, needsLeader: true, lane: 'list' },
   RetryPurge: { permission: 'operate', limits: requireStream },
-  PausePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true },
+  PausePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true, lane: 'control' },
   ResumePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true },
   FinishRecovery: { permission: 'administer', limits: wholeCluster('finish a recovery') },
 
@@ -87,19 +96,47 @@ const METHODS = {
   CheckStreams: { permission: 'operate', limits: requireCheckedStreams },
   RepairStream: { permission: 'operate', limits: requireStream },
   AcknowledgeDamage: { permission: 'operate', limits: requireStream },
-  ListUsage: { permission: 'read', limits: requireListedTenant, needsLeader: true },
+  ListUsage: { permission: 'read', limits: requireListedTenant, needsLeader: true, lane: 'list' },
   StartScan: { permission: 'operate', limits: wholeCluster('scan the whole bucket'), needsLeader: true },
 
-  GetLeaderStatus: { permission: 'read', limits: inHandler, needsLeader: true, visible: visibleLeaderStatus },
-  GetNodeStatus: { permission: 'read', limits: inHandler, visible: withVisibleAlarms, ofAnyCluster: true },
+  GetLeaderStatus: {
+    permission: 'read',
+    limits: inHandler,
+    needsLeader: true,
+    visible: visibleLeaderStatus,
+    lane: 'control',
+  },
+  GetNodeStatus: {
+    permission: 'read',
+    limits: inHandler,
+    visible: withVisibleAlarms,
+    ofAnyCluster: true,
+    lane: 'control',
+  },
   TransferLeadership: {
     permission: 'operate',
     limits: wholeCluster('transfer leadership'),
     needsLeader: true,
+    lane: 'control',
   },
-  AddMember: { permission: 'administer', limits: wholeCluster('add members'), needsLeader: true },
-  PromoteMember: { permission: 'administer', limits: wholeCluster('promote members'), needsLeader: true },
-  RemoveMember: { permission: 'administer', limits: wholeCluster('remove members'), needsLeader: true },
+  AddMember: {
+    permission: 'administer',
+    limits: wholeCluster('add members'),
+    needsLeader: true,
+    lane: 'control',
+  },
+  PromoteMember: {
+    permission: 'administer',
+    limits: wholeCluster('promote members'),
+    needsLeader: true,
+    lane: 'control',
+  },
+  RemoveMember: {
+    permission: 'administer',
+    limits: wholeCluster('remove members'),
+    needsLeader: true,
+    lane: 'control',
+  },
   Backup: { permission: 'administer', limits: wholeCluster('make a backup, which contains all streams') },
 } as const satisfies { readonly [Name in Method]: MethodRow<RequestOf<Name>, ResponseOf<Name>> };
 
@@ -119,13 +156,19 @@ export const SERVICES: readonly ServiceDefinition[] = [
 export interface ServedMethod extends MethodRow {
   /** `Service/Method`, as in messages, logs and metrics. */
   readonly name: string;
+  readonly lane: Lane;
   readonly definition: MethodDefinition<unknown, unknown>;
 }
 
 export const SERVED_METHODS = Object.fromEntries(
   SERVICES.flatMap((service) => Object.entries(service)).map(([method, definition]) => [
     method,
-    { ...METHODS[method as Method], name: definition.path.replace('/sexton.v1.', ''), definition },
+    {
+      lane: 'ordinary',
+      ...METHODS[method as Method],
+      name: definition.path.replace('/sexton.v1.', ''),
+      definition,
+    },
   ]),
 ) as Readonly<Record<Method, ServedMethod>>;
 

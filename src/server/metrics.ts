@@ -12,6 +12,7 @@ import type { PurgeMetrics } from '../purge/metrics.js';
 import type { ScanMetrics } from '../scan/options.js';
 import type { Scanner } from '../scan/scanner.js';
 import type { MemberId } from '../shared/ids.js';
+import { type Lane, LANE_NAMES } from './admission/call-admission.js';
 import type { CertificateExpiries } from './admission/certificate-alarms.js';
 import { auditCounters } from './audit/metrics.js';
 import {
@@ -36,6 +37,7 @@ export interface Metrics {
   readonly backups: BackupMetrics;
   readonly scans: ScanMetrics;
   readonly requests: RequestMetrics;
+  readonly callRefused: (lane: Lane) => void;
   /** From now on scrapes read these sources. Before that, only counted metrics are shown. */
   bind(sources: ScrapeSources): void;
   /** All metrics in Prometheus's text format. */
@@ -98,6 +100,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
     backups: backupCounters(metrics),
     scans: scanMetrics(metrics, () => options.scanner?.()),
     requests: requestCounters(metrics),
+    callRefused: refusalCounter(metrics),
     bind: (bound) => {
       sources = bound;
     },
@@ -134,6 +137,16 @@ function processMetrics(metrics: MetricSet, options: MetricsOptions): void {
     'kind',
     (endsMs) => CERTIFICATE_KINDS.map((kind) => [kind, (endsMs[kind] ?? NaN) / 1000]),
   );
+}
+
+function refusalCounter(metrics: MetricSet): Metrics['callRefused'] {
+  const refused = metrics.counter(
+    'sexton_calls_refused_total',
+    'Calls that were refused before they began, because this member could not have answered them in time, by lane. They are not among the gRPC requests.',
+    ['lane'],
+  );
+  for (const lane of LANE_NAMES) refused.inc({ lane }, 0);
+  return (lane) => refused.inc({ lane });
 }
 
 function requestCounters(metrics: MetricSet): RequestMetrics {

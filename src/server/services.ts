@@ -17,11 +17,12 @@ import { SERVED_METHODS, type ServedMethod } from './methods.js';
 import { purgeHandlers } from './purges/handlers.js';
 import { recoveryHandlers } from './recovery/finish.js';
 import { withRulesForWriters, type WriterDeps } from './recovery/writers.js';
-import { sessionHandlers } from './sessions/handlers.js';
+import { sessionHandlers, type SessionHandlersDeps } from './sessions/handlers.js';
 import { streamHandlers, type StreamHandlersDeps } from './streams/handlers.js';
 import { type CurrentScans, usageHandlers } from './usage/handlers.js';
 
-export interface ServicesDeps extends StreamHandlersDeps, WriterDeps, Pick<NodeApi, 'purges'> {
+export interface ServicesDeps
+  extends StreamHandlersDeps, WriterDeps, Pick<SessionHandlersDeps, 'admission'>, Pick<NodeApi, 'purges'> {
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;

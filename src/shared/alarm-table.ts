@@ -152,6 +152,14 @@ export const ALARMS = {
     next: MEMBERS,
     mayNameStreams: false,
   },
+  CALLS_REFUSED: {
+    severity: 'warning',
+    title: 'A member is overloaded, and refuses calls.',
+    advice: (member) =>
+      `slow down the clients that call most, or give ${member} more CPU time; refused calls changed nothing and can be repeated`,
+    next: 'sexton status',
+    mayNameStreams: false,
+  },
   DISK_SLOW: {
     severity: 'warning',
     title: "A member's disk is slow.",

@@ -40,8 +40,6 @@ export interface NodeOptions {
   readonly maxUncommittedBytes: number;
   /** Limit of the entries in one message to a member. A single entry always fits. At most 64 MiB, default 1 MiB. */
   readonly maxMessageBytes: number;
-  /** Limit of waiting linearizable reads. Further reads get TOO_MANY_REQUESTS. Default 50,000. */
-  readonly maxPendingReads: number;
   /** Limit of open watches on this node. A backstop behind the quotas of the server. Default 40,000. */
   readonly maxWatches: number;
   /** Limit of one encoded command. Default 1 MiB. */
@@ -73,7 +71,6 @@ export const NODE_DEFAULTS = {
   maxPendingProposals: 10_000,
   maxUncommittedBytes: 64 * 1024 * 1024,
   maxMessageBytes: 1024 * 1024,
-  maxPendingReads: 50_000,
   maxWatches: 40_000,
   maxCommandBytes: 1024 * 1024,
   clockOffsetAlarmMs: 500,

@@ -10,7 +10,6 @@ import { noLeader } from './refusals.js';
 
 export interface ReadsDeps {
   readonly clock: Clock;
-  readonly maxPending: number;
   /** How long a round waits for its answer before it is repeated. */
   readonly roundTimeoutMs: number;
   readonly appliedIndex: () => LogIndex;
@@ -51,13 +50,6 @@ export class Reads {
   /** Resolves with the read index once this node has applied it. */
   read(timeoutMs: number): Promise<LogIndex> {
     if (!this.#deps.hasLeader()) return Promise.reject(noLeader(this.#deps.whyNoLeader?.()));
-    if (this.#pending >= this.#deps.maxPending) {
-      return Promise.reject(
-        new SextonError('TOO_MANY_REQUESTS', `${this.#pending} reads are waiting on this node`, {
-          retryAfterMs: 100,
-        }),
-      );
-    }
     return new Promise<LogIndex>((resolve, reject) => {
       this.#pending++;
       this.#gathering.push({

@@ -1,68 +1,88 @@
 /**
- * Limits how many calls of clients begin in one turn of the event loop.
- *
- * Node reads up to 2 MiB from each socket in a turn, which can be tens of thousands of calls. gRPC sets up each of them before its
- * credentials are checked. An unauthenticated client could thereby stall a leader for longer than an election timeout.
- *
- * Calls beyond the limit wait, and their connections take turns. Node cannot stop reading from an HTTP/2 connection, so a connection
- * that adds much to a full backlog is closed.
+ * Gives every call of a client to the lane of its method (`server/methods.ts`), and reports refusals. Each lane applies the rule of
+ * `call-lane.ts` by itself, so a flood in one lane costs the others only its share of each turn. Raft passes through no lane.
  */
+import type { ProcessAlarm } from '../../node/api/alarm.js';
+import type { Clock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+import { CallLane, type LaneDeps, type LaneLimits } from './call-lane.js';
 
-export interface AdmissionLimits {
-  readonly callsPerTurn: number;
-  /** Calls of all connections. */
-  readonly backlogMax: number;
-  /** This many calls of a connection may wait even if the backlog is full, so that a flood does not lock others out. */
-  readonly fairShare: number;
+const LANES = {
+  /** Keep-alives. Even with slow turns and slow answers, these limits renew all possible leases in time. */
+  lease: { callsPerTurn: 128, inProgressMin: 512, inProgressMax: 4_096 },
+  /** What follows the catalog, shows the state of the cluster, or saves data. */
+  control: { callsPerTurn: 32, inProgressMin: 256, inProgressMax: 2_048 },
+  /** Reads and changes of one stream. */
+  ordinary: { callsPerTurn: 128, inProgressMin: 64, inProgressMax: 4_096 },
+  /** Each of these can cost as much as a hundred others. */
+  list: { callsPerTurn: 4, inProgressMin: 4, inProgressMax: 32 },
+} as const satisfies Readonly<Record<string, LaneLimits>>;
+
+export type Lane = keyof typeof LANES;
+
+export const LANE_NAMES = Object.keys(LANES) as readonly Lane[];
+
+/** Clients add jitter. */
+const RETRY_AFTER_MS = 500;
+
+/** The same for all calls, so that it is encoded only once. */
+export const OVERLOAD_REFUSAL = new SextonError(
+  'TOO_MANY_REQUESTS',
+  'this member is overloaded, and did not begin the call',
+  { retryAfterMs: RETRY_AFTER_MS },
+);
+
+/** The alarm ends this long after the last refusal. */
+const ALARM_MS = 30_000;
+
+export interface AdmissionDeps extends Omit<LaneDeps, 'onRefused'> {
+  readonly onRefused: (lane: Lane) => void;
 }
 
-export class CallAdmission<Connection> {
-  readonly #limits: AdmissionLimits;
-  readonly #close: (connection: Connection) => void;
-  /** The connection whose turn is next comes first. No list is empty. */
-  readonly #waiting = new Map<Connection, (() => void)[]>();
-  /** Shrinks only with the turns. If closing made room, each of many connections could fill it again within one turn. */
-  #backlog = 0;
+/** The admission of a node that runs on this process's event loop. */
+export function processAdmission(clock: Clock, onRefused: AdmissionDeps['onRefused']): CallAdmission {
+  return new CallAdmission({
+    clock,
+    onRefused,
+    defer: (callback) => void setImmediate(callback),
+    idleMs: () => performance.eventLoopUtilization().idle,
+  });
+}
 
-  constructor(limits: AdmissionLimits, close: (connection: Connection) => void) {
-    this.#limits = limits;
-    this.#close = close;
+export class CallAdmission {
+  readonly lanes: Readonly<Record<Lane, CallLane>>;
+  readonly #deps: AdmissionDeps;
+  #refusedMs = -Infinity;
+
+  constructor(deps: AdmissionDeps) {
+    this.#deps = deps;
+    const lane = (name: Lane): CallLane =>
+      new CallLane({ ...deps, onRefused: () => this.#refused(name) }, LANES[name]);
+    this.lanes = {
+      lease: lane('lease'),
+      control: lane('control'),
+      ordinary: lane('ordinary'),
+      list: lane('list'),
+    };
   }
 
-  /** Calls `begin` now or in a later turn, in the order of the connection's calls. It never does once the connection is closed. */
-  admit(connection: Connection, begin: () => void): void {
-    const { callsPerTurn, backlogMax, fairShare } = this.#limits;
-    if (this.#backlog++ === 0) setImmediate(() => this.#turn());
-    if (this.#backlog <= callsPerTurn && this.#waiting.size === 0) {
-      begin();
-      return;
-    }
-    const calls = this.#waiting.get(connection) ?? [];
-    if (this.#backlog > backlogMax && calls.length >= fairShare) {
-      this.closed(connection);
-      this.#close(connection);
-      return;
-    }
-    calls.push(begin);
-    this.#waiting.set(connection, calls);
+  /** Throws TOO_MANY_REQUESTS. A session is a promise to answer its keep-alives, and those of the open sessions come first. */
+  admitSession(): void {
+    if (!this.lanes.lease.isBehind) return;
+    this.#refused('lease');
+    const text =
+      'the leader is behind with the keep-alives of the open sessions, and did not open another one';
+    throw new SextonError('TOO_MANY_REQUESTS', text, { retryAfterMs: RETRY_AFTER_MS });
   }
 
-  closed(connection: Connection): void {
-    this.#waiting.delete(connection);
+  alarms(): readonly ProcessAlarm[] {
+    if (this.#deps.clock.monotonicMs() - this.#refusedMs > ALARM_MS) return [];
+    const message = `more calls arrive than it can answer in time, and it has refused some in the last ${ALARM_MS / 1000} s`;
+    return [{ kind: 'CALLS_REFUSED', message }];
   }
 
-  #turn(): void {
-    let left = this.#limits.callsPerTurn;
-    // The backlog is never less than the calls that wait.
-    this.#backlog = Math.max(0, this.#backlog - left);
-    if (this.#backlog > 0) setImmediate(() => this.#turn());
-    // The loop meets a connection again after it was moved to the end.
-    for (const [connection, calls] of this.#waiting) {
-      if (left-- === 0) return;
-      const begin = calls.shift();
-      this.#waiting.delete(connection);
-      if (calls.length > 0) this.#waiting.set(connection, calls);
-      begin?.();
-    }
+  #refused(lane: Lane): void {
+    this.#refusedMs = this.#deps.clock.monotonicMs();
+    this.#deps.onRefused(lane);
   }
 }

@@ -59,6 +59,10 @@ export class ConnectionLimit<Connection> {
     return this.#open.size;
   }
 
+  callsOf(connection: Connection): number {
+    return this.#open.get(connection)?.calls ?? 0;
+  }
+
   opened(connection: Connection): void {
     const { clock } = this.#options;
     this.#open.set(connection, { calls: 0, memberCalls: 0, idleSinceMs: clock.monotonicMs() });

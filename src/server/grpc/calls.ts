@@ -25,6 +25,8 @@ import type { Logger } from '../../shared/logger.js';
 import type { Span, Tracer } from '../../shared/tracing.js';
 import { type AccessLog, accessSubject } from '../admission/access-log.js';
 import { type CallAccess, limitsText } from '../admission/call-access.js';
+import type { CallAdmission } from '../admission/call-admission.js';
+import type { CallLane } from '../admission/call-lane.js';
 import type { ServerLimits } from '../limits.js';
 import { authorize, SERVED_METHODS, type ServedMethod } from '../methods.js';
 import { CallScope, type SurfaceCall } from './call-scope.js';
@@ -39,6 +41,8 @@ export interface CallsDeps {
   readonly metrics: RequestMetrics;
   readonly cluster: ClusterBinding;
   readonly access: CallAccess;
+  /** Undefined: every call begins at once. */
+  readonly admission?: CallAdmission | undefined;
   readonly accessLog?: AccessLog | undefined;
   /** Undefined: tracing is off. */
   readonly tracer?: Tracer | undefined;
@@ -47,6 +51,14 @@ export interface CallsDeps {
   /** Connects the answer to an unexpected error with its log line. Default: a random UUID. */
   readonly newErrorId?: () => string;
 }
+
+type Entrance = Pick<CallLane, 'refuses' | 'admit' | 'enter'>;
+
+const OPEN_ENTRANCE: Entrance = {
+  refuses: () => false,
+  admit: (_caller, call) => call.begin(0),
+  enter: () => () => undefined,
+};
 
 export interface StreamScope<Response> {
   readonly call: CallScope;
@@ -62,6 +74,8 @@ export interface StreamScope<Response> {
     request: object,
     handle: () => Promise<Result>,
   ) => Promise<Result>;
+  /** Where one call of many in this call waits, as a call of `method` would. */
+  readonly laneOf: (method: Method) => Entrance;
 }
 
 interface OpenStream {
@@ -109,9 +123,9 @@ export class Calls {
     handle: (request: unknown, call: CallScope) => Promise<unknown>,
   ): handleUnaryCall<Decoded<unknown>, unknown> {
     return (call, callback) => {
-      const done = this.#observe(method);
       const scope = new CallScope(call);
-      const { cluster, access, tracer } = this.#deps;
+      const { cluster, access, admission, tracer } = this.#deps;
+      const done = this.#observe(method, admission?.lanes[method.lane].enter(scope.deadlineMs));
       if (tracer !== undefined) scope.span = startSpan(tracer, method, call);
       const answer = async (): Promise<unknown> => {
         const principal = access.admit(method, call);
@@ -191,7 +205,7 @@ export class Calls {
     const writer = new ResponseWriter<Response>(call, { clock, stalledReceiverMs, signal: scope.signal });
     const answer = async (): Promise<void> => {
       try {
-        const { cluster, access } = this.#deps;
+        const { cluster, access, admission } = this.#deps;
         const principal = access.admit(method, call);
         scope.principal = principal instanceof Promise ? await principal : principal;
         open.isAdmitted = true;
@@ -203,6 +217,7 @@ export class Calls {
           signal,
           writer,
           change: (alone, request, handle) => this.#change(SERVED_METHODS[alone], scope, request, handle),
+          laneOf: (alone) => admission?.lanes[SERVED_METHODS[alone].lane] ?? OPEN_ENTRANCE,
         });
       } finally {
         this.#streams.delete(ending);
@@ -235,6 +250,7 @@ export class Calls {
     request: object,
     handle: () => Promise<Result>,
   ): Promise<Result> {
+    const leave = this.#deps.admission?.lanes[method.lane].enter(Infinity);
     try {
       this.#deps.access.count(scope.principal);
       authorize(scope.principal, method, request);
@@ -244,6 +260,8 @@ export class Calls {
     } catch (error) {
       this.#record(method, scope, request, undefined, error);
       throw error;
+    } finally {
+      leave?.();
     }
   }
 
@@ -264,10 +282,11 @@ export class Calls {
     );
   }
 
-  #observe(method: ServedMethod): (code: status) => void {
+  #observe(method: ServedMethod, ended?: () => void): (code: status) => void {
     const { clock, metrics } = this.#deps;
     const startedMs = clock.monotonicMs();
     return (code) => {
+      ended?.();
       metrics.requestFinished(method.name, status[code] ?? String(code), clock.monotonicMs() - startedMs);
     };
   }

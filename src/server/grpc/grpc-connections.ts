@@ -1,8 +1,8 @@
 /**
  * The connections of the gRPC listener. Calls show which ones belong to members; those are never closed to
- * make room.
+ * make room. Every call except Raft's waits here for its turn, before gRPC sees it.
  */
-import { type Server, type ServerInterceptor, status } from '@grpc/grpc-js';
+import type { Server, ServerInterceptor } from '@grpc/grpc-js';
 import {
   constants,
   type Http2Server,
@@ -20,13 +20,23 @@ import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { FORWARDED_KEY } from '../admission/call-access.js';
-import { CallAdmission } from '../admission/call-admission.js';
+import type { CallAdmission } from '../admission/call-admission.js';
 import { CallMemory } from '../admission/call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
-import { ENCODINGS, Inflater } from '../admission/inflater.js';
+import { FloodControl } from '../admission/flood-control.js';
+import { Inflater } from '../admission/inflater.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
 import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
+import {
+  beginCall,
+  type CallHandler,
+  isClosed,
+  laneOf,
+  refuseOverload,
+  shortenTimeout,
+  timeoutMsOf,
+} from './unbegun-calls.js';
 
 /** What a call counts at least, for the objects that represent it. */
 const CALL_BYTES_MIN = 2_048;
@@ -43,14 +53,8 @@ const COMPRESSED_WEIGHT = 8;
 const WARN_EVERY_MS = 300_000;
 /** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
 const COLLECT_EVERY_MS = 1_000;
-/** HTTP/2 announces it, and clients hold further calls back. A connection's calls all end in one turn when it breaks. */
-export const OPEN_CALLS_PER_CONNECTION_MAX = 4_096;
 /** A member forwards the calls of all its clients over one connection. */
 const MEMBER_SETTINGS = { maxConcurrentStreams: 2 ** 31 - 1 };
-/** One client that respects its limit cannot fill the backlog. */
-const ADMISSION = { callsPerTurn: 128, backlogMax: OPEN_CALLS_PER_CONNECTION_MAX + 512, fairShare: 64 };
-
-type CallHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
 /** These calls carry any number of messages. Their handlers check the caller before they read one, and have limits of their own. */
 const PIPELINES: ReadonlySet<unknown> = new Set(
@@ -67,7 +71,10 @@ export class GrpcConnections {
   readonly #limit: ConnectionLimit<ServerHttp2Session | Socket>;
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
-  readonly #admission: CallAdmission<ServerHttp2Session>;
+  readonly #admission: CallAdmission;
+  readonly #flood: FloodControl<ServerHttp2Session>;
+  /** The calls of this turn that are refused, and not answered yet. */
+  readonly #refused: ServerHttp2Stream[] = [];
   readonly #expelled = new WeakSet<ServerHttp2Session>();
   readonly #memberAuthenticator: MemberAuthenticator;
   readonly #clock: Clock;
@@ -79,7 +86,9 @@ export class GrpcConnections {
     connectionsMax: number,
     memberAuthenticator: MemberAuthenticator,
     { openCallBytesMax, requestBytesMax }: ServerLimits,
+    admission: CallAdmission,
   ) {
+    this.#admission = admission;
     this.#inflater = new Inflater(clock, requestBytesMax);
     this.interceptor = decompression(this.#expanders, requestBytesMax);
     this.#memberAuthenticator = memberAuthenticator;
@@ -109,7 +118,13 @@ export class GrpcConnections {
       );
     };
     this.#memory = new CallMemory(openCallBytesMax, shed);
-    this.#admission = new CallAdmission(ADMISSION, shed);
+    this.#flood = new FloodControl({
+      clock,
+      defer: (callback) => void setImmediate(callback),
+      openCalls: (session) => this.#limit.callsOf(session),
+      limit: announceLimit,
+      close: shed,
+    });
   }
 
   /** Call this after `server` has started to listen. */
@@ -141,7 +156,7 @@ export class GrpcConnections {
     session.once('close', () => {
       this.#limit.closed(session);
       this.#memory.closed(session);
-      this.#admission.closed(session);
+      this.#flood.closed(session);
       this.#inflater.closed(session);
       this.#memberAuthenticator.connectionClosed(caller.getPeer());
     });
@@ -156,30 +171,60 @@ export class GrpcConnections {
         stream.on('error', ignoreReset);
         if (session.destroyed || this.#expelled.has(session)) return;
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
-        this.#limit.callBegan(session, isMembers);
-        stream.on('close', () => {
-          this.#limit.callEnded(session, isMembers);
-          releaseCall(stream);
-        });
-        if (isMembers) {
-          if (!hasMemberSettings) session.settings(MEMBER_SETTINGS);
-          hasMemberSettings = true;
+        if (isMembers && !hasMemberSettings) session.settings(MEMBER_SETTINGS);
+        hasMemberSettings ||= isMembers;
+        if (isRaft(headers) && isMembers) {
+          this.#countCall(session, stream, isMembers);
           beginCall(stream, headers, handle);
           return;
         }
-        this.#countMemory(session, stream, headers, rawHeaders);
-        if (isKnownEncoding(headers['grpc-encoding'])) this.#expectCompressed(session, stream, headers);
-        if (!this.#expelled.has(session))
-          this.#admission.admit(session, () => beginCall(stream, headers, handle));
+        // The settings of a member's connection must stay, because it carries the calls of many clients.
+        if (!hasMemberSettings) this.#flood.arrived(session);
+        const lane = this.#admission.lanes[laneOf(headers)];
+        const timeoutMs = timeoutMsOf(headers);
+        if (lane.refuses(caller.getPeer(), timeoutMs)) {
+          this.#refuseSoon(stream);
+          return;
+        }
+        this.#countCall(session, stream, isMembers);
+        if (!isMembers) {
+          this.#countMemory(session, stream, headers, rawHeaders);
+          if (isKnownEncoding(headers['grpc-encoding'])) this.#expectCompressed(session, stream, headers);
+        }
+        if (this.#expelled.has(session)) return;
+        lane.admit(caller.getPeer(), {
+          timeoutMs,
+          isGone: () => isClosed(stream),
+          begin: (waitedMs) => {
+            if (waitedMs > 0) shortenTimeout(headers, timeoutMs - waitedMs);
+            beginCall(stream, headers, handle);
+          },
+          refuse: () => refuseOverload(stream),
+        });
       },
     );
+  }
+
+  #countCall(session: ServerHttp2Session, stream: ServerHttp2Stream, isMembers: boolean): void {
+    this.#limit.callBegan(session, isMembers);
+    stream.on('close', () => {
+      this.#limit.callEnded(session, isMembers);
+      releaseCall(stream);
+    });
+  }
+
+  /** Refusals cost less together. A lower limit of open calls also reaches the client before they make room for more calls. */
+  #refuseSoon(stream: ServerHttp2Stream): void {
+    if (this.#refused.push(stream) > 1) return;
+    setImmediate(() => {
+      for (const refused of this.#refused.splice(0)) refuseOverload(refused);
+    });
   }
 
   /** The connection lasts until the end of this turn. GOAWAY makes HTTP/2 ignore the calls of further reads. */
   #expel(session: ServerHttp2Session): void {
     if (session.destroyed || this.#expelled.has(session)) return;
     this.#expelled.add(session);
-    this.#admission.closed(session);
     this.#inflater.closed(session);
     session.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM);
     session.destroy();
@@ -254,6 +299,13 @@ function deferDestruction(session: ServerHttp2Session): void {
   };
 }
 
+/** Node closes a connection with several unacknowledged settings. False: the client has not acknowledged the previous ones. */
+function announceLimit(session: ServerHttp2Session, maxConcurrentStreams: number): boolean {
+  if (session.destroyed || session.pendingSettingsAck) return false;
+  session.settings({ maxConcurrentStreams });
+  return true;
+}
+
 /** A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows. */
 function ignoreReset(): undefined {
   return undefined;
@@ -264,26 +316,8 @@ function ignoreReset(): undefined {
  * whole call alive, and the collector would copy it twice. The other listeners of the current event still run.
  */
 function releaseCall(stream: ServerHttp2Stream): void {
-  stream.removeAllListeners().on('error', ignoreReset);
-}
-
-/** Refuses an unknown compression, and says which ones this node accepts. */
-function beginCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, handle: CallHandler): void {
-  if (stream.destroyed || stream.closed) return;
-  const encoding = headers['grpc-encoding'] ?? 'identity';
-  if (encoding === 'identity' || isKnownEncoding(encoding)) {
-    handle(stream, headers);
-    return;
-  }
-  const accepted = ['identity', ...Object.keys(ENCODINGS)].join(',');
-  const refusal = {
-    'content-type': 'application/grpc',
-    'grpc-accept-encoding': accepted,
-    'grpc-status': status.UNIMPLEMENTED,
-    'grpc-message': `grpc-encoding must be one of ${accepted}`,
-  };
-  stream.respond(refusal, { endStream: true });
-  stream.resume();
+  // Node listens for removed listeners, which would make it remove them one by one.
+  stream.removeAllListeners('removeListener').removeAllListeners().on('error', ignoreReset);
 }
 
 /** Removes gRPC's handler from the listener, so that a call reaches it only when it is admitted. */
@@ -312,10 +346,11 @@ function callerOf({ socket }: ServerHttp2Session): ConnectedCall {
 
 /** A call between members, or a client's call that another member forwards. Anybody can send these headers. */
 function claimsMembership(headers: IncomingHttpHeaders): boolean {
-  const path = headers[':path'];
-  return (
-    (typeof path === 'string' && path.startsWith(`/${RAFT_SERVICE}/`)) || headers[FORWARDED_KEY] !== undefined
-  );
+  return isRaft(headers) || headers[FORWARDED_KEY] !== undefined;
+}
+
+function isRaft({ ':path': path }: IncomingHttpHeaders): boolean {
+  return typeof path === 'string' && path.startsWith(`/${RAFT_SERVICE}/`);
 }
 
 /**

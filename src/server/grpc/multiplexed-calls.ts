@@ -33,6 +33,7 @@ import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { DeadlineTimer } from '../../shared/time-limit.js';
 import type { AccessedCall } from '../admission/call-access.js';
+import { OVERLOAD_REFUSAL } from '../admission/call-admission.js';
 import type { ServerLimits } from '../limits.js';
 import { SERVED_METHODS } from '../methods.js';
 import type { SurfaceCall } from './call-scope.js';
@@ -47,13 +48,17 @@ export interface MultiplexedCallsDeps {
 
 type Incoming = ServerDuplexStream<Decoded<readonly CallItem[]>, readonly AnswerItem[]>;
 
+const OVERLOADED = encodeCallStatus(toCallStatus(OVERLOAD_REFUSAL));
+
 export class MultiplexedCalls {
   readonly #deps: MultiplexedCallsDeps;
   readonly #stream: Incoming;
   readonly #scope: StreamScope<readonly AnswerItem[]>;
+  /** All calls of a connection take turns with those of other connections, whether they are multiplexed or not. */
+  readonly #peer: string;
   readonly #finished: Deferred<void> = deferred();
   readonly #deadlines: DeadlineTimer;
-  /** The calls whose handlers run, by id. */
+  /** The calls that wait for their turn or for their handler, by id. */
   readonly #running = new Map<number, MultiplexedCall>();
   /** Calls that were read and whose answer was not passed to gRPC yet, and the size of their requests. */
   #inFlight = 0;
@@ -70,6 +75,7 @@ export class MultiplexedCalls {
     this.#deps = deps;
     this.#stream = stream;
     this.#scope = scope;
+    this.#peer = stream.getPeer();
     this.#deadlines = new DeadlineTimer(deps.clock, (nowMs) => this.#expire(nowMs));
   }
 
@@ -133,7 +139,7 @@ export class MultiplexedCalls {
   }
 
   #start(item: CallItem): void {
-    const { id, action, timeoutMs, request, traceparent } = item;
+    const { id, action, request, traceparent } = item;
     if (action === 'cancel') {
       this.#running.get(id)?.cancel();
       return;
@@ -146,14 +152,26 @@ export class MultiplexedCalls {
       this.#answer({ id, result: 'error', bytes: encodeCallStatus(toCallStatus(error)) }, request.length);
       return;
     }
+    const timeoutMs = item.timeoutMs === 0 ? Infinity : item.timeoutMs;
+    const lane = this.#scope.laneOf(action);
+    if (lane.refuses(this.#peer, timeoutMs)) {
+      this.#answer({ id, result: 'error', bytes: OVERLOADED }, request.length);
+      return;
+    }
     const { clock, handlers } = this.#deps;
-    const deadlineMs = timeoutMs === 0 ? Infinity : clock.monotonicMs() + timeoutMs;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
     const call = new MultiplexedCall(this.#stream, clock, deadlineMs, traceparent);
     this.#running.set(id, call);
     this.#deadlines.cover(deadlineMs);
-    handlers[action](call, request, (result, bytes) => {
+    const answer: Answer = (result, bytes) => {
       this.#running.delete(id);
       this.#answer({ id, result, bytes }, request.length);
+    };
+    lane.admit(this.#peer, {
+      timeoutMs,
+      isGone: () => call.cancelled,
+      begin: () => handlers[action](call, request, answer),
+      refuse: () => answer('error', OVERLOADED),
     });
   }
 

@@ -10,6 +10,7 @@ import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { asRevision } from '../../shared/ids.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
+import type { CallAdmission } from '../admission/call-admission.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
 import { toWrite, type WriteRequest } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
@@ -29,6 +30,8 @@ import {
 export interface SessionHandlersDeps extends WriterDeps {
   readonly cluster: ClusterApi;
   readonly leader: LeaderRouter;
+  /** Undefined: sessions are not refused for load. */
+  readonly admission?: Pick<CallAdmission, 'admitSession'> | undefined;
 }
 
 export function sessionHandlers(
@@ -51,6 +54,7 @@ async function openSession(
   const { sessions, cluster } = deps;
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
+  deps.admission?.admitSession();
   // A session that covers earlier drains stands for a program that writes anyway. The first purges after a restore must wait for it.
   if (!open.command.coversEarlier) await admitWriter(deps, context);
   const scope = sessionScopeOf(context.principal);

@@ -51,15 +51,16 @@ export class KeepAliveCall {
   async run(): Promise<void> {
     const call = this.#call;
     const { signal } = this.#scope;
+    const lane = this.#scope.laneOf('KeepAlive');
     const forget = onAbort(signal, () => this.#ended.reject(signal.reason));
     call.on('data', (frame: Decoded<RequestOf<'KeepAlive'>>) => {
       call.pause();
-      this.#answer(frame).then(
-        () => call.resume(),
-        (error: unknown) => {
-          this.#ended.reject(error);
-        },
-      );
+      // Thousands of sessions report at the same moment when a purge starts.
+      lane.admit(this, {
+        timeoutMs: Infinity,
+        isGone: () => signal.aborted,
+        begin: () => this.#begin(frame),
+      });
     });
     call.on('end', () => {
       this.#ended.resolve();
@@ -75,7 +76,21 @@ export class KeepAliveCall {
     }
   }
 
+  #begin(frame: Decoded<RequestOf<'KeepAlive'>>): void {
+    this.#answer(frame).then(
+      () => this.#call.resume(),
+      (error: unknown) => {
+        this.#ended.reject(error);
+      },
+    );
+  }
+
   async #answer(decoded: Decoded<RequestOf<'KeepAlive'>>): Promise<void> {
+    const leave = this.#scope.laneOf('KeepAlive').enter(Infinity);
+    await this.#scope.writer.write(await this.#responseTo(decoded).finally(leave));
+  }
+
+  async #responseTo(decoded: Decoded<RequestOf<'KeepAlive'>>): Promise<ResponseOf<'KeepAlive'>> {
     if (!decoded.ok) throw decoded.error;
     // The first released API had only this meaning of a drained revision, and its programs cannot know the header.
     const { isForwarded, namesCluster } = this.#scope.call;
@@ -90,10 +105,7 @@ export class KeepAliveCall {
     if (sessionId === undefined) throw neverExisted(frame.sessionId);
 
     const sessions = this.#deps.sessions.asLeader();
-    if (sessions === undefined) {
-      await this.#scope.writer.write(await this.#forward(frame));
-      return;
-    }
+    if (sessions === undefined) return this.#forward(frame);
     const { principal } = this.#scope.call;
     const lease = await sessions.keepAlive({
       sessionId,
@@ -102,7 +114,7 @@ export class KeepAliveCall {
       scope: sessionScopeOf(principal),
     });
     const inheritedRevision = Math.min(this.#deps.sessions.recovery()?.inheritedUpTo ?? 0, lease.revision);
-    await this.#scope.writer.write(toKeepAliveResponse(frame.sequence, lease, inheritedRevision));
+    return toKeepAliveResponse(frame.sequence, lease, inheritedRevision);
   }
 
   #forward(frame: RequestOf<'KeepAlive'>): Promise<ResponseOf<'KeepAlive'>> {

@@ -129,6 +129,16 @@ export class MutationPipeline {
 
   #start(mutation: StreamMutation__Output): void {
     this.#inFlight++;
+    const { call, laneOf } = this.#scope;
+    // Creates and deletes share a lane, and therefore keep their order. The pipeline is slowed down instead of refused.
+    laneOf('CreateStream').admit(this, {
+      timeoutMs: Infinity,
+      isGone: () => call.isCancelled,
+      begin: () => this.#begin(mutation),
+    });
+  }
+
+  #begin(mutation: StreamMutation__Output): void {
     const { sequence } = mutation;
     this.#execute(mutation).then(
       ({ stream, bytes }) => this.#answer(stream === null ? { sequence } : { sequence, stream }, bytes),

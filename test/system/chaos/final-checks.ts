@@ -19,8 +19,9 @@ export interface FinalState {
   readonly cluster: ChaosCluster;
   readonly history: History;
   readonly objects: Objects;
-  /** Incarnations whose creates were acknowledged in the pipeline. */
+  /** Incarnations whose creates were acknowledged outside the history. */
   readonly filled: readonly number[];
+  readonly refusedNames: ReadonlySet<string>;
   readonly say: (text: string) => void;
 }
 
@@ -34,6 +35,8 @@ export async function finalChecks(state: FinalState): Promise<string[]> {
     const wrong = await waitUntilPurged(client);
     const streams = await allStreams(client, 'linearizable');
     wrong.push(...acknowledgedCreates(state, streams));
+    for (const { name } of streams)
+      if (state.refusedNames.has(name)) wrong.push(`the create of ${name} was refused, and took effect`);
     wrong.push(...(await sameOnEveryMember(cluster)));
     wrong.push(...(await alarms(client)));
     wrong.push(...(await objects.check(streams)));

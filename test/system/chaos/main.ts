@@ -82,13 +82,13 @@ async function storm(
     const { counts } = await runNemeses(arena, nemeses, seconds);
     await workload.stop();
     say('the storm is over');
-    const { filled } = workload;
-    failures.push(...(await finalChecks({ cluster, history, objects, filled, say })));
+    const { filled, refusedNames } = workload;
+    failures.push(...(await finalChecks({ cluster, history, objects, filled, refusedNames, say })));
     const { answered, refused, unknown, notDone } = history.counts;
     say(`strikes: ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}`);
     say(
       `calls: ${answered} answered, ${refused} refused by the rules, ${unknown} unknown, ${notDone} not done; ` +
-        `${filled.length} pipelined creates`,
+        `${filled.length} further creates, and ${refusedNames.size} refused for overload`,
     );
     const silences = workload.silences
       .slice(0, 5)

@@ -34,8 +34,10 @@ export class Workload {
   #running: Promise<unknown> = Promise.resolve();
   #answeredAtMs = 0;
   readonly #silences: { readonly fromMs: number; readonly toMs: number }[] = [];
-  /** Incarnations of pipelined creates that were acknowledged. */
+  /** Incarnations of acknowledged creates that are not in the history. */
   readonly filled: number[] = [];
+  /** The names of such creates that were refused for overload. */
+  readonly refusedNames = new Set<string>();
 
   constructor(endpoints: readonly string[], prng: Prng, history: History, objects: Objects) {
     this.#endpoints = endpoints;

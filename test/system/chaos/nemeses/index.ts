@@ -4,6 +4,7 @@ import { DAMAGE_NEMESES } from './damage.js';
 import { diskFull } from './disk-full.js';
 import { LINK_NEMESES } from './links.js';
 import { members } from './members.js';
+import { overload } from './overload.js';
 import { PROCESS_NEMESES } from './processes.js';
 
 export const NEMESES: readonly Nemesis[] = [
@@ -12,4 +13,5 @@ export const NEMESES: readonly Nemesis[] = [
   ...DAMAGE_NEMESES,
   members,
   ...LINK_NEMESES,
+  overload,
 ];

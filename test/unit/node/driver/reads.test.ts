@@ -8,7 +8,6 @@ function setUp() {
   const node = { applied: 0, hasLeader: true, wakes: 0 };
   const reads = new Reads({
     clock,
-    maxPending: 100,
     roundTimeoutMs: 500,
     appliedIndex: () => node.applied,
     hasLeader: () => node.hasLeader,

@@ -2,11 +2,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { createConnection } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CallAdmission } from '../../../src/server/admission/call-admission.js';
-import { FakeNode } from '../../support/fake-node/node.js';
-import { startGrpc, unary } from '../../support/grpc-fixture.js';
+import { FakeNode } from '../../../support/fake-node/node.js';
+import { startGrpc, unary } from '../../../support/grpc-fixture.js';
 import {
   callHeaders,
   END_HEADERS,
@@ -14,44 +12,7 @@ import {
   frame,
   OPENING,
   TYPE,
-} from '../../system/hostile/http2-frames.js';
-
-function admission() {
-  const begun: string[] = [];
-  const closed: string[] = [];
-  const calls = new CallAdmission<string>({ callsPerTurn: 2, backlogMax: 6, fairShare: 2 }, (connection) =>
-    closed.push(connection),
-  );
-  const send = (connection: string, count: number): void => {
-    for (let nth = 1; nth <= count; nth++) calls.admit(connection, () => begun.push(`${connection}${nth}`));
-  };
-  return { begun, closed, send };
-}
-
-describe('CallAdmission', () => {
-  it('begins the first calls at once, and lets connections take turns with the others', async () => {
-    const { begun, closed, send } = admission();
-    send('a', 5);
-    send('b', 1);
-    expect(begun.splice(0)).toEqual(['a1', 'a2']);
-    await nextTurn();
-    expect(begun.splice(0)).toEqual(['a3', 'b1']);
-    await nextTurn();
-    expect(begun.splice(0)).toEqual(['a4', 'a5']);
-    await nextTurn();
-    send('c', 2);
-    expect({ begun, closed }).toEqual({ begun: ['c1', 'c2'], closed: [] });
-  });
-
-  it('closes connections that add more than their share to a full backlog, and serves the others', async () => {
-    const { begun, closed, send } = admission();
-    send('a', 7);
-    send('b', 3);
-    send('c', 2);
-    await nextTurn();
-    expect({ begun, closed }).toEqual({ begun: ['a1', 'a2', 'c1', 'c2'], closed: ['a', 'b'] });
-  });
-});
+} from '../../../system/hostile/http2-frames.js';
 
 describe('the gRPC port', () => {
   async function start() {

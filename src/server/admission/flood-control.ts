@@ -1,0 +1,87 @@
+/**
+ * Limits how many calls arrive in one turn of the event loop. Node reads up to 2 MiB from each socket in a turn, and cannot stop reading
+ * from an HTTP/2 connection. Even refusing so many calls would stall a leader for longer than an election timeout.
+ *
+ * - The connections that crowd two turns in a row get a lower limit of open calls: those that they have, and a share of some headroom.
+ *   Further calls wait in the client. The headroom grows again while no turn is crowded.
+ * - A client obeys a new limit only after a round trip, or never. A connection that adds much to an overfull turn is closed.
+ */
+import type { Clock, Timer } from '../../shared/clock.js';
+import { OPEN_CALLS_PER_CONNECTION_MAX } from '../limits.js';
+
+export interface FloodControlDeps<Connection> {
+  readonly clock: Clock;
+  /** Runs the callback when the sockets have been read. */
+  readonly defer: (callback: () => void) => void;
+  readonly openCalls: (connection: Connection) => number;
+  /** Announces the connection's limit of open calls. False: that is not possible at the moment. */
+  readonly limit: (connection: Connection, openCallsMax: number) => boolean;
+  readonly close: (connection: Connection) => void;
+}
+
+const CROWDED_TURN_CALLS = 512;
+/** So many calls of a connection do not crowd a turn, and it always has room for them. */
+const FEW_CALLS = 4;
+const REVIEW_EVERY_MS = 500;
+const HEADROOM_GROWTH = 1.5;
+/** One client that respects its limit cannot overfill a turn. */
+const OVERFULL_TURN_CALLS = OPEN_CALLS_PER_CONNECTION_MAX + CROWDED_TURN_CALLS;
+/** A connection may add this many calls even to an overfull turn, so that a flood does not lock others out. */
+const FAIR_SHARE = 64;
+
+export class FloodControl<Connection> {
+  readonly #deps: FloodControlDeps<Connection>;
+  /** The connections with a lower limit. */
+  readonly #headrooms = new Map<Connection, number>();
+  /** The calls of this turn. */
+  readonly #arrivals = new Map<Connection, number>();
+  #turnCalls = 0;
+  #wasCrowded = false;
+  #review: Timer | undefined;
+
+  constructor(deps: FloodControlDeps<Connection>) {
+    this.#deps = deps;
+  }
+
+  arrived(connection: Connection): void {
+    if (this.#turnCalls++ === 0) this.#deps.defer(() => this.#endTurn());
+    const calls = (this.#arrivals.get(connection) ?? 0) + 1;
+    this.#arrivals.set(connection, calls);
+    if (this.#turnCalls > OVERFULL_TURN_CALLS && calls > FAIR_SHARE) this.#deps.close(connection);
+  }
+
+  closed(connection: Connection): void {
+    this.#headrooms.delete(connection);
+    this.#arrivals.delete(connection);
+  }
+
+  #endTurn(): void {
+    const isCrowded = this.#turnCalls > CROWDED_TURN_CALLS;
+    // One crowded turn may only follow a pause, such as a garbage collection.
+    const crowding =
+      isCrowded && this.#wasCrowded ? [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS) : [];
+    const headroom = Math.max(FEW_CALLS, Math.floor(CROWDED_TURN_CALLS / crowding.length));
+    for (const [connection] of crowding) this.#limit(connection, headroom);
+    this.#wasCrowded = isCrowded;
+    this.#turnCalls = 0;
+    this.#arrivals.clear();
+  }
+
+  #limit(connection: Connection, headroom: number): void {
+    const { clock, openCalls, limit } = this.#deps;
+    // More headroom would not prevent a crowded turn.
+    const wanted =
+      headroom > 2 * CROWDED_TURN_CALLS ? Infinity : openCalls(connection) + Math.floor(headroom);
+    const isAnnounced = limit(connection, Math.min(wanted, OPEN_CALLS_PER_CONNECTION_MAX));
+    if (isAnnounced && wanted === Infinity) {
+      this.#headrooms.delete(connection);
+      return;
+    }
+    this.#headrooms.set(connection, headroom);
+    if (this.#review !== undefined) return;
+    this.#review = clock.setTimer(REVIEW_EVERY_MS, () => {
+      this.#review = undefined;
+      for (const [limited, before] of this.#headrooms) this.#limit(limited, before * HEADROOM_GROWTH);
+    });
+  }
+}

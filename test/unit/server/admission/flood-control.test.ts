@@ -1,0 +1,54 @@
+/** A flood must not make one turn of the event loop long. The test controls the time and the turns. */
+import { expect, it } from 'vitest';
+import { FloodControl } from '../../../../src/server/admission/flood-control.js';
+import { VirtualClock } from '../../../support/clocks.js';
+
+function control() {
+  const clock = new VirtualClock();
+  const limits = new Map<string, number>();
+  const closed = new Set<string>();
+  const client = { acknowledges: true };
+  const subject = new FloodControl<string>({
+    clock,
+    defer: (callback) => void clock.setTimer(1, callback),
+    openCalls: () => 100,
+    limit: (connection, openCallsMax) => client.acknowledges && Boolean(limits.set(connection, openCallsMax)),
+    close: (connection) => closed.add(connection),
+  });
+  const turn = (calls: Record<string, number>): void => {
+    for (const [connection, count] of Object.entries(calls))
+      for (let nth = 0; nth < count; nth++) subject.arrived(connection);
+    clock.advanceSync(1);
+  };
+  return { clock, limits, closed, client, turn };
+}
+
+it('limits the connections that crowd two turns in a row, and no others', () => {
+  const { limits, closed, turn } = control();
+  turn({ a: 4_096 });
+  turn({ a: 1 });
+  turn({ a: 400, b: 400, polite: 4 });
+  expect(limits.size).toBe(0);
+  turn({ a: 400, b: 400, polite: 4 });
+  expect(Object.fromEntries(limits)).toEqual({ a: 356, b: 356 });
+  expect(closed.size).toBe(0);
+});
+
+it('lifts a limit step by step, also if the client acknowledges late', () => {
+  const { clock, limits, client, turn } = control();
+  turn({ a: 400, b: 400 });
+  turn({ a: 400, b: 400 });
+  clock.advanceSync(500);
+  expect(limits.get('a')).toBe(484);
+  client.acknowledges = false;
+  clock.advanceSync(10_000);
+  client.acknowledges = true;
+  clock.advanceSync(500);
+  expect({ limit: limits.get('a'), timers: clock.pendingTimers }).toEqual({ limit: 4_096, timers: 0 });
+});
+
+it('closes the connections that add more than their share to an overfull turn', () => {
+  const { closed, turn } = control();
+  turn({ a: 4_096, b: 513, c: 65, polite: 64 });
+  expect([...closed]).toEqual(['b', 'c']);
+});
