@@ -132,7 +132,7 @@ describe('helm', () => {
 
   it.each([
     ['without', {}, plain],
-    ['with', distributed, [...plain, ...ofParseable]],
+    ['with', { ...distributed, discover: true }, [...plain, ...ofParseable]],
   ])('renders the manifests in deploy/kubernetes, %s those for Parseable', (_, parseable, manifests) => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     const withImage = JSON.stringify(manifests).replaceAll('"image":"sexton"', `"image":"sexton:${version}"`);
