@@ -4,7 +4,7 @@
  *   npm run sim -- --seeds 1000 [--from 1]      many, on all cores
  *   npm run sim -- --seed 42 --trace            one, event by event
  *   npm run sim -- --mutants                    all known bugs; each must be found
- *   npm run sim -- --mutants --record           choose the seeds with which `npm run test:slow` finds them
+ *   npm run sim -- --mutants --record           choose the seeds with which `npm run test:mutants` finds them
  *   npm run sim -- --seeds 50 --mutant NAME     one of them
  *   npm run sim -- --seeds 1000 --parseable     each with an unpatched Parseable in it
  *   npm run sim -- --seeds 1000 --guarded       each with hostile principals, guards and restores

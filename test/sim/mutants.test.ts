@@ -1,7 +1,9 @@
-/** Every known bug must still match the source. `npm run test:slow` shows that the simulator finds them. */
+/** Every known bug must still match the source. `npm run test:mutants` shows that the simulators find them. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { SCAN_MUTANTS } from '../unit/scan/mutants.js';
+import { CHECK_MUTANTS } from './live/mutants.js';
 import { FOUND_AT } from './mutants/found-at.js';
 import { MUTANTS } from './mutants/index.js';
 import { mutate } from './mutants/mutant.js';
@@ -16,7 +18,7 @@ describe('mutants', () => {
     expect(Object.keys(FOUND_AT).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it.each(MUTANTS)('$name fits the source', ({ edits }) => {
+  it.each([...MUTANTS, ...CHECK_MUTANTS, ...SCAN_MUTANTS])('$name fits the source', ({ edits }) => {
     for (const edit of edits) {
       const source = readFileSync(ROOT + edit.file, 'utf8');
       expect(mutate(source, edit)).not.toBe(source);

@@ -1,5 +1,6 @@
 /** The check against the simulated writer, and the proof that these worlds can expose a wrong check. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { HUNTS_ALL_MUTANTS } from '../mutants/chosen.js';
 import { CHECK_MUTANTS, openHunter, type Hunter } from './mutants.js';
 
 /** Where the search for a mutant begins if few worlds expose it. After a change of the world it continues from there. */
@@ -50,7 +51,7 @@ describe('the check of a stream that is being written', () => {
     for (const seed of seeds) expect((await hunter.runWorld(seed)).violations, `seed ${seed}`).toEqual([]);
   });
 
-  it.each(CHECK_MUTANTS)('is wrong with the mutant $name', async (mutant) => {
+  it.each(HUNTS_ALL_MUTANTS ? CHECK_MUTANTS : [])('is wrong with the mutant $name', async (mutant) => {
     expect(await hunter.hunt(mutant, FOUND_AT[mutant.name] ?? 1)).toBeDefined();
   });
 });

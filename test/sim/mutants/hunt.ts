@@ -132,8 +132,8 @@ function textOf(records: Readonly<Record<string, number | undefined>>): string {
     .filter(([, seed]) => seed !== undefined)
     .map(([name, seed]) => `  '${name}': ${seed},\n`);
   return `/**
- * Mutant -> a seed that shows it after few events. \`npm run test:slow\` starts there. A mutant without one is hunted every
- * night only. Written by \`npm run sim -- --mutants --record\`.
+ * Mutant -> a seed that shows it after few events. \`npm run test:mutants\` starts there, or at 1 for a mutant without
+ * a seed. Written by \`npm run sim -- --mutants --record\`.
  */
 export const FOUND_AT: Readonly<Record<string, number>> = {
 ${lines.join('')}};

@@ -5,17 +5,22 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import '../../support/suite/late-optimizer.js';
 import { Simulator } from '../runner.js';
+import { HUNTS_ALL_MUTANTS } from './chosen.js';
 import { FOUND_AT } from './found-at.js';
+import { GATE_MUTANTS } from './gate-mutants.js';
 import { hunt } from './hunt.js';
 import { MUTANTS } from './index.js';
+import { RAFT_MUTANTS } from './raft-mutants.js';
 import { switchesFor, type Switches } from './switches.js';
+
+const HUNTED = HUNTS_ALL_MUTANTS ? MUTANTS : [...RAFT_MUTANTS, ...GATE_MUTANTS];
 
 describe('the mutant', () => {
   let switches: Switches;
   let simulator: Simulator;
 
   beforeAll(async () => {
-    switches = await switchesFor(MUTANTS);
+    switches = await switchesFor(HUNTED);
     simulator = await Simulator.open(switches.sources);
   });
 
@@ -23,10 +28,7 @@ describe('the mutant', () => {
 
   // One thread for each mutant. Nearly all of them need only one world.
   it.concurrent.each(
-    MUTANTS.flatMap((mutant) => {
-      const from = FOUND_AT[mutant.name];
-      return from === undefined ? [] : [{ name: mutant.name, mutant, from }];
-    }),
+    HUNTED.map((mutant) => ({ name: mutant.name, mutant, from: FOUND_AT[mutant.name] ?? 1 })),
   )('$name is found from seed $from on', async ({ mutant, from }) => {
     const shared = switches.mutants.has(mutant) ? simulator : undefined;
     expect(await hunt(mutant, { from, threads: 1, shared })).toBeDefined();

@@ -5,6 +5,7 @@ import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { packagePath } from '../../../src/shared/package-path.js';
+import { HUNTS_ALL_MUTANTS } from '../../sim/mutants/chosen.js';
 import { ACTIVE_MUTANT } from '../../sim/mutants/mutant.js';
 import { switchesFor } from '../../sim/mutants/switches.js';
 import { SCAN_MUTANTS } from './mutants.js';
@@ -68,7 +69,10 @@ it('counts the bucket exactly and keeps its alarms, through failures and failove
   expect(resumed).toBeGreaterThan(SEEDS);
 });
 
-it.each(SCAN_MUTANTS)('finds a scan that $name', async ({ name, foundAt, withinSeeds }) => {
-  const { violation } = await search(name, foundAt, withinSeeds);
-  expect(violation).toContain('AssertionError');
-});
+it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])(
+  'finds a scan that $name',
+  async ({ name, foundAt, withinSeeds }) => {
+    const { violation } = await search(name, foundAt, withinSeeds);
+    expect(violation).toContain('AssertionError');
+  },
+);
