@@ -5,7 +5,7 @@
  * true at some moment. It must report those that were true all the time, unless a stated limit applies.
  */
 import type { CheckMemo, StreamCheck } from '../../../src/check/findings.js';
-import { DAY_MS, dayAt, dayOfKey, HOUR_MS, type DataFile, type Policy } from './files.js';
+import { DAY_MS, dayAt, dayOfKey, HOUR_MS, type DataFile, type Entry, type Policy } from './files.js';
 import type { Losses } from './losses.js';
 import { POLICY_KEY, PREFIX, type StreamState } from './stream-state.js';
 import { BLOCKER_KEY, type Writer } from './writer.js';
@@ -50,6 +50,7 @@ export class Oracle {
   readonly #policies = new Set<Policy>();
   readonly #everListedDays = new Set<string>();
   readonly #goneBefore: readonly string[];
+  readonly #entriesBefore: ReadonlySet<Entry>;
   #alwaysDue: Set<string> | undefined;
   #revision = -1;
   #oldestDayEver = '9';
@@ -60,6 +61,7 @@ export class Oracle {
     this.#startMs = scene.nowMs();
     this.#replacedBefore = scene.state.replaced.length;
     this.#goneBefore = this.#goneSnapshots();
+    this.#entriesBefore = new Set([...scene.state.snapshots.values()].flat());
     this.observe();
   }
 
@@ -205,9 +207,13 @@ export class Oracle {
     for (const [snapshot, entries] of state.snapshots) {
       const isMisleading = state.misleading.has(snapshot);
       if (isMisleading && entries.length > 0) facts.set(fact('PATH_OUTSIDE_STREAM', snapshot), true);
-      // The check reads the entries twice, and their paths may change in between.
-      for (const { manifest } of entries)
-        if (!state.manifests.has(manifest)) facts.set(fact('DANGLING_ENTRY', manifest), !isMisleading);
+      // The check reads the entries twice, and their paths may change in between. An entry that an upload has replaced
+      // in between is a new one, which only the next check must find.
+      for (const entry of entries.filter(({ manifest }) => !state.manifests.has(manifest))) {
+        const dangling = fact('DANGLING_ENTRY', entry.manifest);
+        const isDue = !isMisleading && this.#entriesBefore.has(entry);
+        facts.set(dangling, isDue || facts.get(dangling) === true);
+      }
     }
     for (const [key, kind] of state.unreadable) facts.set(fact(kind, key), this.#isSettled(key));
     for (const [manifest, files] of state.manifests) {

@@ -32,8 +32,8 @@ const FOUND_AT: Readonly<Record<string, number>> = {
   'directory-in-bucket': 594,
 };
 
-/** Worlds in which the check has had a false finding. */
-const ONCE_WRONG = [263, 1206, 1263, 1944, 2113];
+/** Worlds in which the check or its oracle has been wrong. */
+const ONCE_WRONG = [263, 1206, 1263, 1944, 2113, 4040];
 
 describe('the check of a stream that is being written', () => {
   let hunter: Hunter;
