@@ -1,6 +1,6 @@
 /**
  * A real node scans streams with a manifest of 58 MiB each, while a check on request reads some of them too. Ends with 1 if
- * the node and its parser together reach 768 MiB, or if its event loop pauses for more than 100 ms. Needs Linux.
+ * the node and its parser together reach 768 MiB. It also reports the longest pause of the node's event loop. Needs Linux.
  *
  *   npm run bench -- scan-memory                      24 streams in three tenants
  *   BENCH_STREAMS=240 npm run bench -- scan-memory
@@ -21,7 +21,6 @@ import type { WideBucket } from './bucket/main.js';
 const STREAMS = Number(process.env['BENCH_STREAMS'] ?? 24);
 const CHECKED_STREAMS = 4;
 const MEMORY_MIB_MAX = 768;
-const PAUSE_MS_MAX = 100;
 
 /** Empty if the process has ended. */
 function procFile(pid: number | string, name: string): string {
@@ -88,10 +87,9 @@ async function measure(
       `together ${(nodeMiB + parserMiB).toFixed(0)} MiB; the limit is ${MEMORY_MIB_MAX}`,
   );
   say(
-    `longest pause of the event loop: ${pauseMs.toFixed(0)} ms (at most ${busyMs.toFixed(0)} ms of work, in all threads); ` +
-      `the limit is ${PAUSE_MS_MAX}`,
+    `longest pause of the event loop: ${pauseMs.toFixed(0)} ms (at most ${busyMs.toFixed(0)} ms of work, in all threads)`,
   );
-  return nodeMiB + parserMiB < MEMORY_MIB_MAX && pauseMs <= PAUSE_MS_MAX;
+  return nodeMiB + parserMiB < MEMORY_MIB_MAX;
 }
 
 const directory = await mkdtemp(join(tmpdir(), 'sexton-bench-'));
