@@ -137,7 +137,7 @@ export class IngestSession {
   #clusterRevision = 0;
   #awaitedRevision = 0;
 
-  /** Called by {@link openIngestSession}. `sentMs`: when the request that opened the session was sent, by the monotonic clock. */
+  /** Called by `openIngestSession`. `sentMs`: when the request that opened the session was sent, by the monotonic clock. */
   constructor(
     deps: IngestSessionDeps,
     options: ResolvedIngestOptions,
@@ -292,7 +292,7 @@ export class IngestSession {
     return this.#closing;
   }
 
-  /** Resolves when uploads may begin. Called by {@link openIngestSession}. */
+  /** Resolves when uploads may begin. Called by `openIngestSession`. */
   async ready(byMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { clock, lifetime } = this.#deps;
     const scope = lifetime.begin(signal);
