@@ -349,8 +349,9 @@ export class SextonClient {
   }
 
   /**
-   * Retries a RETRYING or BLOCKED purge now. With `discardNewWrites` the purge also removes data written after the
-   * tombstone; this cannot be undone. STREAM_NOT_FOUND, STREAM_NOT_DELETED, PURGE_PENDING.
+   * Retries a RETRYING or BLOCKED purge now. With `discardNewWrites`, the purge of any DELETED or PURGING stream also
+   * removes data written after the tombstone. That decision ends at an undelete, at a restore, or when the prefix is first
+   * emptied. STREAM_NOT_FOUND, STREAM_NOT_DELETED, STREAM_HELD, PURGE_PENDING.
    */
   async retryPurge(input: RetryPurgeInput, options: WriteOptions = {}): Promise<Stream> {
     const { discardNewWrites = false } = input;

@@ -19,7 +19,7 @@ export interface ObjectStoreDeps {
   readonly userAgent?: string;
   /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
   readonly areWritesWaiting?: () => boolean;
-  /** Whether the cluster has left the feature level of the last release, so that no member can go back to it. Default: no. */
+  /** Whether the cluster has left the feature level of version 0.1.0, so that no member can go back to it. Default: no. */
   readonly isUpgradeFinal?: () => boolean;
 }
 

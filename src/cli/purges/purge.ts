@@ -43,8 +43,9 @@ Examples:
 const RETRY_HELP = `
 Use --discard-new-writes to purge a stream that Sexton holds back because it seems to be in use: clients still send to it,
 a writer has created it again, or it has folders that are older than the stream, such as 2025/ or .hoodie/.
-Everything below the prefix is then removed, including events that nodes accept until the purge ends.
-The grace period still applies, and only an undelete takes the decision back.
+You can give it for any stream that is DELETED or PURGING. Everything below the prefix is then removed, including new events.
+The grace period still applies. The decision ends at an undelete, at a restore, or when the prefix is first emptied.
+If you give it again after that emptying, it lasts until the stream is PURGED.
 
 Examples:
   sexton purge retry acme/web

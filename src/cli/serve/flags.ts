@@ -90,7 +90,7 @@ export const MEMBER_FLAGS = [
   ),
   rowWithoutDefault(
     '--members <list>',
-    'initial members as ID=host:port, separated by commas, the same on each member; with --join, some running members',
+    'all current members as ID=host:port, separated by commas, the same on each member of a new cluster; with --join, some running members are enough',
     undefined,
     parseMembers,
   ),

@@ -5,7 +5,7 @@ import { pageRequest, selector, type StreamSelector } from '../calls/requests.js
 
 /** The purge to retry. */
 export interface RetryPurgeInput extends StreamSelector {
-  /** Also remove data written after the tombstone. Cannot be undone. Default false. */
+  /** Also remove data written after the tombstone, as `SextonClient.retryPurge` explains. Default false. */
   readonly discardNewWrites?: boolean;
 }
 

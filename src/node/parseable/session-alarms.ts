@@ -83,7 +83,7 @@ function helperText({
     );
   // These nodes may be healthy, so no release is offered.
   if (unusableNodes.some(({ isQueryNode }) => isQueryNode))
-    return `the helper does not report for ${some(unreportedNodeIds, ', ')}. First correct what the other alarm says: with --discover, the helper finds its nodes only through a query node`;
+    return `the helper does not report for ${some(unreportedNodeIds, ', ')}. First correct what the other alarm says: with discovery, the helper finds its nodes only through a query node`;
   return (
     `the helper runs, but no longer reports for ${some(unreportedNodeIds, ', ')}, and purges wait for every node. ` +
     `If a node was removed for good, or has another URL now, run ${command}. Otherwise name it in the helper's flags`

@@ -191,7 +191,7 @@ export class Discovery {
     const urls = excerpt(surplus.map(({ url }) => url).join(', '));
     return (
       this.#take(surplus) ??
-      `reaches ${excess} more ${kind} ${excess === 1 ? 'node' : 'nodes'} than the helper has; look at ${urls}. Restart the helper with all nodes, or with --discover`
+      `reaches ${excess} more ${kind} ${excess === 1 ? 'node' : 'nodes'} than the helper has; look at ${urls}. Restart the helper with all nodes, or with --discover (for 'parseable run', SEXTON_DISCOVER)`
     );
   }
 
