@@ -7,6 +7,11 @@ import { join } from 'node:path';
 import { ROOT, startMinio } from '../../policy/minio.js';
 
 const CONTRACT = ['run', 't', '--', '--mode', 'slow', 'test/unit/objectstore/s3/store.slow.test.ts'];
+/**
+ * MinIO fails these tests. An object hides the folder of its name (`objectstore/s3/hidden-prefix.ts`), and a listing of folders
+ * omits the one that contains `startAfter`, which a purge ignores anyway.
+ */
+const KNOWN_FAULTS = /^(?!.*S3, real.*(holds both an object and objects below it|starts after a key))/;
 
 const directory = await mkdtemp(join(tmpdir(), 'sexton-contract-'));
 const minio = await startMinio(directory);
@@ -20,10 +25,10 @@ try {
     AWS_EC2_METADATA_DISABLED: 'true',
     npm_config_update_notifier: 'false',
     SEXTON_TEST_S3_URL: `s3://any?endpoint=${minio.endpoint}`,
-    // The manual lists these faults of MinIO.
-    SEXTON_TEST_S3_LACKS: 'conditions,nesting',
+    SEXTON_TEST_S3_LACKS: 'conditions',
   };
-  const [code] = (await once(spawn('npm', CONTRACT, { env, stdio: 'inherit' }), 'exit')) as [number | null];
+  const tests = spawn('npm', [...CONTRACT, '-t', KNOWN_FAULTS.source], { env, stdio: 'inherit' });
+  const [code] = (await once(tests, 'exit')) as [number | null];
   process.exitCode = code ?? 1;
 } finally {
   await minio.stop();
