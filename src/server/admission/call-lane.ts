@@ -53,6 +53,8 @@ const ACTUAL_SHARE = 0.9;
 const OVERLOADED_WAIT_MS = 500;
 const OVERLOAD_ENDS_MS = 2_000;
 const REVIEW_EVERY_MS = 100;
+/** At each review. A caller's demand is therefore that of about the last second. */
+const DEMAND_FADING = 0.9;
 /** The rate is measured for this long, and is forgotten if no newer one follows in twice that time. */
 const RATE_PERIOD_MS = 500;
 
@@ -83,6 +85,7 @@ export class CallLane {
   refuses(caller: unknown, timeoutMs: number): boolean {
     if (this.#queue.size === 0 && this.#openTurn() > 0) return false;
     if (this.#mayWait(caller, timeoutMs)) return false;
+    this.#queue.countDemand(caller);
     this.#deps.onRefused();
     return true;
   }
@@ -116,18 +119,19 @@ export class CallLane {
   #mayWait(caller: unknown, timeoutMs: number): boolean {
     const nowMs = this.#deps.clock.monotonicMs();
     const queue = this.#queue;
-    const { items, sinceMs } = queue.backlogOf(caller) ?? { items: [], sinceMs: nowMs };
-    const callsPerMs = nowMs - this.#rate.atMs <= 2 * RATE_PERIOD_MS ? this.#rate.callsPerMs : Infinity;
-    const waitMs = queue.aheadOf(caller) / callsPerMs;
+    const { length, sinceMs } = queue.backlogOf(caller) ?? { length: 0, sinceMs: nowMs };
+    const round = queue.roundOf(caller);
+    const callsPerMs = this.#rateAt(nowMs) ?? Infinity;
+    const waitMs = Math.min(queue.size, (length + 1) * round) / callsPerMs;
     const usableMs = timeoutMs * PREDICTED_SHARE;
     // Under a lasting overload, every other caller has a call for each of its turns.
-    const isLong = items.length > 1 && (items.length * queue.callers) / callsPerMs > OVERLOADED_WAIT_MS;
+    const isLong = length > 1 && (length * round) / callsPerMs > OVERLOADED_WAIT_MS;
     const isRefused =
       waitMs + this.#answerMs(timeoutMs) > usableMs ||
       (isLong && nowMs < this.#overloadedUntilMs) ||
       // A burst is over within its deadline.
-      (items.length >= LASTING_BACKLOG_MAX && nowMs - sinceMs > usableMs) ||
-      (queue.size >= WAITING_MAX && items.length >= WAITING_MAX / queue.callers);
+      (length >= LASTING_BACKLOG_MAX && nowMs - sinceMs > usableMs) ||
+      (queue.size >= WAITING_MAX && length >= WAITING_MAX / queue.callers);
     if (isRefused && isLong) this.#overloadedUntilMs = nowMs + OVERLOAD_ENDS_MS;
     return !isRefused;
   }
@@ -185,18 +189,30 @@ export class CallLane {
   #reviewLater(): void {
     this.#review = this.#deps.clock.setTimer(REVIEW_EVERY_MS, () => {
       const nowMs = this.#deps.clock.monotonicMs();
+      const queue = this.#queue;
       this.#window.review();
-      const { beganMs, calls } = this.#period;
-      if (this.#queue.size > 0 && nowMs - beganMs >= RATE_PERIOD_MS) {
-        this.#rate = { callsPerMs: Math.max(1, calls) / (nowMs - beganMs), atMs: nowMs };
-        this.#period = { beganMs: nowMs, calls: 0 };
-      }
-      for (const { call } of this.#queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs)))
+      if (queue.size > 0) this.#measureRate(nowMs);
+      for (const { call } of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs)))
         this.#refuse(call);
+      queue.fadeDemands(queue.size === 0 ? 0 : DEMAND_FADING);
       this.#review = undefined;
-      if (this.#queue.size === 0) return;
+      if (queue.size === 0) return;
       this.#reviewLater();
       this.#openTurn();
     });
+  }
+
+  /** The previous rate counts half, so that one pause does not refuse every caller. */
+  #measureRate(nowMs: number): void {
+    const { beganMs, calls } = this.#period;
+    if (nowMs - beganMs < RATE_PERIOD_MS) return;
+    const latest = Math.max(1, calls) / (nowMs - beganMs);
+    this.#rate = { callsPerMs: (latest + (this.#rateAt(beganMs) ?? latest)) / 2, atMs: nowMs };
+    this.#period = { beganMs: nowMs, calls: 0 };
+  }
+
+  /** Calls per millisecond. Undefined: no calls have waited for long enough recently. */
+  #rateAt(nowMs: number): number | undefined {
+    return nowMs - this.#rate.atMs <= 2 * RATE_PERIOD_MS ? this.#rate.callsPerMs : undefined;
   }
 }

@@ -1,84 +1,111 @@
 /**
- * A queue in which callers take turns, and the items of each caller keep their order. Callers that had nothing waiting get every second
- * turn. One that waits for its answers is therefore served almost at once, however many others have a backlog. Pure.
+ * A queue in which callers take turns, and the items of each caller keep their order. Every second turn goes to the *light* callers:
+ * those that had nothing waiting, or have recently asked for less than half of the average. They are therefore served almost at once,
+ * however many others have a backlog. Pure.
  */
 
-export interface Backlog<Item> {
-  /** Never empty. */
-  readonly items: readonly Item[];
+export interface Backlog {
+  readonly length: number;
   /** Since when the caller has had items waiting without a break. */
   readonly sinceMs: number;
 }
 
-interface Entry<Item> extends Backlog<Item> {
+interface Entry<Item> {
   readonly caller: unknown;
+  /** Never empty. */
   readonly items: Item[];
+  readonly sinceMs: number;
 }
 
 export class FairQueue<Item> {
-  readonly #backlogs = new Map<unknown, Entry<Item>>();
-  /** The callers that have not had a turn yet, and the others. */
-  #newcomers: Entry<Item>[] = [];
-  #regulars: Entry<Item>[] = [];
-  #isNewcomersTurn = true;
+  readonly #entries = new Map<unknown, Entry<Item>>();
+  #light: Entry<Item>[] = [];
+  #heavy: Entry<Item>[] = [];
+  #isLightTurn = true;
   #size = 0;
+  /** The items that each caller has recently asked for, whether they were added or not. */
+  readonly #demands = new Map<unknown, number>();
+  #totalDemand = 0;
 
   get size(): number {
     return this.#size;
   }
 
   get callers(): number {
-    return this.#backlogs.size;
+    return this.#entries.size;
   }
 
-  backlogOf(caller: unknown): Backlog<Item> | undefined {
-    return this.#backlogs.get(caller);
+  backlogOf(caller: unknown): Backlog | undefined {
+    const entry = this.#entries.get(caller);
+    return entry && { length: entry.items.length, sinceMs: entry.sinceMs };
   }
 
-  /** About how many items would be taken before another one of this caller. */
-  aheadOf(caller: unknown): number {
-    const own = this.#backlogs.get(caller)?.items.length ?? 0;
-    return Math.min(this.#size, own === 0 ? 2 * this.#newcomers.length : (own + 1) * this.callers);
+  /** About how many items are taken from one turn of this caller to its next, if no other caller runs out of items. */
+  roundOf(caller: unknown): number {
+    const isLight = !this.#entries.has(caller) || this.#asksLittle(caller);
+    return isLight ? Math.min(this.callers, 2 * (this.#light.length + 1)) : this.callers;
   }
 
   add(caller: unknown, item: Item, nowMs: number): void {
+    this.countDemand(caller);
     this.#size++;
-    const known = this.#backlogs.get(caller);
+    const known = this.#entries.get(caller);
     if (known !== undefined) {
       known.items.push(item);
       return;
     }
     const entry = { caller, items: [item], sinceMs: nowMs };
-    this.#backlogs.set(caller, entry);
-    this.#newcomers.push(entry);
+    this.#entries.set(caller, entry);
+    this.#light.push(entry);
+  }
+
+  /** For an item that is not added. */
+  countDemand(caller: unknown): void {
+    this.#demands.set(caller, (this.#demands.get(caller) ?? 0) + 1);
+    this.#totalDemand++;
+  }
+
+  /** Lets earlier demands count less. 0 forgets them. */
+  fadeDemands(factor: number): void {
+    this.#totalDemand = 0;
+    for (const [caller, demand] of this.#demands) {
+      const faded = demand * factor;
+      if (faded < 0.5) this.#demands.delete(caller);
+      else {
+        this.#demands.set(caller, faded);
+        this.#totalDemand += faded;
+      }
+    }
   }
 
   take(): Item | undefined {
     const entry =
-      (this.#isNewcomersTurn ? this.#newcomers.shift() : undefined) ??
-      this.#regulars.shift() ??
-      this.#newcomers.shift();
+      (this.#isLightTurn ? this.#light.shift() : undefined) ?? this.#heavy.shift() ?? this.#light.shift();
     if (entry === undefined) return undefined;
-    this.#isNewcomersTurn = !this.#isNewcomersTurn;
+    this.#isLightTurn = !this.#isLightTurn;
     this.#size--;
-    if (entry.items.length > 1) this.#regulars.push(entry);
-    else this.#backlogs.delete(entry.caller);
+    if (entry.items.length === 1) this.#entries.delete(entry.caller);
+    else (this.#asksLittle(entry.caller) ? this.#light : this.#heavy).push(entry);
     return entry.items.shift();
   }
 
   /** Removes the oldest items of each caller for as long as they match, and returns them. */
   takeOldestWhile(matches: (item: Item) => boolean): readonly Item[] {
     const taken: Item[] = [];
-    for (const { caller, items } of this.#backlogs.values()) {
+    for (const { caller, items } of this.#entries.values()) {
       const kept = items.findIndex((item) => !matches(item));
       if (kept === 0) continue;
       for (const item of items.splice(0, kept < 0 ? items.length : kept)) taken.push(item);
-      if (items.length === 0) this.#backlogs.delete(caller);
+      if (items.length === 0) this.#entries.delete(caller);
     }
     if (taken.length === 0) return taken;
     this.#size -= taken.length;
-    this.#newcomers = this.#newcomers.filter(({ items }) => items.length > 0);
-    this.#regulars = this.#regulars.filter(({ items }) => items.length > 0);
+    this.#light = this.#light.filter(({ items }) => items.length > 0);
+    this.#heavy = this.#heavy.filter(({ items }) => items.length > 0);
     return taken;
+  }
+
+  #asksLittle(caller: unknown): boolean {
+    return (this.#demands.get(caller) ?? 0) < this.#totalDemand / this.#demands.size / 2;
   }
 }

@@ -64,8 +64,8 @@ function flood(connections: number, timeoutMs: number) {
   const { clock, calls, send, counts } = node();
   for (let atMs = 0; atMs < 12_000; atMs++) {
     for (let nth = 0; nth < 4; nth++) send(`busy-${(4 * atMs + nth) % connections}`, timeoutMs);
-    // Less than an equal share, even among 200 connections.
-    if (atMs % 250 === 0) send('polite', 5_000);
+    // Among 200 connections, this is more than an equal share.
+    if (atMs % 150 === 0) send('polite', 5_000);
     clock.advanceSync(1);
   }
   clock.advanceSync(20_000);
