@@ -2,7 +2,7 @@
  * Limits how many calls arrive in one turn of the event loop. Node reads up to 2 MiB from each socket in a turn, and cannot stop reading
  * from an HTTP/2 connection. Even refusing so many calls would stall a leader for longer than an election timeout.
  *
- * - The connections that crowd two turns in a row get a lower limit of open calls: those that they have, and a share of some headroom.
+ * - The connections that crowd two turns in a row get a lower limit of open calls: those that they have, and some headroom.
  *   Further calls wait in the client. The headroom grows again while no turn is crowded.
  * - A client obeys a new limit only after a round trip, or never. A connection that adds much to an overfull turn is closed.
  */
@@ -19,13 +19,18 @@ export interface FloodControlDeps<Connection> {
   readonly close: (connection: Connection) => void;
 }
 
-const CROWDED_TURN_CALLS = 512;
+/** A turn is crowded if it refuses more calls. */
+const CROWDED_TURN_REFUSALS = 160;
 /** So many calls of a connection do not crowd a turn, and it always has room for them. */
 const FEW_CALLS = 4;
 const REVIEW_EVERY_MS = 500;
+/** Of a connection's calls in a crowded turn. HTTP/2 resets the calls that are already on their way beyond a new limit, so the steps are small. */
+const HEADROOM_SHARE = 0.9;
 const HEADROOM_GROWTH = 1.5;
+/** Beyond it, the limit is lifted. */
+const HEADROOM_MAX = 1_024;
 /** One client that respects its limit cannot overfill a turn. */
-const OVERFULL_TURN_CALLS = OPEN_CALLS_PER_CONNECTION_MAX + CROWDED_TURN_CALLS;
+const OVERFULL_TURN_CALLS = OPEN_CALLS_PER_CONNECTION_MAX + 512;
 /** A connection may add this many calls even to an overfull turn, so that a flood does not lock others out. */
 const FAIR_SHARE = 64;
 
@@ -36,6 +41,7 @@ export class FloodControl<Connection> {
   /** The calls of this turn. */
   readonly #arrivals = new Map<Connection, number>();
   #turnCalls = 0;
+  #turnRefusals = 0;
   #wasCrowded = false;
   #review: Timer | undefined;
 
@@ -43,7 +49,8 @@ export class FloodControl<Connection> {
     this.#deps = deps;
   }
 
-  arrived(connection: Connection): void {
+  arrived(connection: Connection, isRefused: boolean): void {
+    if (isRefused) this.#turnRefusals++;
     if (this.#turnCalls++ === 0) this.#deps.defer(() => this.#endTurn());
     const calls = (this.#arrivals.get(connection) ?? 0) + 1;
     this.#arrivals.set(connection, calls);
@@ -56,22 +63,21 @@ export class FloodControl<Connection> {
   }
 
   #endTurn(): void {
-    const isCrowded = this.#turnCalls > CROWDED_TURN_CALLS;
+    const isCrowded = this.#turnRefusals > CROWDED_TURN_REFUSALS;
     // One crowded turn may only follow a pause, such as a garbage collection.
     const crowding =
       isCrowded && this.#wasCrowded ? [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS) : [];
-    const headroom = Math.max(FEW_CALLS, Math.floor(CROWDED_TURN_CALLS / crowding.length));
-    for (const [connection] of crowding) this.#limit(connection, headroom);
+    for (const [connection, calls] of crowding)
+      this.#limit(connection, Math.max(FEW_CALLS, calls * HEADROOM_SHARE));
     this.#wasCrowded = isCrowded;
     this.#turnCalls = 0;
+    this.#turnRefusals = 0;
     this.#arrivals.clear();
   }
 
   #limit(connection: Connection, headroom: number): void {
     const { clock, openCalls, limit } = this.#deps;
-    // More headroom would not prevent a crowded turn.
-    const wanted =
-      headroom > 2 * CROWDED_TURN_CALLS ? Infinity : openCalls(connection) + Math.floor(headroom);
+    const wanted = headroom > HEADROOM_MAX ? Infinity : openCalls(connection) + Math.floor(headroom);
     const isAnnounced = limit(connection, Math.min(wanted, OPEN_CALLS_PER_CONNECTION_MAX));
     if (isAnnounced && wanted === Infinity) {
       this.#headrooms.delete(connection);

@@ -178,11 +178,12 @@ export class GrpcConnections {
           beginCall(stream, headers, handle);
           return;
         }
-        // The settings of a member's connection must stay, because it carries the calls of many clients.
-        if (!hasMemberSettings) this.#flood.arrived(session);
         const lane = this.#admission.lanes[laneOf(headers)];
         const timeoutMs = timeoutMsOf(headers);
-        if (lane.refuses(caller.getPeer(), timeoutMs)) {
+        const isRefused = lane.refuses(caller.getPeer(), timeoutMs);
+        // The settings of a member's connection must stay, because it carries the calls of many clients.
+        if (!hasMemberSettings) this.#flood.arrived(session, isRefused);
+        if (isRefused) {
           this.#refuseSoon(stream);
           return;
         }

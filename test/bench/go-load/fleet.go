@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"log"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
@@ -32,6 +33,8 @@ type fleetResult struct {
 }
 
 func offer(endpoints []string) fleetResult {
+	// Every waiting call has a goroutine, and collecting their stacks often would slow the fleet down.
+	debug.SetGCPercent(800)
 	calls := make([]func(ctx context.Context, nth int64) error, *connections)
 	for at := range calls {
 		calls[at] = callOf(open(connectNow(endpoints[at%len(endpoints)])))

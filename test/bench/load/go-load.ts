@@ -19,7 +19,10 @@ export async function buildGoLoad(context: Context): Promise<GoLoad> {
   context.cleanup.add(() => ended.abort());
   return async (flags) => {
     const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-    const { stdout } = await run(program, args, { signal: ended.signal });
+    // A fleet has its own machines, and servers that take its CPU time would slow it down. Only root may raise a priority.
+    const isFirst = 'rate' in flags && process.getuid?.() === 0;
+    const [command = program, ...rest] = [...(isFirst ? ['nice', '-n', '-5'] : []), program, ...args];
+    const { stdout } = await run(command, rest, { signal: ended.signal });
     return JSON.parse(stdout) as LoadSummary;
   };
 }

@@ -15,9 +15,9 @@ function control() {
     limit: (connection, openCallsMax) => client.acknowledges && Boolean(limits.set(connection, openCallsMax)),
     close: (connection) => closed.add(connection),
   });
-  const turn = (calls: Record<string, number>): void => {
+  const turn = (calls: Record<string, number>, areRefused = true): void => {
     for (const [connection, count] of Object.entries(calls))
-      for (let nth = 0; nth < count; nth++) subject.arrived(connection);
+      for (let nth = 0; nth < count; nth++) subject.arrived(connection, areRefused);
     clock.advanceSync(1);
   };
   return { clock, limits, closed, client, turn };
@@ -26,11 +26,11 @@ function control() {
 it('limits the connections that crowd two turns in a row, and no others', () => {
   const { limits, closed, turn } = control();
   turn({ a: 4_096 });
-  turn({ a: 1 });
+  turn({ a: 4_096 }, false);
   turn({ a: 400, b: 400, polite: 4 });
   expect(limits.size).toBe(0);
   turn({ a: 400, b: 400, polite: 4 });
-  expect(Object.fromEntries(limits)).toEqual({ a: 356, b: 356 });
+  expect(Object.fromEntries(limits)).toEqual({ a: 460, b: 460 });
   expect(closed.size).toBe(0);
 });
 
@@ -39,7 +39,7 @@ it('lifts a limit step by step, also if the client acknowledges late', () => {
   turn({ a: 400, b: 400 });
   turn({ a: 400, b: 400 });
   clock.advanceSync(500);
-  expect(limits.get('a')).toBe(484);
+  expect(limits.get('a')).toBe(640);
   client.acknowledges = false;
   clock.advanceSync(10_000);
   client.acknowledges = true;
