@@ -21,6 +21,7 @@ import type { DirectoryOwner } from '../storage/files/rejoin-advice.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import { PeerRefusals } from '../transport/peer-refusals.js';
 import type { PeerItem, Transport } from '../transport/transport.js';
+import type { ProcessAlarm } from './api/alarm.js';
 import type { NodeMetrics } from './api/node-metrics.js';
 import { electionTimeoutMs, type NodeOptions } from './api/options.js';
 import { CatalogReads } from './calls/catalog-reads.js';
@@ -41,8 +42,10 @@ import { MemberServices, type MemberServicesDeps } from './membership/member-ser
 import { StaleAddresses } from './membership/stale-addresses.js';
 import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
+import { LaggingVoters } from './monitoring/lagging-voters.js';
 import { LostEntries } from './monitoring/lost-entries.js';
 import { MemberDisks } from './monitoring/member-disks.js';
+import { ownAlarms } from './monitoring/own-alarms.js';
 import { PeerReports } from './monitoring/peer-reports.js';
 import { watchParseable } from './parseable/parseable-watch.js';
 import { CatchUps } from './snapshots/catch-ups.js';
@@ -76,6 +79,7 @@ export interface EngineDeps {
   readonly owner: () => DirectoryOwner;
   /** For status: why this member cannot read from the object store. */
   readonly storeProblem?: () => string | undefined;
+  readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;
   readonly removed: MemberServicesDeps['removed'];
@@ -103,6 +107,7 @@ export interface EngineParts {
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
   readonly reports: PeerReports;
+  readonly laggingVoters: LaggingVoters;
   readonly disks: MemberDisks;
   readonly featureLevels: FeatureLevels;
   readonly digests: DigestMonitor;
@@ -313,13 +318,16 @@ function buildParts(deps: EngineDeps): EngineParts {
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
     storeProblem: deps.storeProblem,
+    alarms: () => ownAlarms(memberId, [...lostEntries.alarms, ...digests.alarms], deps.processAlarms?.()),
     defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,
     measured: () => {
       if (proposals.hasBatch) driver.wake();
     },
   });
-  const disks = new MemberDisks({ memberId, members: memberIds, writer, reports, driver });
+  const laggingVoters = new LaggingVoters({ clock, status: () => core.status(), reports });
+  const lagging = (): readonly MemberId[] => laggingVoters.members;
+  const disks = new MemberDisks({ memberId, members: memberIds, writer, reports, lagging, driver });
   clusterClock.committed(readSummary(storage.catalog).committedTimeMs);
   clusterClock.follow({ memberId, voters: voterIds, readings: reports });
   const clockHandover = new ClockHandover({
@@ -408,6 +416,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     catalogReads,
     watches,
     reports,
+    laggingVoters,
     disks,
     featureLevels,
     digests,
@@ -461,6 +470,7 @@ function tick(options: NodeOptions, parts: EngineParts): void {
   // A member that waits for its disk could not store its vote. Its campaign would only interrupt the election of another.
   const waitsForDisk = parts.writer.inFlightMs > electionTimeoutMs(options) / 2;
   if (parts.core.leader !== undefined || !waitsForDisk) parts.driver.feed({ kind: 'tick' });
+  parts.laggingVoters.tick();
   parts.disks.tick();
   parts.catchUps.tick();
   parts.digests.tick();

@@ -205,9 +205,9 @@ export class SextonNode implements NodeApi {
     return this.engine?.proposals.pendingCount ?? 0;
   }
 
-  /** The alarms that this node knows of. `space`: of the disk with the data directory, if it could be read. */
-  alarms(space: DiskSpace | undefined): Promise<readonly AlarmView[]> {
-    return this.#cluster.alarms(space);
+  /** The alarms that this node knows of. */
+  alarms(): Promise<readonly AlarmView[]> {
+    return this.#cluster.alarms();
   }
 
   #openEngine(isFirstStart: boolean): Engine {

@@ -71,7 +71,7 @@ function whyAtRisk(state: RaftState, role: LeaderRole, after: Configuration): St
   const stalled = heard.filter(({ id }) => state.stalledMembers.includes(id));
   const working = heard.length - stalled.length;
   if (working >= needed) return undefined;
-  const disks = stalled.map(({ id }) => `; the disk of member ${id} is stalled`).join('');
+  const disks = stalled.map(({ id }) => `; member ${id} is behind, or its disk is stalled`).join('');
   return {
     kind: 'refused',
     reason: 'QUORUM_AT_RISK',

@@ -36,7 +36,11 @@ export function transferLeadership(
   if (!peer.isVoter)
     return { kind: 'refused', reason: 'NOT_A_VOTER', cause: `member ${target} is a learner` };
   if (state.stalledMembers.includes(peer.id))
-    return { kind: 'refused', reason: 'TRANSFER_FAILED', cause: `the disk of member ${peer.id} is stalled` };
+    return {
+      kind: 'refused',
+      reason: 'TRANSFER_FAILED',
+      cause: `member ${peer.id} is behind, or its disk is stalled`,
+    };
   if (role.transfer?.target === peer.id) return DONE;
   role.transfer = { target: peer.id, elapsedTicks: 0 };
   role.flushDue = true;

@@ -61,7 +61,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'The cluster cannot lose another member.',
     advice: () =>
-      "start the members that are down, and repair stalled disks; while a member's address changes, follow 'sexton doctor'",
+      "start the members that are down, repair stalled disks, and let members that are behind catch up; while a member's address changes, follow 'sexton doctor'",
     next: MEMBERS,
     mayNameStreams: false,
   },
@@ -149,6 +149,14 @@ export const ALARMS = {
     severity: 'warning',
     title: 'A member does not answer the leader.',
     advice: (member) => `start the node of ${member}, or repair its network`,
+    next: MEMBERS,
+    mayNameStreams: false,
+  },
+  MEMBER_BEHIND: {
+    severity: 'warning',
+    title: 'A member answers, but has not caught up.',
+    advice: (member) =>
+      `stop no other member until ${member} has caught up; if it makes no progress, check its network and its disk`,
     next: MEMBERS,
     mayNameStreams: false,
   },

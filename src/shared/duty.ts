@@ -8,17 +8,19 @@ export const STALLED_AFTER_MS = 5 * MINUTE_MS;
 
 export class Duty {
   readonly #clock: Clock;
+  readonly #stalledAfterMs: number;
   /** Monotonic. Infinity: nothing is due. */
   #idleSinceMs = Infinity;
   #failure: string | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, stalledAfterMs = STALLED_AFTER_MS) {
     this.#clock = clock;
+    this.#stalledAfterMs = stalledAfterMs;
   }
 
   /** Why the work has stopped. Undefined: it has not. */
   get problem(): string | undefined {
-    if (this.#clock.monotonicMs() - this.#idleSinceMs < STALLED_AFTER_MS) return undefined;
+    if (this.#clock.monotonicMs() - this.#idleSinceMs < this.#stalledAfterMs) return undefined;
     return this.#failure ?? 'a request gets no answer';
   }
 

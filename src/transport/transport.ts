@@ -102,6 +102,14 @@ export interface PeerReport {
   readonly defaultGracePeriodMs?: number;
   /** For the status: why the sender cannot read from the object store. */
   readonly storeProblem?: string;
+  /** For the status: the sender's alarms about itself, worst first. Absent: its version does not report them. */
+  readonly alarms?: readonly ReportedAlarm[];
+}
+
+export interface ReportedAlarm {
+  /** A newer sender may use a kind that this version does not know. */
+  readonly kind: string;
+  readonly message: string;
 }
 
 /** Everything that a connection to a peer carries, except snapshots. */

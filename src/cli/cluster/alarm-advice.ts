@@ -13,7 +13,7 @@ export function adviceFor({
   return [kind === 'UNKNOWN' ? `${message}; ${advice}` : advice, describeAlarm(kind).next];
 }
 
-/** The alarms of the leader, and those that only the nodes know, about themselves. An error is a node that did not answer. */
+/** The alarms of the leader, and those that the nodes have not reported to it. An error is a node that did not answer. */
 export function withNodeAlarms(
   leader: Pick<LeaderStatus, 'alarms'>,
   nodes: readonly (NodeStatus | Error)[],

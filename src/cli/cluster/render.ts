@@ -17,7 +17,7 @@ import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
-import { isEarlyForAlarms, verdictLine } from './verdict.js';
+import { isEarlyForAlarms, unreportedText, verdictLine } from './verdict.js';
 
 /** `1, 2, and 3` */
 const LIST = new Intl.ListFormat('en');
@@ -87,7 +87,12 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
       return `${paint('ALARM')}  ${named}${printable(message)}\n`;
     })
     .join('');
-  return `${verdictLine(status.alarms, paint, purges, { alarmsFollow: true, isEarly: isEarlyForAlarms(status, nowMs) })}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
+  const verdict = verdictLine(status.alarms, paint, purges, {
+    alarmsFollow: true,
+    isEarly: isEarlyForAlarms(status, nowMs),
+    unreported: unreportedText(status),
+  });
+  return `${verdict}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
 }
 
 /** What is destroyed next, when, and on whose order. */

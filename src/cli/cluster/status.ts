@@ -15,7 +15,7 @@ import { jsonLine, printAnswer, tableLook } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { withNodeAlarms } from './alarm-advice.js';
 import { leaderStatusText, nodeStatusTable } from './render.js';
-import { isEarlyForAlarms, noLeaderLine, verdictLine } from './verdict.js';
+import { isEarlyForAlarms, noLeaderLine, unreportedText, verdictLine } from './verdict.js';
 
 interface NodeAnswer {
   readonly endpoint: string;
@@ -28,7 +28,7 @@ type Reading =
 
 /** An election takes one or two seconds. If there is still no leader after this time, the nodes are shown instead. */
 const LEADER_TIMEOUT_MS = 5_000;
-/** The leader does not know the alarms of other nodes about themselves. A node that is slower than this has one at the leader. */
+/** Up to version 1.0.0, nodes do not report their own alarms to the leader, and are therefore asked too. A node that is slower than this has one at the leader. */
 const NODE_ALARMS_WAIT_MS = 500;
 
 const STATUS_FLAGS = [
@@ -133,6 +133,7 @@ function firstLine(io: CliIo, reading: Reading): string {
     ? noLeaderLine(reading.error, paintFor(io))
     : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges, {
         isEarly: isEarlyForAlarms(reading.leader, Date.now()),
+        unreported: unreportedText(reading.leader),
       });
 }
 

@@ -28,16 +28,35 @@ export function isEarlyForAlarms({ leaderSinceMs, purges }: LeaderStatus, nowMs:
   return ledMs < OVERDUE_FOUND_AFTER_MS && (purges.oldestPendingAgeMs ?? 0) > Math.max(ledMs, MINUTE_MS);
 }
 
+/** "All is well" needs a recent word from every voter. Undefined: the leader has that. */
+export function unreportedText({ members }: Pick<LeaderStatus, 'members'>): string | undefined {
+  const ids = members
+    .filter(({ member, alarmsReported }) => member.role === 'VOTER' && !alarmsReported)
+    .map(({ member }) => member.memberId);
+  if (ids.length === 0) return undefined;
+  const who = `${ids.length === 1 ? 'member' : 'members'} ${ids.join(', ')}`;
+  return `the leader does not know whether ${who} ${ids.length === 1 ? 'is' : 'are'} well (silent, or a version too old to report)`;
+}
+
+interface VerdictOptions {
+  readonly alarmsFollow?: boolean;
+  readonly isEarly?: boolean;
+  /** From {@link unreportedText}. */
+  readonly unreported?: string | undefined;
+}
+
 export function verdictLine(
   alarms: readonly Alarm[],
   paint: Paint = plain,
   purges?: Failing,
-  { alarmsFollow = false, isEarly = false } = {},
+  { alarmsFollow = false, isEarly = false, unreported }: VerdictOptions = {},
 ): string {
   const [worst] = worstFirst(alarms);
   const retrying = purges && retryingText(purges);
   if (worst === undefined && retrying !== undefined)
     return `${paint('WARNING')}  ${retrying}${purges?.retrying === 0 ? '' : "; see 'sexton purge list'"}\n`;
+  if (worst === undefined && unreported !== undefined)
+    return `${paint('OK')}  no alarm so far, but ${unreported}; see 'sexton doctor'\n`;
   if (worst === undefined && isEarly)
     return `${paint('OK')}  no alarm so far, but the leader is new, and counts the waits of purges from zero; see 'sexton purge list'\n`;
   if (worst === undefined) return `${paint('OK')}  all is well\n`;

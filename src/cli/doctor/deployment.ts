@@ -5,6 +5,7 @@ import { describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
 import { adviceFor, withNodeAlarms } from '../cluster/alarm-advice.js';
 import { clockText } from '../cluster/render.js';
+import { unreportedText } from '../cluster/verdict.js';
 import { quoted } from '../completion/command-tree.js';
 import { CHECK_CLOCK, DOCTOR, MEMBERS, type NextCommand, VERSION } from '../error-advice.js';
 import { error, type Finding, notice, ok, warning } from './finding.js';
@@ -40,18 +41,13 @@ const REFUSALS: ReadonlySet<Reason> = new Set([
   'CREDENTIALS_EXPIRED',
 ]);
 
-/** Scripts rely on the exit statuses and the JSON of version 0.6.0, which rated these conditions differently. */
-const RELEASED_SEVERITIES: ReadonlyMap<string, 'error' | 'warning'> = new Map<AlarmKind, 'error' | 'warning'>(
-  [
-    ['GRACE_PERIOD_SHORT', 'warning'],
-    ['EVENTS_REFUSED', 'warning'],
-    ['GATEWAY_GONE', 'warning'],
-    ['MEMBER_UNREACHABLE', 'error'],
-    ['FILE_REFUSED', 'error'],
-    ['ACCESS_LOG_FAILED', 'error'],
-    ['PURGE_BLOCKED', 'error'],
-  ],
-);
+/** These alarms are errors although they are not critical, because scripts rely on the exit status that they have always had. */
+const ALSO_ERRORS: ReadonlySet<string> = new Set<AlarmKind>([
+  'MEMBER_UNREACHABLE',
+  'FILE_REFUSED',
+  'ACCESS_LOG_FAILED',
+  'PURGE_BLOCKED',
+]);
 
 const STATUS = 'sexton status';
 const HEALTH = 'sexton health';
@@ -247,15 +243,23 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
     known,
     nodes.map(({ status }) => status),
   );
-  if (alarms.length === 0) return leader instanceof Error ? [] : [ok('no alarms')];
+  if (alarms.length === 0) return leader instanceof Error ? [] : [judgeReports(leader)];
   return worstFirst(alarms).map((alarm) => {
+    const isError = describeAlarm(alarm.kind).severity === 'critical' || ALSO_ERRORS.has(alarm.kind);
     // No alarm is a mere notice: scripts rely on an exit status other than 0.
-    const finding = describeAlarm(alarm.kind).severity === 'critical' ? error : warning;
-    return {
-      ...finding(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm)),
-      releasedSeverity: RELEASED_SEVERITIES.get(alarm.kind),
-    };
+    return (isError ? error : warning)(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm));
   });
+}
+
+/** Only a notice, because this command asks every member itself, and reports those that do not answer. */
+function judgeReports(leader: LeaderStatus): Finding {
+  const unreported = unreportedText(leader);
+  if (unreported === undefined) return ok('no alarms');
+  return notice(
+    `no alarms, but ${unreported}`,
+    "upgrade the members that run version 1.0.0 or older; until then, give 'sexton status' the endpoints of all members",
+    MEMBERS,
+  );
 }
 
 function judgeVersions(own: string, answered: readonly Answered[]): Finding[] {

@@ -37,8 +37,7 @@ Exit status:
 
 const HELP = `
 A notice does not change the exit status. In JSON, a notice has the severity "ok" and comes with advice.
-For the exit status and in JSON, some alarms count as in earlier releases. MEMBER_UNREACHABLE, FILE_REFUSED, ACCESS_LOG_FAILED and
-PURGE_BLOCKED count as errors. GRACE_PERIOD_SHORT, EVENTS_REFUSED and GATEWAY_GONE count as warnings.
+Critical alarms are errors, and so are MEMBER_UNREACHABLE, FILE_REFUSED, ACCESS_LOG_FAILED and PURGE_BLOCKED. Other alarms are warnings.
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
 .sexton/probe/. The probe uses the credentials in this environment, so set the same credentials as on the nodes.
@@ -81,7 +80,7 @@ async function doctor(
   );
   const sorted = worstFirst(findings);
   // Programs rely on the three severities of earlier releases.
-  const forJson = worstFirst(findings.map(asReleased)).map((finding) =>
+  const forJson = sorted.map((finding) =>
     finding.severity === 'ok'
       ? { ...finding, advice: '', next: '' }
       : { ...finding, severity: finding.severity === 'notice' ? ('ok' as const) : finding.severity },
@@ -91,12 +90,6 @@ async function doctor(
     sorted.map((finding) => findingText(finding, io)).join(''),
   );
   return STATUS_OF[worst];
-}
-
-function asReleased(finding: Finding): Finding {
-  if (finding.severity === 'ok') return finding;
-  const { releasedSeverity = finding.severity, ...rest } = finding;
-  return { ...rest, severity: releasedSeverity };
 }
 
 async function examine(

@@ -15,8 +15,6 @@ interface Problem {
   readonly advice: string;
   /** Repairs the problem, shows more about it, or checks the repair. */
   readonly next: NextCommand;
-  /** It replaces `severity` in JSON and for the exit status. */
-  readonly releasedSeverity?: 'error' | 'warning' | undefined;
 }
 
 export type Finding = Problem | { readonly severity: 'ok'; readonly message: string };

@@ -6,11 +6,15 @@ export type AlarmKind = keyof typeof ALARMS;
 
 export const ALARM_KINDS = Object.keys(ALARMS) as readonly AlarmKind[];
 
-/** An alarm that the process around a node has found: about its certificate, its files or its listeners. */
-export type ProcessAlarm = Pick<AlarmView, 'kind' | 'message'>;
+/** An alarm that the process around a node has found: about its disk, its certificate, its files or its listeners. */
+export interface ProcessAlarm {
+  readonly kind: AlarmKind;
+  readonly message: string;
+}
 
 export interface AlarmView {
-  readonly kind: AlarmKind;
+  /** UNSPECIFIED: a member with a newer version has reported a kind that this one does not know. */
+  readonly kind: AlarmKind | 'UNSPECIFIED';
   /** Undefined: the whole cluster. */
   readonly memberId: MemberId | undefined;
   /** The problem and what to do, in English. */

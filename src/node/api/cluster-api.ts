@@ -32,6 +32,8 @@ export interface PeerView extends MemberView {
   readonly digestEqualIndex: LogIndex | undefined;
   /** Its clock, compared with the leader's. Undefined: not measured yet, or the leader itself. */
   readonly clock: ClockMeasurement | undefined;
+  /** The leader knows its own alarms, from a recent report. */
+  readonly alarmsReported: boolean;
   /** Progress of the snapshot that the leader is sending to it, including interrupted streams that this one resumes. */
   readonly snapshot?: { readonly sentBytes: number; readonly approximateBytes: number };
 }

@@ -1,7 +1,7 @@
 /**
  * Judges the disks of all members by the duration of their log writes. A member whose disk hangs still answers heartbeats, so an
- * answer alone proves little. A member *works* if it answers and its disk is not stalled. The status and the core both take the
- * second half of that rule from here.
+ * answer alone proves little. A member *works* if it answers and can store: its disk is not stalled, and it does not lag
+ * (`lagging-voters.ts`). The status and the core both take the second half of that rule from here.
  */
 import type { MemberId } from '../../raft/types.js';
 import type { Driver } from '../driver/driver.js';
@@ -28,6 +28,7 @@ export interface MemberDisksDeps {
   readonly members: () => readonly MemberId[];
   readonly writer: Pick<LogWriter, 'writeMs' | 'latestMs' | 'idleMs' | 'requestTest'>;
   readonly reports: Pick<PeerReports, 'logWriteMsOf'>;
+  readonly lagging: () => readonly MemberId[];
   readonly driver: Pick<Driver, 'feed'>;
 }
 
@@ -45,6 +46,12 @@ export class MemberDisks {
     return this.#troubles;
   }
 
+  /** Whether the member could store a write now, if it answers. */
+  canStore(member: MemberId): boolean {
+    const isStalled = this.#troubles.some((disk) => disk.memberId === member && disk.isStalled);
+    return !isStalled && !this.#deps.lagging().includes(member);
+  }
+
   #judge(): readonly DiskTrouble[] {
     const { memberId: self, members, writer, reports } = this.#deps;
     const found: DiskTrouble[] = [];
@@ -56,14 +63,14 @@ export class MemberDisks {
   }
 
   tick(): void {
-    const { writer, driver } = this.#deps;
+    const { writer, driver, members } = this.#deps;
     const testAfterMs = writer.latestMs >= DISK_SLOW_MS ? RETEST_AFTER_MS : TEST_AFTER_MS;
     if (writer.idleMs >= testAfterMs) writer.requestTest();
 
     this.#troubles = this.#judge();
-    const stalled = this.#troubles.filter(({ isStalled }) => isStalled);
+    const stalled = members().filter((id) => !this.canStore(id));
     if (stalled.length === 0 && !this.#coreKnowsStalls) return;
-    const outcome = driver.feed({ kind: 'disksStalled', members: stalled.map(({ memberId }) => memberId) });
+    const outcome = driver.feed({ kind: 'disksStalled', members: stalled });
     if (outcome.kind === 'done') this.#coreKnowsStalls = stalled.length > 0;
   }
 }

@@ -3,7 +3,8 @@
  * timeout, every member sends a report to every other one. It contains the time since the last message from each member and
  * the measurements of their clocks. The leader combines the reports into a matrix. A node without a leader still shows its
  * own row. Link states are only for status displays. The cluster's time is computed from the clock measurements
- * (`node/time/cluster-clock.ts`, C3). A report also has the feature level that its sender accepts (`feature-levels.ts`).
+ * (`node/time/cluster-clock.ts`, C3). A report also has the feature level that its sender accepts (`feature-levels.ts`), and
+ * the sender's alarms about itself (`own-alarms.ts`).
  *
  * Clocks are measured as in NTP. A report carries the number of the latest report from its receiver, and how long the
  * sender held that one. The receiver knows when it sent that report, and therefore the round trip:
@@ -26,7 +27,7 @@ import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { CLOCK_SET_MS, type ClockReadings } from '../time/cluster-clock.js';
 import type { LinkView } from '../api/cluster-api.js';
-import type { ClockMeasurement, PeerItem, PeerReport } from '../../transport/transport.js';
+import type { ClockMeasurement, PeerItem, PeerReport, ReportedAlarm } from '../../transport/transport.js';
 
 /** Report intervals without a message after which a member counts as silent. One or two lost reports do not suffice. */
 const SILENT_AFTER_INTERVALS = 3;
@@ -57,6 +58,7 @@ export interface PeerReportsDeps {
   readonly httpAddress?: string | undefined;
   readonly defaultGracePeriodMs?: number | undefined;
   readonly storeProblem?: (() => string | undefined) | undefined;
+  readonly alarms: () => readonly ReportedAlarm[];
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
   readonly measured?: () => void;
@@ -176,9 +178,18 @@ export class PeerReports implements ClockReadings {
 
   /** How long the member's log writes take. Undefined: it is silent, or its version does not report the duration. */
   logWriteMsOf(member: MemberId): number | undefined {
+    return this.#recentReportOf(member)?.logWriteMs;
+  }
+
+  /** The member's alarms about itself. Undefined: it is silent, or its version does not report them. */
+  alarmsOf(member: MemberId): readonly ReportedAlarm[] | undefined {
+    return this.#recentReportOf(member)?.alarms;
+  }
+
+  #recentReportOf(member: MemberId): PeerReport | undefined {
     const received = this.#peers.get(member)?.report;
     const sinceMs = this.#deps.clock.monotonicMs() - this.#silentAfterMs;
-    return received !== undefined && received.atMs >= sinceMs ? received.report.logWriteMs : undefined;
+    return received !== undefined && received.atMs >= sinceMs ? received.report : undefined;
   }
 
   /** From the member's latest report. Undefined: there is none, or its version does not report the index. */
@@ -200,11 +211,11 @@ export class PeerReports implements ClockReadings {
 
   /** Why other members cannot read from the object store. A silent member has another alarm. */
   storeProblems(): ReadonlyMap<MemberId, string> {
-    const sinceMs = this.#deps.clock.monotonicMs() - this.#silentAfterMs;
     const problems = new Map<MemberId, string>();
-    for (const [id, { report: received }] of this.#peers)
-      if (received?.report.storeProblem !== undefined && received.atMs >= sinceMs)
-        problems.set(id, received.report.storeProblem);
+    for (const id of this.#peers.keys()) {
+      const problem = this.#recentReportOf(id)?.storeProblem;
+      if (problem !== undefined) problems.set(id, problem);
+    }
     return problems;
   }
 
@@ -372,6 +383,7 @@ export class PeerReports implements ClockReadings {
       featureLevel: this.#deps.featureLevel(),
       logWriteMs: this.#deps.logWriteMs(),
       appliedIndex: this.#deps.appliedIndex(),
+      alarms: this.#deps.alarms(),
       ...(httpAddress === undefined ? {} : { httpAddress }),
       ...(storeProblem === undefined ? {} : { storeProblem }),
       ...(this.#deps.defaultGracePeriodMs === undefined

@@ -3,12 +3,8 @@ import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MemberId } from '../../raft/types.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
-import type { DiskSpace, LinkView, PeerView } from '../api/cluster-api.js';
+import type { LinkView, PeerView } from '../api/cluster-api.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
-
-/** A disk with less free space than either limit is nearly full. A node with a full disk stops (S5). */
-const DISK_FREE_MIN_BYTES = 1024 ** 3;
-const DISK_FREE_MIN_PART = 0.05;
 
 /** The latest time that `Date` can represent. */
 const CALENDAR_END_MS = 8.64e15;
@@ -122,14 +118,6 @@ export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): Al
     message: `member ${memberId} cannot read from the object store, and would purge nothing as the leader: ${problem}`,
     raisedMs: undefined,
   }));
-}
-
-export function diskAlarms(memberId: MemberId, space: DiskSpace | undefined): AlarmView[] {
-  if (space === undefined) return [];
-  const { freeBytes, totalBytes } = space;
-  if (freeBytes >= Math.min(DISK_FREE_MIN_BYTES, totalBytes * DISK_FREE_MIN_PART)) return [];
-  const message = `member ${memberId} has ${Math.floor(freeBytes / 1024 ** 2)} MiB left on the disk of its data directory: free more space`;
-  return [{ kind: 'DISK_NEARLY_FULL', memberId, message, raisedMs: undefined }];
 }
 
 export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): AlarmView {

@@ -6,6 +6,7 @@ import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/pu
 import { quorumSize } from '../../raft/quorum.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../shared/clock.js';
+import { counted } from '../../shared/text.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
@@ -13,10 +14,10 @@ import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
+import { fromReport, ownAlarms } from '../monitoring/own-alarms.js';
 import {
   guardAlarms,
   clockAlarms,
-  diskAlarms,
   followerStoreAlarms,
   linkAlarms,
   slowDiskAlarm,
@@ -67,6 +68,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     const reported = {
       appliedIndex: engine.reports.appliedIndexOf(member.id),
       httpAddress: httpAddresses.get(member.id),
+      alarmsReported: member.id === options.memberId || engine.reports.alarmsOf(member.id) !== undefined,
     };
     if (member.id === options.memberId)
       return {
@@ -105,6 +107,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     voters: peers.filter(({ role }) => role === 'voter'),
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
+    canStore: ({ id }) => engine.disks.canStore(id),
     disks: engine.disks.troubles(),
     storeProblem: sources.storeProblem?.(),
     isNewLeader: engine.clusterClock.wallMs() - leaderSinceMs < NEW_LEADER_MS,
@@ -136,7 +139,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     featureLevelMax: NEWEST_LEVEL,
     featureLevelWaitsFor:
       engine.featureLevels.level < NEWEST_LEVEL ? engine.reports.membersBelow(NEWEST_LEVEL) : [],
-    alarms: [
+    alarms: withMemberAlarms(sources, [
       ...engine.lostEntries.alarms,
       ...engine.digests.alarms,
       ...recoveryAlarms(summary, sources.recoveryNote?.()),
@@ -152,43 +155,39 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),
-      ...alarmsOfProcess(sources),
-    ],
+    ]),
   };
 }
 
-/** For metrics. A leader knows the alarms of the whole cluster, any other member only its own. */
+/** Adds the alarms of every member about itself, except those that the leader has `found` too. */
+function withMemberAlarms(sources: ViewSources, found: readonly AlarmView[]): readonly AlarmView[] {
+  const { membership, reports } = sources.engine;
+  const reported = membership
+    .members()
+    .flatMap(({ id }) => (reports.alarmsOf(id) ?? []).map((alarm) => fromReport(id, alarm)));
+  const isNew = ({ kind, memberId }: AlarmView): boolean =>
+    !found.some((each) => each.kind === kind && each.memberId === memberId);
+  return [...found, ...[...alarmsOfNode(sources), ...reported].filter(isNew)];
+}
+
+/** For metrics and the log. A leader shows the alarms of the whole cluster, any other member only its own. */
 export function knownAlarms(
   sources: OwnAlarmSources,
-  space: DiskSpace | undefined,
   pending: PendingPurges | undefined,
 ): readonly AlarmView[] {
-  const { engine, options } = sources;
-  if (engine?.leadership.isServing !== true) return ownAlarms(sources, space);
-  return [...leaderView({ ...sources, engine }, pending).alarms, ...diskAlarms(options.memberId, space)];
+  const { engine } = sources;
+  return engine?.leadership.isServing === true
+    ? leaderView({ ...sources, engine }, pending).alarms
+    : alarmsOfNode(sources);
 }
 
-function ownAlarms(sources: OwnAlarmSources, space: DiskSpace | undefined): readonly AlarmView[] {
-  const { engine, options } = sources;
-  return [
-    ...(engine?.lostEntries.alarms ?? []),
-    ...(engine?.digests.alarms ?? []),
-    ...(engine?.disks.troubles() ?? [])
-      .filter(({ memberId }) => memberId === options.memberId)
-      .map(slowDiskAlarm),
-    ...diskAlarms(options.memberId, space),
-    ...alarmsOfProcess(sources),
+function alarmsOfNode({ engine, options, processAlarms }: OwnAlarmSources): readonly AlarmView[] {
+  const found = engine && [
+    ...engine.lostEntries.alarms,
+    ...engine.digests.alarms,
+    ...engine.disks.troubles().map(slowDiskAlarm),
   ];
-}
-
-function alarmsOfProcess({ options, processAlarms }: OwnAlarmSources): readonly AlarmView[] {
-  const { memberId } = options;
-  return (processAlarms?.() ?? []).map(({ kind, message }) => ({
-    kind,
-    memberId,
-    message: `member ${memberId}: ${message}`,
-    raisedMs: undefined,
-  }));
+  return ownAlarms(options.memberId, found ?? [], processAlarms?.());
 }
 
 function ownView(
@@ -196,7 +195,7 @@ function ownView(
   role: 'voter' | 'learner',
   persistedIndex: LogIndex,
   lastIndex: LogIndex,
-): Omit<PeerView, 'digestEqualIndex'> {
+): Omit<PeerView, 'digestEqualIndex' | 'alarmsReported'> {
   return {
     id: member.id,
     address: member.address,
@@ -226,6 +225,7 @@ const HELD_BACK_ALARMS_MAX = 10;
 interface AlarmFacts {
   readonly voters: readonly PeerView[];
   readonly isAway: (peer: PeerView) => boolean;
+  readonly canStore: (peer: PeerView) => boolean;
   readonly disks: readonly DiskTrouble[];
   readonly isNewLeader: boolean;
   readonly storeProblem: string | undefined;
@@ -236,14 +236,12 @@ interface AlarmFacts {
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, isAway, disks, isNewLeader, clientsStillSending, purge } = facts;
+  const { voters, isAway, canStore, disks, isNewLeader, clientsStillSending, purge } = facts;
   const found: AlarmView[] = [];
   const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
   };
   const away = voters.filter(isAway);
-  const canStore = ({ id }: PeerView): boolean =>
-    !disks.some((disk) => disk.memberId === id && disk.isStalled);
   const working = voters.filter((voter) => !isAway(voter) && canStore(voter)).length;
   const needed = quorumSize(voters.length);
   if (working < voters.length && working <= needed) {
@@ -256,6 +254,16 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   found.push(...disks.map(slowDiskAlarm));
   for (const { id, address } of away) {
     add('MEMBER_UNREACHABLE', id, `member ${id} at ${address} is unreachable`);
+  }
+  for (const voter of voters) {
+    const { id, trailingEntries, progress } = voter;
+    const isStalled = disks.some((disk) => disk.memberId === id && disk.isStalled);
+    if (canStore(voter) || isAway(voter) || isStalled) continue;
+    const gap =
+      progress === 'snapshot'
+        ? 'needs a snapshot'
+        : `is ${counted(trailingEntries, 'entry', 'entries')} behind`;
+    add('MEMBER_BEHIND', id, `member ${id} ${gap}, and cannot store new writes until it has caught up`);
   }
   // Every leader passes through `starting`: it is an alarm only when it lasts.
   if (
@@ -346,7 +354,7 @@ export async function nodeView(sources: NodeViewSources): Promise<NodeView> {
     digestIndex: storage.appliedIndex,
     revision,
     links: engine?.reports.ownLinks() ?? [],
-    alarms: ownAlarms(sources, space),
+    alarms: alarmsOfNode(sources),
   };
 }
 

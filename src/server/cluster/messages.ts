@@ -189,6 +189,7 @@ function toMemberProgress(peer: PeerView): MemberProgress__Output {
     trailingEntries: Math.max(0, peer.trailingEntries),
     lastContact: toOptionalDuration(peer.lastContactMs),
     reachable: peer.reachable,
+    alarmsReported: peer.alarmsReported,
     state: WIRE_PROGRESS[peer.progress],
     promotable: peer.role === 'learner' && peer.promotionObstacle === undefined,
     promotionObstacle: peer.promotionObstacle ?? '',

@@ -41,6 +41,8 @@ export interface LeaderPart {
   readonly commitIndex: number;
   readonly revision: number;
   readonly membershipChangePending: boolean;
+  /** The voters whose own alarms the leader does not know. */
+  readonly unreportedVoters: number;
   readonly features: FeaturesPart;
   readonly streams: Readonly<Record<StreamStateName, number>>;
   readonly purges: PurgesPart;

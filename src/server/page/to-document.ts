@@ -50,6 +50,9 @@ export function toLeaderPart(
     commitIndex: status.commitIndex,
     revision: status.revision,
     membershipChangePending: status.membershipChangePending,
+    unreportedVoters: status.members.filter(
+      ({ member, alarmsReported }) => member?.role === 'MEMBER_ROLE_VOTER' && !alarmsReported,
+    ).length,
     features: {
       level: status.featureLevel,
       levelMax: status.featureLevelMax,

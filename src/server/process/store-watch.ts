@@ -10,6 +10,8 @@ import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 const READ_EVERY_MS = MINUTE_MS;
 /** After an outage of the whole store, a follower should not be blamed for long. */
 const RETRY_MS = 10 * SECOND_MS;
+/** The leader reads the marker every minute too. If the whole store fails, its alarm therefore comes first. */
+const ALARM_AFTER_MS = 90 * SECOND_MS;
 
 export class StoreWatch {
   readonly #clock: Clock;
@@ -17,7 +19,7 @@ export class StoreWatch {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#duty = new Duty(clock);
+    this.#duty = new Duty(clock, ALARM_AFTER_MS);
   }
 
   get problem(): string | undefined {

@@ -12,7 +12,7 @@ import type {
 } from '../../generated/sexton/raft/v1/PeerReport.js';
 import { unlessZero } from '../../shared/absent.js';
 import { isHostPort } from '../../shared/host-port.js';
-import type { HeardMember, PeerReport } from '../transport.js';
+import type { HeardMember, PeerReport, ReportedAlarm } from '../transport.js';
 import { WireError } from '../../rpc/protobuf-wire.js';
 
 /** The maximum number of members in one report: more than any cluster has. */
@@ -21,14 +21,25 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs` and the lengths of two texts, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 3 + 3;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs`, `reportsAlarms` and the lengths of two texts, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 2 + 3 + 3;
 const PROBLEM_CHARACTERS_MAX = 512;
+/** A member has at most one alarm of each kind about itself, and there are fewer such kinds. */
+const ALARMS_MAX = 16;
+/** The lengths of an alarm and of its two texts, with their tags. */
+const ALARM_BYTES = 9;
 
 /** The size that the report adds to an empty item in a frame, never too low. */
 export function peerReportBytes(report: PeerReport): number {
-  const texts = (report.httpAddress ?? '') + shortened(report.storeProblem);
-  return FIXED_BYTES + report.heard.length * HEARD_BYTES + Buffer.byteLength(texts);
+  const alarms = bounded(report.alarms);
+  const texts = [
+    report.httpAddress ?? '',
+    shortened(report.storeProblem),
+    ...alarms.map(({ kind, message }) => kind + message),
+  ].join('');
+  return (
+    FIXED_BYTES + report.heard.length * HEARD_BYTES + alarms.length * ALARM_BYTES + Buffer.byteLength(texts)
+  );
 }
 
 export function toWireReport(report: PeerReport): WirePeerReport {
@@ -45,6 +56,8 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     httpAddress: report.httpAddress ?? '',
     defaultGracePeriodMs: report.defaultGracePeriodMs ?? 0,
     storeProblem: shortened(report.storeProblem),
+    reportsAlarms: report.alarms !== undefined,
+    alarms: bounded(report.alarms),
   };
 }
 
@@ -77,6 +90,7 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(isHostPort(httpAddress) ? { httpAddress } : {}),
     ...(defaultGracePeriodMs === 0 ? {} : { defaultGracePeriodMs }),
     ...(wire.storeProblem === '' ? {} : { storeProblem: shortened(wire.storeProblem) }),
+    ...(wire.reportsAlarms ? { alarms: bounded(wire.alarms) } : {}),
   };
 }
 
@@ -85,6 +99,12 @@ function readHeard({ member, agoUs, clockOffsetUs, clockErrorUs }: HeardMember__
   const agoMs = agoUs / 1000;
   if (clockErrorUs === 0) return { member, agoMs };
   return { member, agoMs, clock: { offsetMs: clockOffsetUs / 1000, errorMs: clockErrorUs / 1000 } };
+}
+
+function bounded(alarms: readonly ReportedAlarm[] = []): ReportedAlarm[] {
+  return alarms
+    .slice(0, ALARMS_MAX)
+    .map(({ kind, message }) => ({ kind: shortened(kind), message: shortened(message) }));
 }
 
 /** The buffer replaces half of a surrogate pair, which would not be valid UTF-8. */

@@ -53,6 +53,7 @@ export class FakeStatus {
         trailingEntries: 0,
         lastContactMs: id === this.node.memberId ? 0 : id === 3 ? undefined : 12.5,
         reachable: id !== 3,
+        alarmsReported: id !== 3,
         digestEqualIndex: id === 3 ? undefined : this.node.index,
         promotionObstacle: id === 3 ? 'learner 3 is 12 entries behind (snapshot)' : undefined,
         clock: id === 2 ? { offsetMs: -40.5, errorMs: 0.25 } : undefined,

@@ -440,6 +440,20 @@ tests:
             value: 1
           - labels: ALERTS{alertstate="firing", alertname="SextonDiskVerySlow", severity="warning", job="logs", member="3"}
             value: 1
+  - name: a member does not catch up
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="member_behind", member="2"}
+        values: 1x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonMemberBehind", severity="warning", job="logs", member="2"}
+            value: 1
   - name: the timers of a node are late
     interval: 1m
     input_series:

@@ -18,6 +18,7 @@ const LEADER_STATUS = {
       matchIndex: 120,
       lastContact: { seconds: 0, nanos: 40_000_000 },
       reachable: true,
+      alarmsReported: true,
       state: 'REPLICATION_STATE_REPLICATE',
     },
     {
@@ -25,6 +26,7 @@ const LEADER_STATUS = {
       matchIndex: 120,
       lastContact: seconds(0),
       reachable: true,
+      alarmsReported: true,
     },
     {
       member: { memberId: 3, address: 'c:7401', role: 'MEMBER_ROLE_LEARNER' },

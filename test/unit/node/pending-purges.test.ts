@@ -34,8 +34,7 @@ async function remove(name: string, days: number, by = 'bob'): Promise<void> {
 }
 
 /** As the metrics get it. */
-const alarm = async () =>
-  (await leader.alarms(undefined)).find(({ kind }) => kind === 'GRACE_PERIOD_SHORT')?.message;
+const alarm = async () => (await leader.alarms()).find(({ kind }) => kind === 'GRACE_PERIOD_SHORT')?.message;
 
 async function next(): Promise<unknown> {
   const { stream, streamCount } = (await leader.cluster.leaderView())?.nextPurge ?? {};

@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { Command } from '../../../src/catalog/types.js';
+import type { ProcessAlarm } from '../../../src/node/api/alarm.js';
 import type { PurgeCluster } from '../../../src/purge/purge-cluster.js';
 import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
 import { toLeaderStatus, toNodeStatus } from '../../../src/server/cluster/messages.js';
@@ -57,8 +58,31 @@ describe('the leader', () => {
     expect(await alarms()).toEqual([['FOREIGN_MARKER', 'nothing is purged: storage: another cluster']]);
     // The same without a call: for metrics.
     await cluster.until(() => leader.gauges().purge);
-    const scraped = await leader.alarms({ freeBytes: 1_000, totalBytes: 1e12 });
-    expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER', 'DISK_NEARLY_FULL']);
+    const scraped = await leader.alarms();
+    expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER']);
+  });
+
+  it('shows the alarms of every member about itself, as long as they last', async () => {
+    const raised = new Map<number, ProcessAlarm[]>([
+      [1, [{ kind: 'INSECURE', message: 'no TLS' }]],
+      [2, [{ kind: 'DISK_NEARLY_FULL', message: 'no room' }]],
+      [3, [{ kind: 'OF_A_NEWER_VERSION' as never, message: 'details' }]],
+    ]);
+    cluster = await NodeCluster.start(3, { electionTicks: 50 }, (id) => ({
+      processAlarms: () => raised.get(id) ?? [],
+    }));
+    const leader = await cluster.leader();
+    const status = async () => toLeaderStatus((await leader.cluster.leaderView())!);
+    await cluster.until(
+      async () => (await status()).members.every((each) => each.alarmsReported) || undefined,
+    );
+    expect((await status()).alarms).toMatchObject([
+      { kind: 'ALARM_KIND_DISK_NEARLY_FULL', memberId: 2, message: 'member 2: no room' },
+      { kind: 'ALARM_KIND_UNSPECIFIED', memberId: 3, message: 'OF_A_NEWER_VERSION: member 3: details' },
+      { kind: 'ALARM_KIND_INSECURE', memberId: 1, message: 'member 1: no TLS' },
+    ]);
+    raised.clear();
+    await cluster.until(async () => (await status()).alarms.length === 0 || undefined);
   });
 });
 
@@ -190,6 +214,7 @@ describe('a node that waits to be added', () => {
   it('says that it waits, from which directory, and nothing for the cluster', async () => {
     cluster = await NodeCluster.start(1, {}, () => ({
       diskSpace: () => Promise.resolve({ freeBytes: 1_000, totalBytes: 1e12 }),
+      processAlarms: () => [{ kind: 'DISK_NEARLY_FULL', message: 'no room' }],
     }));
     const leader = await cluster.leader();
     const joining = cluster.joinNode(4);

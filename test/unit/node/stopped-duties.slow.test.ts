@@ -48,7 +48,7 @@ afterEach(async () => {
 
 async function alarmsAfter(minutes: number): Promise<string> {
   await world.clock.advance(minutes * MINUTE_MS);
-  return (await nodes.node(1).alarms(undefined)).map(({ kind, message }) => `${kind}: ${message}`).join('\n');
+  return (await nodes.node(1).alarms()).map(({ kind, message }) => `${kind}: ${message}`).join('\n');
 }
 
 /** For alarms that need a real disk or a report of another member. */

@@ -225,7 +225,8 @@ describe('a membership change', () => {
       cause: 'the disk of learner 4 is stalled',
     });
     expect(change(node, { kind: 'remove', id: 2 })).toMatchObject({
-      cause: 'only 1 of the 2 voters after the change work, 2 are needed; the disk of member 3 is stalled',
+      cause:
+        'only 1 of the 2 voters after the change work, 2 are needed; member 3 is behind, or its disk is stalled',
     });
     expect(change(node, { kind: 'remove', id: 3 })).toMatchObject({ kind: 'appended' });
   });

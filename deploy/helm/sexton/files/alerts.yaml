@@ -79,7 +79,7 @@ groups:
         annotations:
           summary: 'If {{ $labels.job }} loses one more member, all writes stop'
           description: >-
-            Run `sexton member list` to see which members are unreachable or stalled. Start them, or repair their disks.
+            Run `sexton member list` to see which members are unreachable, stalled or behind. Start them, or repair their disks.
             If the disk of a member is lost, replace the member: see docs/operating/members.md.
 
       - alert: SextonMemberUnreachable
@@ -92,6 +92,17 @@ groups:
           description: >-
             It is down or disconnected. Start it, or repair its network: it then catches up without further action. If its
             disk is lost, replace the member: see docs/operating/members.md.
+
+      - alert: SextonMemberBehind
+        expr: max by (job, namespace, member) (sexton_alarms{kind="member_behind"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} has not caught up'
+          description: >-
+            It cannot store new writes, so stop no other member. `sexton member list` shows its progress. If it makes none,
+            check its network and its disk.
 
       - alert: SextonMembersDisconnected
         expr: max by (job, namespace, member) (sexton_alarms{kind="members_disconnected"}) > 0

@@ -9,6 +9,7 @@ const ABOUT_MEMBERS = new Set([
   'NO_LEADER',
   'MEMBER_UNREACHABLE',
   'DISK_SLOW',
+  'MEMBER_BEHIND',
   'DISK_STALLED',
   'DISK_NEARLY_FULL',
 ]);
@@ -77,13 +78,11 @@ function banner(alarm, nowMs) {
 }
 
 /** The nodes word their messages for a terminal and for logs. @param {AlarmRow} alarm */
-function detailsOf({ kind, memberId, message }) {
+function detailsOf({ kind, message }) {
   switch (kind) {
     case 'NO_LEADER':
       // The leader may be at work on the other side of a broken link.
       return `${message.replace(/^no leader is known: /, '')}. While the cluster has no leader, no stream is created, deleted or purged`;
-    case 'DISK_NEARLY_FULL':
-      return `On member ${memberId}, ${message}`;
     case 'STREAMS_DAMAGED':
     case 'RESIDUE_FOUND':
       return message.replaceAll(/(?<=: )[A-Z_]+(?=[,)])/g, (finding) => sentence(finding).toLowerCase());

@@ -199,8 +199,11 @@ function attentionFigure(status, usage, isLive) {
   const alarms = alarmsOf(status);
   const sweeps = status.leader?.purges.sweepsRetrying ?? 0;
   const silent = status.members.filter(({ problem, isSilent }) => problem !== '' || isSilent).length;
+  const unreported = status.leader?.unreportedVoters ?? 0;
   const notes = [
     silent > 0 && `${counted(silent, 'member does', 'members do')} not answer.`,
+    unreported > silent &&
+      `${counted(unreported, 'member is', 'members are')} silent, or too old to report alarms to the leader.`,
     sweeps > 0 && `${counted(sweeps, 'sweep has', 'sweeps have')} failed.`,
     ...scanNotes(usage, status.timeMs),
   ].filter(Boolean);

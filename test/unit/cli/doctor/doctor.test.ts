@@ -49,7 +49,7 @@ async function startLeader(alarms: readonly object[] = []): Promise<string> {
       clusterId: 'logs',
       leader: member,
       term: 3,
-      members: [{ member }],
+      members: [{ member, alarmsReported: true }],
       alarms,
     }))
     .on('GetPolicy', () => ({ policy: { etag: 'a' } }))
@@ -71,11 +71,13 @@ it('reports a node without TLS once, and in its own words', async () => {
 });
 
 it.each([
-  ['GATEWAY_GONE', 'ERROR', 1, 'warning'],
-  ['PURGE_BLOCKED', 'WARNING', 2, 'error'],
+  ['GATEWAY_GONE', 'ERROR', 2, 'error'],
+  ['EVENTS_REFUSED', 'ERROR', 2, 'error'],
+  ['GRACE_PERIOD_SHORT', 'ERROR', 2, 'error'],
+  ['PURGE_BLOCKED', 'ERROR', 2, 'error'],
   ['TIME_UNKNOWN', 'ERROR', 2, 'error'],
   ['INSECURE', 'WARNING', 1, 'warning'],
-])('%s is shown as %s, and keeps its released exit status and JSON', async (kind, label, status, worst) => {
+])('%s is shown as %s, and the exit status and the JSON agree', async (kind, label, status, worst) => {
   const args = ['doctor', `--endpoints=${await startLeader([{ kind: `ALARM_KIND_${kind}` }])}`];
   const text = await run(args);
   expect([text.status, text.stdout]).toEqual([status, expect.stringMatching(`${label} +${kind}`)]);
@@ -265,7 +267,7 @@ describe('a deployment', () => {
       [
         'error: GATEWAY_GONE: silent',
         'error: UNKNOWN: new',
-        'warning: PURGE_BLOCKED: stuck',
+        'error: PURGE_BLOCKED: stuck',
         'warning: INSECURE: open',
       ],
     ],

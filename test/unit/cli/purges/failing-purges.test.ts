@@ -1,6 +1,6 @@
 /** What the command line says while purges cannot finish. */
 import { expect, it } from 'vitest';
-import { isEarlyForAlarms, verdictLine } from '../../../../src/cli/cluster/verdict.js';
+import { isEarlyForAlarms, unreportedText, verdictLine } from '../../../../src/cli/cluster/verdict.js';
 import { purgeDetails, purgeRow } from '../../../../src/cli/purges/render.js';
 import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
 import { plain } from '../../../../src/cli/terminal/style.js';
@@ -20,6 +20,16 @@ it.each([
   [{ retrying: 0, sweepsRetrying: 1 }, /^WARNING +1 sweep has failed/],
 ])('status without an alarm and with %j begins with %s', (purges, line) => {
   expect(verdictLine([], plain, purges)).toMatch(line);
+});
+
+it.each([
+  ['VOTER', /^OK +no alarm so far, but .* whether member 2 is well .*too old/],
+  ['LEARNER', /all is well/],
+])('status without the report of a %s begins with %s', (role, line) => {
+  const members = [{ member: { memberId: 2, role }, alarmsReported: false }];
+  expect(verdictLine([], plain, undefined, { unreported: unreportedText({ members } as never) })).toMatch(
+    line,
+  );
 });
 
 it.each([

@@ -3,13 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { AlarmView } from '../../../../src/node/api/alarm.js';
 import type { LinkView, PeerView } from '../../../../src/node/api/cluster-api.js';
 import { PeerReports } from '../../../../src/node/monitoring/peer-reports.js';
-import {
-  clockAlarms,
-  diskAlarms,
-  linkAlarms,
-  timeAlarms,
-  type TimeView,
-} from '../../../../src/node/status/alarms.js';
+import { clockAlarms, linkAlarms, timeAlarms, type TimeView } from '../../../../src/node/status/alarms.js';
 import type { Clock } from '../../../../src/shared/clock.js';
 import type { Logger } from '../../../../src/shared/logger.js';
 import type { PeerItem, PeerReport } from '../../../../src/transport/transport.js';
@@ -71,6 +65,7 @@ class Cluster {
       featureLevel: () => FEATURE_LEVEL,
       logWriteMs: () => LOG_WRITE_MS,
       appliedIndex: () => 0,
+      alarms: () => [],
       send: (to, item) => {
         this.#send(id, to, item);
       },
@@ -394,6 +389,7 @@ describe('alarms of clocks and disks', () => {
     trailingEntries: 0,
     lastContactMs: 0,
     reachable: true,
+    alarmsReported: true,
     directoryId: undefined,
     promotionObstacle: undefined,
     digestEqualIndex: undefined,
@@ -453,15 +449,5 @@ describe('alarms of clocks and disks', () => {
     );
     expect(timeAlarms({ ...time, committedAheadMs: 2.5e14 }, 500)).toHaveLength(1);
     expect(timeAlarms({ ...time, ownOffsetMs: undefined }, 500)).toMatchObject([{ kind: 'TIME_UNKNOWN' }]);
-  });
-
-  it('ask for room on the disk before it is full', () => {
-    const gib = 1024 ** 3;
-    expect(diskAlarms(1, { freeBytes: 2 * gib, totalBytes: 1_000 * gib })).toEqual([]);
-    expect(diskAlarms(1, { freeBytes: gib / 2, totalBytes: 5 * gib })).toEqual([]);
-    expect(diskAlarms(1, { freeBytes: gib / 2, totalBytes: 1_000 * gib })).toMatchObject([
-      { kind: 'DISK_NEARLY_FULL', memberId: 1, message: expect.stringContaining('512 MiB') as string },
-    ]);
-    expect(diskAlarms(1, undefined)).toEqual([]);
   });
 });

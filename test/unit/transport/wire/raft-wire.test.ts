@@ -202,6 +202,10 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
         httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
         storeProblem: fc.constantFrom('access denied', 'ü'.repeat(512)),
+        alarms: fc.array(
+          fc.record({ kind: fc.constant('INSECURE'), message: fc.constantFrom('no TLS', 'ü'.repeat(512)) }),
+          { maxLength: 16 },
+        ),
       },
       { requiredKeys: ['sequence', 'wallMs', 'echo', 'echoHeldMs', 'heard', 'featureLevel'] },
     ),

@@ -1,0 +1,65 @@
+/** Measures what is left on the disk of the data directory. A node with a full disk stops (S5), so the alarm comes earlier. */
+import { statfs } from 'node:fs/promises';
+import type { ProcessAlarm } from '../../node/api/alarm.js';
+import type { DiskSpace } from '../../node/api/cluster-api.js';
+import { type Clock, sleep } from '../../shared/clock.js';
+import type { Logger } from '../../shared/logger.js';
+import { counted } from '../../shared/text.js';
+
+const MEASURE_EVERY_MS = 2_000;
+/** A resource is scarce if less is free than both its own limit and this part of the whole. */
+const FREE_MIN_PART = 0.05;
+const FREE_MIN_BYTES = 1024 ** 3;
+const FREE_MIN_INODES = 10_000;
+
+/** Everything that a new file needs. A file system without a fixed number of inodes reports 0 for both. */
+export interface DiskResources extends DiskSpace {
+  readonly freeInodes: number;
+  readonly totalInodes: number;
+}
+
+export async function measureDisk(directory: string): Promise<DiskResources> {
+  const { bavail, blocks, bsize, ffree, files } = await statfs(directory);
+  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, freeInodes: ffree, totalInodes: files };
+}
+
+export function diskAlarms({
+  freeBytes,
+  totalBytes,
+  freeInodes,
+  totalInodes,
+}: DiskResources): ProcessAlarm[] {
+  const left: string[] = [];
+  if (freeBytes < Math.min(FREE_MIN_BYTES, totalBytes * FREE_MIN_PART))
+    left.push(`${Math.floor(freeBytes / 1024 ** 2)} MiB`);
+  if (freeInodes < Math.min(FREE_MIN_INODES, totalInodes * FREE_MIN_PART))
+    left.push(`${counted(freeInodes, 'inode')} (see 'df -i')`);
+  if (left.length === 0) return [];
+  return [
+    {
+      kind: 'DISK_NEARLY_FULL',
+      message: `the disk of its data directory has only ${left.join(' and ')} left`,
+    },
+  ];
+}
+
+export class DiskWatch {
+  #alarms: readonly ProcessAlarm[] = [];
+
+  /** As of the latest measurement that succeeded. */
+  alarms(): readonly ProcessAlarm[] {
+    return this.#alarms;
+  }
+
+  /** Runs until the signal fires. Never rejects. */
+  async run(directory: string, clock: Clock, logger: Logger, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        this.#alarms = diskAlarms(await measureDisk(directory));
+      } catch (err) {
+        logger.debug({ err }, 'could not measure the disk of the data directory, will retry');
+      }
+      await sleep(clock, MEASURE_EVERY_MS, signal);
+    }
+  }
+}
