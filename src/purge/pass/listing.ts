@@ -120,6 +120,37 @@ export async function* listObjects(
   for await (const { items } of objectPages(deletion, { prefix })) yield items;
 }
 
+/** An object, or one of its versions. */
+export type StoredObject = ObjectInfo & { readonly isLatest?: boolean };
+
+/**
+ * The listings that a purge may delete from, as values of `versions`. In a versioned bucket that is the listing of versions, and the
+ * listing of objects for what the first one omits. Either can be too short, so whoever decides about the deletes must read both.
+ */
+export function listingsToDeleteFrom({ env }: PrefixDeletion): readonly boolean[] {
+  return env.capabilities().versioning === 'never' ? [false] : [false, true];
+}
+
+/** The current objects, or all versions. Delete markers are left out, because they are nobody's data. */
+export async function* storedPages(
+  deletion: PrefixDeletion,
+  versions: boolean,
+  options: ListOptions,
+): Pages<StoredObject> {
+  if (!versions) return yield* objectPages(deletion, options);
+  for await (const page of versionPages(deletion, options))
+    yield { ...page, items: page.items.filter(({ isDeleteMarker }) => !isDeleteMarker) };
+}
+
+/** Everything below the stream's prefix, in one sequence of pages. */
+export async function* listStored(
+  deletion: PrefixDeletion,
+  versions: boolean,
+): AsyncGenerator<readonly StoredObject[]> {
+  for await (const { items } of storedPages(deletion, versions, { prefix: deletion.stream.prefix }))
+    yield items;
+}
+
 /** A key that still exists, or undefined after a complete listing without one (P4). */
 export async function firstObjectLeft(deletion: PrefixDeletion): Promise<string | undefined> {
   return (await firstItems(objectPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
@@ -164,7 +195,7 @@ export async function firstVersionLeft(deletion: PrefixDeletion): Promise<string
   return (await firstItems(versionPages(deletion, { prefix: deletion.stream.prefix })))[0]?.key;
 }
 
-export function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
+function objectPages(deletion: PrefixDeletion, options: ListOptions): Pages<ObjectInfo> {
   const { store, leading: signal } = deletion.env;
   const listing = pages(deletion, 'listObjects', options, (page) => store.listObjects(page, { signal }));
   return shownToVerifier(deletion, options, listing, () => true);

@@ -1,6 +1,5 @@
-/** A complete listing of a stream's objects, in parallel, for a reader that deletes nothing. */
-import type { ObjectInfo } from '../../objectstore/object-store.js';
-import { listFolders, listObjects, objectPages } from './listing.js';
+/** A complete listing of a stream's objects or their versions, in parallel, for a reader that deletes nothing. */
+import { listFolders, listStored, type StoredObject, storedPages } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { RangeListing } from './range-listing.js';
 
@@ -10,19 +9,20 @@ import { RangeListing } from './range-listing.js';
  */
 export async function readPrefix<Result>(
   deletion: PrefixDeletion,
-  read: (pages: AsyncIterable<readonly ObjectInfo[]>) => Promise<Result>,
+  versions: boolean,
+  read: (pages: AsyncIterable<readonly StoredObject[]>) => Promise<Result>,
 ): Promise<Result> {
   const { prefix } = deletion.stream;
   const listing = new RangeListing({
     prefix,
     inRanges: true,
-    list: (options) => objectPages(deletion, options),
-    listFolders: (folder, startAfter) => listFolders(deletion, false, folder, startAfter),
+    list: (options) => storedPages(deletion, versions, options),
+    listFolders: (folder, startAfter) => listFolders(deletion, versions, folder, startAfter),
     keyOf: ({ key }) => key,
     // No deletes share the stream's requests. The reader holds one page.
     pagesMax: () => Math.max(1, deletion.maxParallelRequests - 1),
     mayReadAhead: () => true,
   });
   const result = await read(listing.pages());
-  return listing.isComplete ? result : read(listObjects(deletion, prefix));
+  return listing.isComplete ? result : read(listStored(deletion, versions));
 }

@@ -1,5 +1,5 @@
 /** The listings before the first delete, for the two rare cases in which checking each page (`Occupants`) comes too late. */
-import { listObjects } from './listing.js';
+import { listingsToDeleteFrom, listObjects, listStored } from './listing.js';
 import type { PrefixDeletion } from './prefix-deletion.js';
 import { retried } from './request-retry.js';
 
@@ -27,8 +27,11 @@ async function findSuccessor(deletion: PrefixDeletion): Promise<void> {
   const { occupants, stream, verifier } = deletion;
   await retried(deletion, 'listMetadata', stream.prefix, () => verifier.assertNoNewIncarnation());
   if (!occupants.mayHaveSuccessor) return;
-  for await (const objects of listObjects(deletion, stream.prefix)) {
-    for (const { key, lastModifiedMs } of objects) occupants.saw(key, lastModifiedMs, true);
-    if (occupants.found !== undefined) return;
+  for (const versions of listingsToDeleteFrom(deletion)) {
+    for await (const objects of listStored(deletion, versions)) {
+      for (const { key, lastModifiedMs, isLatest = true } of objects)
+        occupants.saw(key, lastModifiedMs, isLatest);
+      if (occupants.found !== undefined) return;
+    }
   }
 }

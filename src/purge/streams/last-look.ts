@@ -12,7 +12,6 @@
  */
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { ObjectInfo } from '../../objectstore/object-store.js';
 import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
@@ -22,7 +21,7 @@ import { counts, isTooEarlyForMetadata } from '../evidence/rules.js';
 import { PurgeFailure, StreamRecreated } from '../failure.js';
 import { assertNotHidden } from '../pass/hidden-prefix.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
-import { listUploads } from '../pass/listing.js';
+import { listingsToDeleteFrom, listUploads, type StoredObject } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { readPrefix } from '../pass/read-prefix.js';
 import { retried } from '../pass/request-retry.js';
@@ -33,13 +32,18 @@ const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
 
 /** Returns if the stream may pass its point of no return. Throws PurgeFailure, PurgeStopped. */
 export async function lastLook(deletion: PrefixDeletion): Promise<void> {
-  const { env, stream, occupants } = deletion;
+  const { stream } = deletion;
   const internal = await internalStreamNote(deletion);
   if (internal !== undefined && counts('internalStream', stream))
     throw new PurgeFailure('METADATA_UNCLEAR', `${internal}. Run \`${undeleteCommand(stream)}\``);
   await assertNotHidden(deletion);
   await findStreamAbove(deletion);
-  const signs = await readPrefix(deletion, (pages) => readSigns(deletion, pages));
+  for (const versions of listingsToDeleteFrom(deletion)) await judgeListing(deletion, versions);
+}
+
+async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promise<void> {
+  const { env, stream, occupants } = deletion;
+  const signs = await readPrefix(deletion, versions, (pages) => readSigns(deletion, pages));
   const { discardNewWrites } = stream.purge;
   // A doubt that remains after an answer is one that the answer did not cover.
   if (occupants.found instanceof PurgeFailure && (occupants.doubt === undefined || discardNewWrites))
@@ -75,17 +79,17 @@ function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | u
 /** Shows each object to `deletion.occupants` too. */
 async function readSigns(
   deletion: PrefixDeletion,
-  pages: AsyncIterable<readonly ObjectInfo[]>,
+  pages: AsyncIterable<readonly StoredObject[]>,
 ): Promise<SignsOfUse> {
   const { env, stream, occupants } = deletion;
   const rules = rulesOf(env, stream);
   const offsetMs = storeOffsetMs(env);
   const signs = new SignsOfUse(rules);
   for await (const objects of pages) {
-    for (const { key, lastModifiedMs, isLink } of objects) {
+    for (const { key, lastModifiedMs, isLink, isLatest = true } of objects) {
       if (isLink) occupants.sawLink(key);
-      occupants.saw(key, lastModifiedMs, true);
-      signs.saw(key, lastModifiedMs - offsetMs, lastModifiedMs);
+      occupants.saw(key, lastModifiedMs, isLatest);
+      if (isLatest) signs.saw(key, lastModifiedMs - offsetMs, lastModifiedMs);
     }
   }
   if (!rules.mayHaveLostUndelete || !env.capabilities().multipartUploads) return signs;

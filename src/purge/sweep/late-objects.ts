@@ -5,17 +5,19 @@
  */
 import { rulesOf, storeOffsetMs } from '../environment.js';
 import { SignsOfReturn } from '../evidence/findings.js';
-import { listObjects } from '../pass/listing.js';
+import { listingsToDeleteFrom, listStored } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 
 /** What shows that the objects below the prefix may not be late uploads. Undefined: they are. Throws PurgeFailure, PurgeStopped. */
 export async function doubtAboutObjects(deletion: PrefixDeletion): Promise<string | undefined> {
   const { env, stream } = deletion;
-  const signs = new SignsOfReturn(rulesOf(env, stream));
-  for await (const objects of listObjects(deletion, stream.prefix)) {
-    for (const { key, lastModifiedMs } of objects) {
-      const doubt = signs.saw(key, lastModifiedMs - storeOffsetMs(env));
-      if (doubt !== undefined) return doubt;
+  for (const versions of listingsToDeleteFrom(deletion)) {
+    const signs = new SignsOfReturn(rulesOf(env, stream));
+    for await (const objects of listStored(deletion, versions)) {
+      for (const { key, lastModifiedMs, isLatest = true } of objects) {
+        const doubt = isLatest ? signs.saw(key, lastModifiedMs - storeOffsetMs(env)) : undefined;
+        if (doubt !== undefined) return doubt;
+      }
     }
   }
   return undefined;

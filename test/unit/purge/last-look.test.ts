@@ -29,6 +29,17 @@ function deleted(prefix: string | undefined, options: WorldOptions = {}, graceMs
 type Scene = ReturnType<typeof deleted>;
 
 describe('the last look', () => {
+  it.each(['objectsCut', 'versionsCut'] as const)(
+    'sees a foreign file in a versioned bucket despite %s',
+    async (cut) => {
+      const { world, put, untilBlocked } = deleted('web/', { versioning: 'enabled' });
+      put('reports/contract.pdf');
+      world.store[cut] = 5;
+      world.lead();
+      expect(await untilBlocked()).toContain('reports/contract.pdf');
+    },
+  );
+
   it.each<[string, string | undefined, (scene: Scene) => void]>([
     ['events from after the delete', 'web/', ({ put, deletedMs }) => put(file(deletedMs + 2 * MINUTE_MS))],
     [

@@ -27,12 +27,26 @@ describe.each([
   ['never', 'listObjects'],
   ['enabled', 'listVersions'],
 ] as const)('a small stream, with versioning %s', (versioning, list) => {
+  /** The last look reads the listing of versions too. */
+  const alsoLooked = versioning === 'never' ? [] : [list];
+
   it.each([
-    ['default', undefined, ['listObjects', list, 'delete', list, 'delete', ...PROOF]],
+    ['default', undefined, ['listObjects', ...alsoLooked, list, 'delete', list, 'delete', ...PROOF]],
     [
       'chosen',
       'web/',
-      ['listObjects', READ, list, LIST_METADATA, 'delete', list, LIST_METADATA, 'delete', ...PROOF],
+      [
+        'listObjects',
+        READ,
+        ...alsoLooked,
+        list,
+        LIST_METADATA,
+        'delete',
+        list,
+        LIST_METADATA,
+        'delete',
+        ...PROOF,
+      ],
     ],
   ])('with a %s prefix needs exactly these requests', async (_kind, prefix, expected) => {
     const world = new PurgeWorld({ versioning });
@@ -50,7 +64,7 @@ describe.each([
     const world = new PurgeWorld({ versioning });
     const stream = deleted(world, 'web', 'web/', MINUTE_MS);
     world.onRequest = () => {
-      if (requestsFor(world, stream).length === nthRequest)
+      if (requestsFor(world, stream).length === nthRequest + alsoLooked.length)
         world.store.put('web/.stream/.stream.json', streamJson(world.clock.wallMs()));
       return undefined;
     };
