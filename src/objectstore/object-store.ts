@@ -127,6 +127,8 @@ export interface Capabilities {
   readonly clockOffsetMs: number | undefined;
   /** The possible error of the offset: half of the round trip, plus half of the possible lag of the header. Absent: no error. */
   readonly clockErrorMs?: number;
+  /** Why the probe could not write. The features that only an object can show then count as absent. Absent: it could. */
+  readonly writeProblem?: string;
   /** What the probe could not check, or what a purge cannot reach in this store: one sentence each, for status and `doctor`. */
   readonly limits?: readonly string[];
 }

@@ -1,14 +1,18 @@
-/** What the probes of all stores share. */
+/**
+ * What the probes of all stores share. A purge needs to list, read and delete, in a bucket that has the ownership marker. Whatever
+ * else a probe cannot establish counts as absent.
+ */
 import { setTimeout } from 'node:timers/promises';
 import { clearScratch } from '../shared/destruction-gate.js';
 import {
+  isStoreError,
   ObjectStoreError,
   type CallOptions,
   type ListOptions,
   type ObjectInfo,
   type VersionPage,
 } from './object-store.js';
-import { SCRATCH_PREFIX, SCRATCH_STALE_MS } from './reserved-keys.js';
+import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from './reserved-keys.js';
 
 /** Both segments have the characters that URLs and listings encode. Parseable's keys have `=` and `%`. */
 export const HARD_NAME = 'date=1 a+b%2B/c=2 d+e%2B';
@@ -32,6 +36,40 @@ export interface Listings {
   readonly versions: List | undefined;
   /** False: purges only use the listing of versions to confirm the listing of objects. */
   readonly isVersioned: boolean;
+}
+
+/** The store did not accept something that only the probe writes. */
+export class ScratchWriteError extends ObjectStoreError {}
+
+/** For `catch` on a write of the probe. */
+export function scratchWriteFailed(error: unknown): never {
+  if (!(error instanceof ObjectStoreError)) throw error;
+  const { kind, code, problem, cause, remedy } = error;
+  throw new ScratchWriteError(kind, code, problem, { cause, remedy });
+}
+
+export interface ProbeWays<Result> {
+  readonly objects: List;
+  /** Throws {@link ScratchWriteError} if a write fails. */
+  readonly withWrites: () => Promise<Result>;
+  readonly withoutWrites: (writeProblem: string) => Promise<Result>;
+}
+
+/**
+ * Probes with writes if possible. A full bucket refuses them, and purges must still free it. A bucket without a marker gets no such
+ * exception: the marker has to be written first, and it shows that the listings have passed {@link checkListings} before (P4).
+ */
+export async function probeEitherWay<Result>(ways: ProbeWays<Result>, mayRepeat = true): Promise<Result> {
+  try {
+    return await ways.withWrites();
+  } catch (error) {
+    if (!(error instanceof ScratchWriteError)) throw error;
+    if ((await firstName(ways.objects, { prefix: OWNERSHIP_MARKER_KEY })) !== OWNERSHIP_MARKER_KEY)
+      throw error;
+    // Some servers answer 500 when they are full. A single such answer must not cost the features.
+    if (mayRepeat && isStoreError(error, 'TRANSIENT', 'THROTTLED')) return probeEitherWay(ways, false);
+    return ways.withoutWrites(error.message);
+  }
 }
 
 /**

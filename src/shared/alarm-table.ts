@@ -83,7 +83,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'Nothing is purged, because the object store is not ready.',
     advice: () =>
-      "check the object store and the leader's credentials for it; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
+      "remove the cause that the alarm names; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
     next: 'sexton status',
     mayNameStreams: false,
   },
@@ -275,6 +275,14 @@ export const ALARMS = {
     advice: () => 'remove the cause that the alarm names, unless it says that the wait ends by itself',
     next: 'sexton status',
     mayNameStreams: true,
+  },
+  STORAGE_NOT_WRITABLE: {
+    severity: 'warning',
+    title: 'The object store accepts no writes.',
+    advice: () =>
+      'remove the cause that the alarm names; if the store is full, purges of deleted streams make room',
+    next: 'sexton status',
+    mayNameStreams: false,
   },
   BACKUP_OVERDUE: {
     severity: 'warning',

@@ -49,7 +49,7 @@ export function judgeBucket(
       again,
     );
   return [
-    ...(probe instanceof Error ? [failed(probe)] : judgeCapabilities(description, probe)),
+    ...(probe instanceof Error ? [failed(probe)] : judgeCapabilities(description, probe, again)),
     ...readErrors.map(failed),
     ...judgeOwner(bucket, clusterId),
     ...judgeLifecycle(bucket, again),
@@ -57,8 +57,16 @@ export function judgeBucket(
   ];
 }
 
-function judgeCapabilities(description: string, { limits = [] }: Capabilities): readonly Finding[] {
-  return [`${description} passes the probe of the nodes`, ...limits].map(ok);
+function judgeCapabilities(
+  description: string,
+  { limits = [], writeProblem }: Capabilities,
+  again: NextCommand,
+): readonly Finding[] {
+  if (writeProblem === undefined) return [`${description} passes the probe of the nodes`, ...limits].map(ok);
+  const lost = ['scans are not saved', ...limits].join('; ');
+  return [
+    warning(`${description} accepts no writes: ${writeProblem}`, `purges need no writes, but ${lost}`, again),
+  ];
 }
 
 function judgeOwner(

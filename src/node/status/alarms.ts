@@ -120,6 +120,13 @@ export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): Al
   }));
 }
 
+export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
+  if (store?.writeProblem === undefined) return [];
+  const lost = store.conditionalDelete ? '' : ', but without conditions on their deletes';
+  const message = `the leader cannot write to the object store. Purges continue${lost}. Scans are not saved. The cause: ${store.writeProblem}`;
+  return [{ kind: 'STORAGE_NOT_WRITABLE', memberId: undefined, message, raisedMs: undefined }];
+}
+
 export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): AlarmView {
   return {
     kind: isStalled ? 'DISK_STALLED' : 'DISK_SLOW',

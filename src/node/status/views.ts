@@ -21,6 +21,7 @@ import {
   followerStoreAlarms,
   linkAlarms,
   slowDiskAlarm,
+  storeWriteAlarms,
   timeAlarms,
   type TimeView,
 } from './alarms.js';
@@ -149,7 +150,10 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       // If the leader fails too, the cause is not with a follower.
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
         ? []
-        : followerStoreAlarms(engine.reports.storeProblems())),
+        : [
+            ...storeWriteAlarms(purge.store?.capabilities),
+            ...followerStoreAlarms(engine.reports.storeProblems()),
+          ]),
       ...(sessions?.nodes.alarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),

@@ -15,7 +15,14 @@ import {
   type ReadCapabilities,
   type VersionInfo,
 } from '../object-store.js';
-import { checkListings, HARD_NAME, type Listings, isStaleScratch } from '../probe.js';
+import {
+  checkListings,
+  HARD_NAME,
+  type Listings,
+  isStaleScratch,
+  probeEitherWay,
+  scratchWriteFailed,
+} from '../probe.js';
 import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
 import { blobOf, describe, type AzureAccount } from './account.js';
 import { BATCH_KEYS_MAX, prepareDelete, type DeletePlan } from './delete.js';
@@ -42,6 +49,7 @@ interface Findings {
   /** An immutability policy keeps scratch blobs. It blocks only the purges of streams that are too young. */
   readonly isLocked: boolean;
   readonly limits: readonly string[];
+  readonly writeProblem?: string;
 }
 
 /** `mustSign`: an earlier probe has found that deletes can be signed. */
@@ -64,7 +72,11 @@ export async function probe(
   }
   const isLocked =
     (await tryDelete(await list(account, LOCK_NOTE_KEY, call), plan, call))?.kind === 'OBJECT_LOCKED';
-  const found = await (isLocked ? findWithoutBlob(plan, call) : findWithBlob(plan, hasVersions, call));
+  const found = await probeEitherWay({
+    objects: (options) => listBlobs(account, options, false, call),
+    withWrites: () => (isLocked ? findWithoutBlob(plan, call) : findWithBlob(plan, hasVersions, call)),
+    withoutWrites: (writeProblem) => findWithoutBlob(plan, call, writeProblem),
+  });
 
   const limits = [
     'blocks of unfinished uploads are not purged; Azure removes them after a week',
@@ -88,6 +100,7 @@ export async function probe(
     clockOffsetMs: account.time.offsetMs,
     clockErrorMs: account.time.errorMs,
     limits,
+    ...(found.writeProblem === undefined ? {} : { writeProblem: found.writeProblem }),
   };
   return { capabilities, plan };
 }
@@ -134,7 +147,7 @@ async function findWithBlob(plan: DeletePlan, hasVersions: boolean, call: CallOp
   const { account } = plan;
   const base = `${SCRATCH_PREFIX}${randomUUID()}/`;
   const key = base + HARD_NAME;
-  const isVersioned = await write(account, key, call);
+  const isVersioned = await write(account, key, call).catch(scratchWriteFailed);
   const kept = async (): Promise<VersionInfo | undefined> =>
     (await list(account, key, call)).find(({ isLatest }) => isLatest);
   const listings: Listings = {
@@ -160,14 +173,22 @@ async function findWithBlob(plan: DeletePlan, hasVersions: boolean, call: CallOp
   return { ...found, isLocked: (await removeScratch(key, plan, call)) === 'retained' };
 }
 
-async function findWithoutBlob(plan: DeletePlan, call: CallOptions): Promise<Findings> {
+/** Without a `writeProblem`, the cause is that the store retains blobs. */
+async function findWithoutBlob(
+  plan: DeletePlan,
+  call: CallOptions,
+  writeProblem?: string,
+): Promise<Findings> {
+  const isLocked = writeProblem === undefined;
+  const cause = isLocked ? 'would retain the scratch blob' : 'accepts no scratch blob';
   return {
     isVersioned: false,
     conditionalDelete: false,
     conditionalCreate: false,
     requestExpiry: await refusesExpired(ABSENT_KEY, plan, call),
-    isLocked: true,
-    limits: ['conditions are not checked and not used, because the store would retain the scratch blob'],
+    isLocked,
+    limits: [`conditions are not checked and not used, because the store ${cause}`],
+    ...(isLocked ? {} : { writeProblem }),
   };
 }
 
@@ -212,7 +233,8 @@ async function refusesToCreate(account: AzureAccount, key: string, call: CallOpt
     );
     return false;
   } catch (error) {
-    if (!isStoreError(error, 'PRECONDITION_FAILED', 'OBJECT_LOCKED')) throw error;
+    if (isStoreError(error, 'UNSUPPORTED', 'INVALID')) return false;
+    if (!isStoreError(error, 'PRECONDITION_FAILED', 'OBJECT_LOCKED')) scratchWriteFailed(error);
     return true;
   }
 }

@@ -37,10 +37,10 @@ import {
   type VersionPage,
 } from '../object-store.js';
 import { onlyOnce } from '../prepared-delete.js';
-import { checkListings, HARD_NAME, isStaleScratch } from '../probe.js';
+import { checkListings, HARD_NAME, isStaleScratch, probeEitherWay, scratchWriteFailed } from '../probe.js';
 import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
 import { type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
-import { isDiskFull, localError } from './errors.js';
+import { errnoOf, isDiskFull, localError } from './errors.js';
 import type { LocalFiles } from './files.js';
 import { isOfParseable, removeEmptyTree } from './home.js';
 import { refuseLinkedFolder } from './links.js';
@@ -93,14 +93,11 @@ export class LocalStore implements ObjectStore {
       await files.deletesIn(await files.home()).keepReserve();
       const mountPoints = await this.#mountPoints(files);
       const limits = mountPoints.map(({ path }) => `streams at the mount point ${path} cannot be purged`);
-      try {
-        await files.checkAccess();
-        await this.#tryScratch(files, call);
-      } catch (error) {
-        // Purges must start on a full disk, because they free it.
-        if (!isDiskFull(error)) throw error;
-        limits.push('the disk is full');
-      }
+      const writeProblem = await probeEitherWay({
+        objects: (options) => this.#list(files, options, call),
+        withWrites: () => this.#tryWrites(files, call),
+        withoutWrites: (problem) => Promise.resolve(problem),
+      });
       return {
         versioning: 'never',
         conditionalDelete: true,
@@ -112,8 +109,22 @@ export class LocalStore implements ObjectStore {
         clockOffsetMs:
           this.#machineClock === undefined ? 0 : this.#machineClock.wallMs() - this.#clock.wallMs(),
         limits,
+        ...(writeProblem === undefined ? {} : { writeProblem }),
       };
     });
+  }
+
+  /** No feature depends on the result, because this store implements them itself. Other failures would stop deletes too. */
+  async #tryWrites(files: LocalFiles, call: CallOptions): Promise<undefined> {
+    let mayDelete = false;
+    try {
+      await files.checkAccess();
+      mayDelete = true;
+      await this.#tryScratch(files, call);
+    } catch (error) {
+      if (!isDiskFull(error) && !(mayDelete && errnoOf(error) === 'EACCES')) throw error;
+      scratchWriteFailed(localError(error, 'writing a scratch file'));
+    }
   }
 
   /** Also removes what the probes of killed processes have left. */

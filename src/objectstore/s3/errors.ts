@@ -91,6 +91,9 @@ const PATH_STYLE_REFUSED = /SecondLevelDomainForbidden|PathStyleDomainForbidden|
 export const MFA_REMEDY =
   'the bucket has MFA Delete, and a program cannot delete versions there: the root user of the account must disable it';
 
+/** Servers have no common code for it. Ceph answers 403, and MinIO 400 or 507. */
+const FULL = /QuotaExceeded|StorageFull|InsufficientStorage|quota is reached|no space left/i;
+
 /** Refusals that no permission of S3 resolves, by the code and the message of the server. */
 const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
   [
@@ -98,6 +101,7 @@ const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
     'the store needs the bucket in the host name: add path-style=false to the URL of the bucket',
   ],
   [/\bMFA\b/i, MFA_REMEDY],
+  [FULL, 'the store is full: free space, or raise its quota'],
   [
     /\bkms[:.]/i,
     "allow kms:Decrypt and kms:GenerateDataKey on the bucket's key to Sexton's identity, and check that the key is enabled",
@@ -173,6 +177,10 @@ export function isRefusal(
   error: unknown,
 ): error is ObjectStoreError & { readonly kind: Exclude<StoreErrorKind, 'TRANSIENT' | 'THROTTLED'> } {
   return error instanceof ObjectStoreError && error.kind !== 'TRANSIENT' && error.kind !== 'THROTTLED';
+}
+
+export function isFull(error: unknown): boolean {
+  return error instanceof ObjectStoreError && FULL.test(error.problem);
 }
 
 export function isWrongDate(code: string): boolean {

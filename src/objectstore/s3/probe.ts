@@ -21,12 +21,12 @@ import {
   type ObjectPage,
   type UploadInfo,
 } from '../object-store.js';
-import { checkListings, HARD_NAME, pause, type Listings } from '../probe.js';
-import { LOCK_NOTE_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
+import { checkListings, HARD_NAME, pause, scratchWriteFailed, type Listings } from '../probe.js';
+import { LOCK_NOTE_KEY, OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
 import { ENCRYPTIONS, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect, type PrepareOptions } from './delete.js';
-import { isRefusal, MFA_REMEDY } from './errors.js';
+import { isFull, isRefusal, MFA_REMEDY } from './errors.js';
 import {
   listObjects,
   listUploads,
@@ -44,6 +44,7 @@ const EXPIRED_AGE_MS = 5 * MINUTE_MS;
 const BATCH_SIZES = [1000, 500, 250, 100, 50, 10, 2];
 /** An etag that no object has. */
 const WRONG_ETAG = '"00000000000000000000000000000000"';
+const UPLOADS_MAY_BE_HIDDEN = 'the store may not list every unfinished upload, and purges leave those';
 
 export interface ProbeOptions extends PrepareOptions {
   readonly config: S3Config;
@@ -97,28 +98,26 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
   const { multipartUploads } = access;
   const first = await findEncryption(options, call);
   const limits = await checkFirstObject(options, access, first, call);
-  await findDialect(options, first, call);
-  const versioning =
-    access.versioning ?? (await versioningByListing(options, scratch.isLocked ? LOCK_NOTE_KEY : first, call));
-  const uploadKey = `${scratch.prefix}upload/${HARD_NAME}`;
+  const versioning = await findDialectAndVersioning(options, access, first, call);
   const [conditionalCreate, hasConditions, mayRead, requestExpiry, deleteBatchMax, uploadLimits] =
     await allInOrder([
       honoursCreateOnly(options, versioning, call),
       findConditions(options, call),
       mayReadData(options, call),
-      honoursExpiry(options, call),
+      honoursExpiry(options, versioning, call),
       findBatchMax(options, config.deleteBatchMax, versioning !== 'never', call),
       multipartUploads
-        ? findUploadDialect(options, uploadKey, scratch.staleBeforeMs, call)
+        ? checkUploads(options, call)
         : ['the store cannot list unfinished uploads, and purges leave them'],
     ]);
   const conditionalDelete = hasConditions && mayRead;
   limits.push(...uploadLimits);
   if (!mayRead) limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
-  if (scratch.isLocked)
-    limits.push(
-      'conditions are not checked and not used, because the store would retain the scratch objects',
-    );
+  const { writeProblem } = scratch;
+  if (!scratch.storesObjects) {
+    const cause = scratch.isLocked ? 'would retain the scratch objects' : 'accepts no scratch objects';
+    limits.push(`conditions are not checked and not used, because the store ${cause}`);
+  }
   if (!requestExpiry) limits.push(withoutExpiry(dialect.presigned, conditionalDelete, versioning));
   return {
     versioning,
@@ -131,7 +130,32 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     clockOffsetMs: transport.time.offsetMs,
     clockErrorMs: transport.time.errorMs,
     limits,
+    ...(writeProblem === undefined ? {} : { writeProblem }),
   };
+}
+
+async function findDialectAndVersioning(
+  options: ProbeOptions,
+  { versioning }: Access,
+  first: string,
+  call: CallOptions,
+): Promise<Versioning> {
+  const { isLocked, writeProblem } = options.scratch;
+  if (writeProblem === undefined) {
+    await findDialect(options, { key: first }, call);
+    return versioning ?? versioningByListing(options, isLocked ? LOCK_NOTE_KEY : first, call);
+  }
+  // The marker can show that versioning was on once, but not that it still is.
+  const found =
+    versioning ??
+    ((await versioningByListing(options, OWNERSHIP_MARKER_KEY, call)) === 'enabled' ? 'suspended' : 'never');
+  await findDialect(options, absentTarget(first, found !== 'never'), call);
+  return found;
+}
+
+/** On a versioned bucket by version, because a plain delete would write a marker. */
+function absentTarget(key: string, isVersioned: boolean): DeleteTarget {
+  return isVersioned ? { key, versionId: 'null' } : { key };
 }
 
 /** Checks the listings. A locked bucket has not stored `first`, but it still has that object of a probe that failed this check. */
@@ -141,6 +165,7 @@ async function checkFirstObject(
   first: string,
   call: CallOptions,
 ): Promise<string[]> {
+  if (scratch.writeProblem !== undefined) return [];
   const objects = (options: ListOptions): Promise<ObjectPage> => listObjects(transport, options, call);
   const keys = scratch.isLocked
     ? (await objects({ prefix: SCRATCH_PREFIX })).items.map(({ key }) => key)
@@ -267,7 +292,7 @@ async function honoursCreateOnly(
   versioning: Versioning,
   call: CallOptions,
 ): Promise<boolean> {
-  if (createOnly.has(versioning) || scratch.isLocked) return createOnly.get(versioning) ?? false;
+  if (createOnly.has(versioning) || !scratch.storesObjects) return createOnly.get(versioning) ?? false;
   const key = await scratch.put('create', call);
   await pause(sameKeyWaitMs, call);
   let isHonoured = false;
@@ -289,11 +314,11 @@ async function honoursCreateOnly(
 // -------------------------- deletes: the form that the server accepts, and the fences that it enforces
 
 /**
- * Deletes `key` in the best form that works. The probe has just written and deleted with these credentials, so a refusal concerns the
+ * Deletes `target` in the best form that works. The probe has just deleted with these credentials, so a refusal concerns the
  * form: servers lack CRC32 or batches, sign a presigned request with a CRC32 header wrongly (versitygw 1.0.14), or allow presigned
  * requests only for some methods or not at all. An expiry is worth more than batches.
  */
-async function findDialect(options: ProbeOptions, key: string, call: CallOptions): Promise<void> {
+async function findDialect(options: ProbeOptions, target: DeleteTarget, call: CallOptions): Promise<void> {
   const { dialect, scratch, mayChangeSigning } = options;
   const { checksum } = dialect;
   const forms = (mayChangeSigning ? [true, false] : [dialect.presigned]).flatMap(
@@ -309,13 +334,15 @@ async function findDialect(options: ProbeOptions, key: string, call: CallOptions
     // A request changes its dialect if the refusal names what is missing, and then reports a temporary error.
     const tried = { ...dialect };
     try {
-      const [outcome] = await send([{ key }], { ...options, dialect: tried }, call);
+      const [outcome] = await send([target], { ...options, dialect: tried }, call);
+      if (outcome?.kind === 'deleted' || (target.versionId !== undefined && isUnknownVersion(outcome)))
+        return;
       if (outcome?.kind === 'failed') throw outcome.error;
-      // Some servers ignore a batch, and some only omit the key in the response.
-      if (outcome?.kind === 'deleted' || (await scratch.listed(key, call)) === undefined) return;
+      // Some servers ignore a batch, and some only omit the key in the response. Only an object shows which it is.
+      if (scratch.writeProblem === undefined && (await scratch.listed(target.key, call)) === undefined)
+        return;
     } catch (error) {
-      const isAdapted = tried.batches !== dialect.batches || tried.checksum !== dialect.checksum;
-      if (!isAdapted && (!isRefusal(error) || error.kind === 'EXPIRED')) throw error;
+      if (!isAdapted(tried, dialect) && (!isRefusal(error) || error.kind === 'EXPIRED')) throw error;
       refusal = error;
     }
   }
@@ -324,10 +351,20 @@ async function findDialect(options: ProbeOptions, key: string, call: CallOptions
   throw new ObjectStoreError(refusal.kind, refusal.code, refusal.problem, { cause: refusal, remedy });
 }
 
-/** Tries conditions in a batch first. If the server ignores them, tries them on single deletes. */
+/** Whether the request that used `tried` has changed it. The server has then refused the form of that request. */
+function isAdapted(tried: DeleteDialect, dialect: DeleteDialect): boolean {
+  return tried.batches !== dialect.batches || tried.checksum !== dialect.checksum;
+}
+
+/** A server that does not know the version 'null' has accepted the request nevertheless. */
+function isUnknownVersion(outcome: DeleteOutcome | undefined): boolean {
+  return outcome?.kind === 'failed' && outcome.error.kind === 'INVALID';
+}
+
+/** Tries conditions in a batch first. If the server ignores or refuses them, tries them on single deletes. */
 async function findConditions(options: ProbeOptions, call: CallOptions): Promise<boolean> {
   // Without an object there is nothing to try. The dialect stays, because a purge may rely on an earlier probe.
-  if (options.scratch.isLocked) return false;
+  if (!options.scratch.storesObjects) return false;
   options.dialect.batchConditions = true;
   if (await honoursCondition(options, 'batch-condition', call)) return true;
   options.dialect.batchConditions = false;
@@ -354,16 +391,24 @@ async function honoursCondition(options: ProbeOptions, name: string, call: CallO
  * The server must refuse a request that is minutes past its expiry, and keep the object (P11). The store must also report its
  * time: if a request is signed by our own clock, its lifetime at the store is unknown.
  */
-async function honoursExpiry(options: ProbeOptions, call: CallOptions): Promise<boolean> {
+async function honoursExpiry(
+  options: ProbeOptions,
+  versioning: Versioning,
+  call: CallOptions,
+): Promise<boolean> {
   const { transport, scratch, dialect } = options;
   if (!transport.time.isReported || !dialect.presigned) return false;
   const key = await scratch.put('expiry', call);
+  const isUnwritable = scratch.writeProblem !== undefined;
+  const target = absentTarget(key, isUnwritable && versioning !== 'never');
+  // The refusal proves nothing if the store refuses the same request before its expiry too.
+  if (isUnwritable && !(await isAccepted(target, options, call))) return false;
   const signedAtMs = transport.time.nowMs() - EXPIRED_AGE_MS;
-  if (await isAccepted({ key }, { ...options, signedAtMs, sendExpired: true }, call)) return false;
-  return scratch.isLocked || (await scratch.listed(key, call)) !== undefined;
+  if (await isAccepted(target, { ...options, signedAtMs, sendExpired: true }, call)) return false;
+  return !scratch.storesObjects || (await scratch.listed(key, call)) !== undefined;
 }
 
-/** Deletes keys that do not exist. On a versioned bucket by version, because a plain delete would leave a marker for each key. */
+/** Deletes keys that do not exist. */
 async function findBatchMax(
   options: ProbeOptions,
   limit: number,
@@ -373,14 +418,12 @@ async function findBatchMax(
   if (!options.dialect.batches) return 1;
   for (const size of [limit, ...BATCH_SIZES.filter((smaller) => smaller < limit)]) {
     if (size === 1) break;
-    const targets = Array.from({ length: size }, (_, index): DeleteTarget => {
-      const key = `${options.scratch.prefix}absent-${index}`;
-      return isVersioned ? { key, versionId: 'null' } : { key };
-    });
+    const targets = Array.from({ length: size }, (_, index) =>
+      absentTarget(`${options.scratch.prefix}absent-${index}`, isVersioned),
+    );
     try {
-      // A server that does not know the version 'null' has accepted the batch nevertheless.
       for (const outcome of await send(targets, options, call))
-        if (outcome.kind === 'failed' && outcome.error.kind !== 'INVALID') throw outcome.error;
+        if (outcome.kind === 'failed' && !isUnknownVersion(outcome)) throw outcome.error;
       return size;
     } catch (error) {
       const isTooMany =
@@ -405,12 +448,14 @@ async function isAccepted(
   options: PrepareOptions,
   call: CallOptions,
 ): Promise<boolean> {
+  // The refusal of a condition must not change the form of plain deletes.
+  const tried = { ...options.dialect };
   try {
-    const [outcome] = await send([target], options, call);
+    const [outcome] = await send([target], { ...options, dialect: tried }, call);
     if (outcome?.kind === 'failed') throw outcome.error;
     return true;
   } catch (error) {
-    if (isRefusal(error)) return false;
+    if (isRefusal(error) || isAdapted(tried, options.dialect)) return false;
     throw error;
   }
 }
@@ -418,6 +463,15 @@ async function isAccepted(
 // ---------------------------------------------------------------------------------- unfinished uploads
 
 type UploadProbeOptions = Pick<ProbeOptions, 'transport' | 'calls' | 'uploads'>;
+
+/** Returns the limits. Without an upload to try, purges list the uploads of the whole bucket, which works on every server. */
+async function checkUploads(options: ProbeOptions, call: CallOptions): Promise<string[]> {
+  const { scratch, uploads } = options;
+  if (scratch.writeProblem === undefined)
+    return findUploadDialect(options, `${scratch.prefix}upload/${HARD_NAME}`, scratch.staleBeforeMs, call);
+  Object.assign(uploads, { byPrefix: false, isComplete: false });
+  return [UPLOADS_MAY_BE_HIDDEN];
+}
 
 /**
  * Finds out whether the server lists unfinished uploads by prefix. MinIO takes the prefix for a complete key, and answers with an
@@ -439,14 +493,14 @@ export async function findUploadDialect(
     // MinIO, the one known server that does not list by prefix, omits the uploads from before its last restart.
     uploads.isComplete = listed !== undefined && uploads.byPrefix;
     return [
-      ...(uploads.isComplete
-        ? []
-        : ['the store may not list every unfinished upload, and purges leave those']),
+      ...(uploads.isComplete ? [] : [UPLOADS_MAY_BE_HIDDEN]),
       ...(listed?.isAgeUnknown === true
         ? ['the store does not show the age of unfinished uploads, and audits count them as new']
         : []),
     ];
   } catch (error) {
+    // A nearly full MinIO still accepts small objects, but no upload of unknown size.
+    if (isFull(error)) scratchWriteFailed(error);
     if (!isRefusal(error)) throw error;
     return [`unfinished uploads could not be checked: ${error.message}`];
   }

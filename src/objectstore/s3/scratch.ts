@@ -18,6 +18,7 @@ import {
   type Page,
   type StoreErrorKind,
 } from '../object-store.js';
+import { scratchWriteFailed } from '../probe.js';
 import { LOCK_NOTE_KEY, SCRATCH_PREFIX, SCRATCH_STALE_MS } from '../reserved-keys.js';
 import type { S3Calls } from './client.js';
 import type { Encryption } from './config.js';
@@ -37,12 +38,15 @@ type List = (transport: S3Transport, options: ListOptions, call: CallOptions) =>
 
 export class Scratch {
   readonly prefix = `${SCRATCH_PREFIX}${randomUUID()}/`;
+  /** Why the store accepts no write. `put` then sends nothing. Undefined: it accepts writes. */
+  readonly writeProblem: string | undefined;
   readonly #transport: S3Transport;
   readonly #calls: S3Calls;
   readonly #logger: Logger;
   #isLocked = false;
 
-  constructor(transport: S3Transport, calls: S3Calls, logger: Logger) {
+  constructor(transport: S3Transport, calls: S3Calls, logger: Logger, writeProblem?: string) {
+    this.writeProblem = writeProblem;
     this.#transport = transport;
     this.#calls = calls;
     this.#logger = logger;
@@ -53,17 +57,25 @@ export class Scratch {
     return this.#isLocked;
   }
 
+  /** False: `put` stores nothing, and experiments have only keys that do not exist. */
+  get storesObjects(): boolean {
+    return !this.#isLocked && this.writeProblem === undefined;
+  }
+
   /** By the store's clock. */
   get staleBeforeMs(): number {
     return this.#transport.time.nowMs() - SCRATCH_STALE_MS;
   }
 
-  /** Returns the key. */
+  /** Returns the key. Throws ScratchWriteError. */
   async put(name: string, call: CallOptions, sse?: Encryption): Promise<string> {
     const key = this.prefix + name;
     const doing = `writing a scratch object below ${SCRATCH_PREFIX}`;
-    if (this.#isLocked) await this.#calls.tryPut(key, sse, { doing, call });
-    else await this.#calls.put(key, BODY, { createOnly: false, sse }, { doing, call });
+    if (this.writeProblem !== undefined) return key;
+    const write = this.#isLocked
+      ? this.#calls.tryPut(key, sse, { doing, call })
+      : this.#calls.put(key, BODY, { createOnly: false, sse }, { doing, call });
+    await write.catch(scratchWriteFailed);
     return key;
   }
 

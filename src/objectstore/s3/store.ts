@@ -26,6 +26,7 @@ import {
   type VersionPage,
   type RetainedCopies,
 } from '../object-store.js';
+import { probeEitherWay } from '../probe.js';
 import { S3Calls } from './client.js';
 import { describe, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
@@ -88,18 +89,28 @@ export class S3Store implements ObjectStore {
     this.description = describe(config);
   }
 
-  probe(call: CallOptions): Promise<Capabilities> {
-    // A locked bucket without versions refuses even the first delete. The second attempt knows that, and stores no object.
-    return this.#probe(call).catch((error: unknown) => {
-      if (!isStoreError(error, 'OBJECT_LOCKED')) throw error;
-      return this.#probe(call);
-    });
+  async probe(call: CallOptions): Promise<Capabilities> {
+    try {
+      return await probeEitherWay({
+        objects: (options) => this.listObjects(options, call),
+        // A locked bucket without versions refuses even the first delete. The second attempt knows that, and stores no object.
+        withWrites: () =>
+          this.#probe(call).catch((error: unknown) => {
+            if (!isStoreError(error, 'OBJECT_LOCKED')) throw error;
+            return this.#probe(call);
+          }),
+        withoutWrites: (writeProblem) => this.#probe(call, writeProblem),
+      });
+    } catch (error) {
+      const requests = { transport: this.#transport, calls: this.#calls, scratch: this.#newScratch() };
+      throw await withMissingPermissions(error, requests, call);
+    }
   }
 
   /** Purges run meanwhile. The probe therefore works on a copy of the dialects, which replaces them only when it is complete. */
-  async #probe(call: CallOptions): Promise<Capabilities> {
+  async #probe(call: CallOptions, writeProblem?: string): Promise<Capabilities> {
     const transport = this.#transport;
-    const scratch = this.#newScratch();
+    const scratch = this.#newScratch(writeProblem);
     const options: ProbeOptions = {
       config: this.#config,
       transport,
@@ -113,14 +124,7 @@ export class S3Store implements ObjectStore {
       mayChangeSigning: !this.#isSigningDecided,
     };
     transport.listings.plusMeans = undefined;
-    let found: Capabilities;
-    try {
-      found = await probe(options, call);
-    } catch (error) {
-      throw await withMissingPermissions(error, options, call);
-    } finally {
-      await scratch.remove(call);
-    }
+    const found = await probe(options, call).finally(() => scratch.remove(call));
     // Another probe has ended meanwhile, and its caller may rely on the expiry of requests.
     if (this.#isSigningDecided && options.dialect.presigned !== this.#dialect.presigned)
       throw new ObjectStoreError(
@@ -210,8 +214,8 @@ export class S3Store implements ObjectStore {
     return commandToShow(this.#config, setting);
   }
 
-  #newScratch(): Scratch {
-    return new Scratch(this.#transport, this.#calls, this.#deps.logger);
+  #newScratch(writeProblem?: string): Scratch {
+    return new Scratch(this.#transport, this.#calls, this.#deps.logger, writeProblem);
   }
 
   close(): Promise<void> {

@@ -121,7 +121,9 @@ export class StoreReadiness {
       this.#probedAheadMs = aheadMs;
       this.#probedMs = clock.wallMs();
       this.#failures = 0;
-      this.#nextProbeMs = clock.monotonicMs() + this.#deps.probeIntervalMs;
+      // The features that a full store lacks should return soon after a purge has made room.
+      const waitMsMax = capabilities.writeProblem === undefined ? Infinity : OWNERSHIP_INTERVAL_MS;
+      this.#nextProbeMs = clock.monotonicMs() + Math.min(this.#deps.probeIntervalMs, waitMsMax);
       if (this.#notReadyReason !== undefined)
         logger.info(
           { event: 'store.ready', store: store.description, capabilities },

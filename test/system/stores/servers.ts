@@ -107,6 +107,23 @@ api_bind_addr = "${at(port)}"
       return { args: ['-p', at(port), '-a', ACCESS_KEY, '-s', SECRET_KEY, '--keep-alive', '-q', ...posix] };
     },
   },
+  {
+    name: 's3proxy',
+    program: 's3proxy',
+    versionArgs: ['--version'],
+    api: 's3',
+    async launch({ directory, port }) {
+      const properties = `s3proxy.endpoint=http://${at(port)}
+s3proxy.authorization=aws-v2-or-v4
+s3proxy.identity=${ACCESS_KEY}
+s3proxy.credential=${SECRET_KEY}
+jclouds.provider=filesystem-nio2
+jclouds.filesystem.basedir=${await folder(directory, 'objects')}
+`;
+      await writeFile(join(directory, 's3proxy.conf'), properties);
+      return { args: ['--properties', 's3proxy.conf'] };
+    },
+  },
   CEPH,
   {
     name: 'azurite',

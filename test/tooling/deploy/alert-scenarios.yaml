@@ -454,6 +454,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonMemberBehind", severity="warning", job="logs", member="2"}
             value: 1
+  - name: the bucket is full
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="storage_not_writable", member="0"}
+        values: 1x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonStorageNotWritable", severity="warning", job="logs"}
+            value: 1
   - name: the timers of a node are late
     interval: 1m
     input_series:

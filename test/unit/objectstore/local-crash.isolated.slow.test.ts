@@ -169,10 +169,13 @@ it('deletes on a condition on a full disk, in the reserved space', async () => {
 it('passes the probe on a full disk, and says that it is full', async () => {
   root = mkdtempSync(join(base, 'bucket-'));
   await openStore().probe(call);
+  await openStore().putObject('.sexton/owner.json', Buffer.from('{}'), {}, call);
   const process = new Process();
   const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
   process.beforeCall = (name) => (name === 'writeFile' ? Promise.reject(error) : Promise.resolve());
-  await process.run(async () => expect((await openStore().probe(call)).limits).toEqual(['the disk is full']));
+  await process.run(async () =>
+    expect((await openStore().probe(call)).writeProblem).toContain('the volume is full'),
+  );
 });
 
 it('fails the probe on a file system without hard links, which could not give a file its name back', async () => {

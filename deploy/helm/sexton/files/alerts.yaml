@@ -577,6 +577,16 @@ groups:
           description: >-
             `sexton status` shows the error. Check the location in `--backup-to`, its free space and the permissions.
 
+      - alert: SextonStorageNotWritable
+        expr: max by (job, namespace) (sexton_alarms{kind="storage_not_writable"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The object store of {{ $labels.job }} accepts no writes'
+          description: >-
+            It may be full. Purges continue. `sexton status` shows the error, and what Sexton does without meanwhile.
+
       - alert: SextonMemberWithoutStore
         expr: max by (job, namespace, member) (sexton_alarms{kind="member_without_store"}) > 0
         for: 1m

@@ -130,9 +130,9 @@ describe('a bucket', () => {
     expect(worst).toBe('error');
     for (const { next } of findings) expect(next).toBeTypeOf('string');
     expect(wrong(findings)).toEqual([
-      expect.stringMatching(/^error: .*: writing a scratch object.*AccessDenied/),
       expect.stringContaining('belongs to the cluster other, and this one is logs'),
       "error: the lifecycle rule 'all' removes everything below '', also the ownership marker",
+      expect.stringMatching(/^warning: .* accepts no writes: writing a scratch object.*AccessDenied/),
     ]);
   });
 

@@ -88,6 +88,18 @@ it.each([
   expect(await remove(await versions('web/'))).toEqual([kind, 'deleted']);
 });
 
+it('passes the probe without writes, but only in a container with a marker', async () => {
+  endpoint.intercept = (method) =>
+    method === 'PUT' ? refusal(403, 'AuthorizationPermissionMismatch') : undefined;
+  await expect(store.probe(call)).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
+  endpoint.put('.sexton/owner.json');
+  expect(await store.probe(call)).toMatchObject({
+    writeProblem: expect.stringContaining('AuthorizationPermissionMismatch') as string,
+    conditionalDelete: false,
+    requestExpiry: true,
+  });
+});
+
 it('names the role when deletes are refused', async () => {
   endpoint.intercept = (method) =>
     method === 'DELETE' ? refusal(403, 'AuthorizationPermissionMismatch') : undefined;

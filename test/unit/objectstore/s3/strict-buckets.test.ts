@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { OWNERSHIP_MARKER_KEY } from '../../../../src/objectstore/reserved-keys.js';
 import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
 import { systemClock } from '../../../../src/shared/clock.js';
@@ -90,6 +91,64 @@ describe('presigned requests', () => {
     await expect(store.probe(call)).rejects.toThrow('restart the nodes');
     await expect(expectDeletes(store)).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
   });
+});
+
+describe.each([
+  [400, 'XMinioAdminBucketQuotaExceeded', 'the store is full'],
+  [507, 'XMinioStorageFull', 'the store is full'],
+  [403, 'QuotaExceeded', 'the store is full'],
+  [500, 'InternalError', 'InternalError'],
+  [403, 'AccessDenied', 'allow s3:PutObject'],
+])('a bucket that answers writes with %d %s', (status, code, cause) => {
+  beforeEach(() =>
+    refuse(
+      ({ method, query }) => method === 'PUT' || (method === 'POST' && query.has('uploads')),
+      status,
+      code,
+    ),
+  );
+
+  it.each([undefined, 'Enabled'] as const)(
+    'passes the probe with a marker, and versioning %s',
+    async (versioning) => {
+      if (versioning !== undefined) bucket.versioning = versioning;
+      bucket.put(OWNERSHIP_MARKER_KEY, Buffer.from('{}'));
+      expect(await open().probe(call)).toMatchObject({
+        writeProblem: expect.stringContaining(cause) as string,
+        conditionalDelete: false,
+        conditionalCreate: false,
+        requestExpiry: true,
+        deleteBatchMax: 2,
+      });
+      expect([bucket.keys(), bucket.objects.size]).toEqual([[OWNERSHIP_MARKER_KEY], 1]);
+    },
+  );
+
+  it('fails the probe without a marker', async () => {
+    await expect(open().probe(call)).rejects.toThrow(cause);
+  });
+});
+
+it('keeps its features after a single failed write', async () => {
+  bucket.put(OWNERSHIP_MARKER_KEY, Buffer.from('{}'));
+  let writes = 0;
+  refuse(({ method }) => method === 'PUT' && ++writes === 1, 500, 'InternalError');
+  expect(await open().probe(call)).toMatchObject({ conditionalDelete: true, limits: [] });
+});
+
+it('deletes in batches without conditions if the store answers those with 501', async () => {
+  refuse(
+    ({ headers, body }) => headers['if-match'] !== undefined || Buffer.from(body).includes('<ETag>'),
+    501,
+    'NotImplemented',
+  );
+  const store = open();
+  expect(await store.probe(call)).toMatchObject({
+    conditionalDelete: false,
+    requestExpiry: true,
+    deleteBatchMax: 2,
+  });
+  await expectDeletes(store);
 });
 
 describe('permissions', () => {
