@@ -111,7 +111,8 @@ class Session:
     """One session with one cluster. When it is over, make a new one."""
 
     def __init__(self) -> None:
-        options = [("grpc.max_reconnect_backoff_ms", 1000)]
+        # gRPC would otherwise send the calls to the machine's http_proxy.
+        options = [("grpc.max_reconnect_backoff_ms", 1000), ("grpc.enable_http_proxy", 0)]
         tls = grpc.ssl_channel_credentials(Path(CA_FILE).read_bytes()) if CA_FILE else None
         self._channels = deque(
             grpc.aio.secure_channel(each, tls, options) if tls else grpc.aio.insecure_channel(each, options)

@@ -16,6 +16,7 @@
  *
  * Unknown fields are refused, because a misspelt limit would otherwise limit nothing.
  */
+import { tenantViolations } from '../catalog/names.js';
 import { invalidArgument } from '../shared/errors.js';
 import { lineOf, parseJson } from '../shared/json-file.js';
 import { FileProblem } from '../shared/user-file.js';
@@ -40,6 +41,8 @@ export interface AccessRules {
   /** The principals that use JWTs, by {@link subjectKey}. */
   readonly subjects: ReadonlyMap<string, NamedPrincipal>;
   readonly issuers: readonly Issuer[];
+  /** What is allowed in the file, but cannot be what its author meant. */
+  readonly warnings: readonly string[];
 }
 
 const PRINCIPALS_MAX = 10_000;
@@ -92,13 +95,19 @@ export function parseAccessRules(text: string): AccessRules {
     entry.end();
   }
   file.end();
-  return { tokens, certificates, subjects, issuers };
+  const warnings = knownTenants
+    .flatMap((tenant) => tenantViolations(tenant, JSON.stringify(tenant)))
+    .map(
+      ({ field, description }) =>
+        `the access file names the tenant ${field}, which cannot exist: ${description}`,
+    );
+  return { tokens, certificates, subjects, issuers, warnings };
 }
 
 function readPrincipal(entry: Fields): NamedPrincipal {
   const name = entry.text('name');
   if (!/^[!-~]{1,128}$/.test(name))
-    throw entry.wrong('name', 'must be 1 to 128 printable characters without spaces');
+    throw entry.wrong('name', 'must be 1 to 128 printable ASCII characters without spaces');
   const role = entry.text('role');
   if (!isRole(role)) throw entry.wrong('role', `must be one of ${ROLES.join(', ')}`);
   const tenants = entry.texts('tenants');

@@ -45,6 +45,7 @@ export class Authenticator {
       accept: ([content = Buffer.alloc(0)]) => {
         const rules = parseAccessRules(decodeText(content));
         this.#jwts.trust(rules.issuers);
+        for (const warning of rules.warnings) logger.warn({ path: accessFile }, warning);
         this.#rules = rules;
         this.#replaced();
       },

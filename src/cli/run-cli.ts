@@ -2,7 +2,7 @@
 import { Command, CommanderError, Help, type Option } from 'commander';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { packageVersion } from '../shared/package-path.js';
-import { printableJson } from '../shared/text.js';
+import { printable, printableJson } from '../shared/text.js';
 import { permissionsCommand } from './access/permissions.js';
 import { tokenCommands } from './access/token.js';
 import { adoptCommand } from './audit/adopt.js';
@@ -99,7 +99,12 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
     })
-    .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
+    .configureOutput({
+      writeOut: io.stdout,
+      writeErr: io.stderr,
+      // Commander quotes a refused value as it is. A carriage return in it would be invisible.
+      outputError: (text, write) => write(text.split('\n').map(printable).join('\n')),
+    })
     .addHelpText(
       'after',
       '\nEvery flag can also be set as an environment variable: for example, --data-dir as SEXTON_DATA_DIR.',

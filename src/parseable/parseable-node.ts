@@ -52,6 +52,8 @@ export type NodeState = 'UP' | 'DOWN' | 'UNKNOWN';
 export interface Credentials {
   readonly username: string;
   readonly password: string;
+  /** A likely mistake in them, as a clause that quotes no value. It is shown when a node refuses them. */
+  readonly doubt?: string | undefined;
 }
 
 export interface NodeSettings {
@@ -364,8 +366,10 @@ export class ParseableNode {
         status === 403
           ? `, of a user with the privilege ${path === NODES_PATH ? 'admin' : 'admin or editor'}`
           : '';
+      const { doubt } = this.#settings.credentials;
+      const cause = status === 401 && doubt !== undefined ? `, and ${doubt}` : '';
       throw new NodeProblem(
-        `refuses the credentials (${status}); give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run'`,
+        `refuses the credentials (${status})${cause}; give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run'`,
         { fault: 'REFUSES_HELPER' },
       );
     }

@@ -104,7 +104,7 @@ export const LAYERS = {
   },
   rpc: { values: ['shared', 'generated'], types: [], packages: GRPC, builtins: true },
   // Who may do what. It knows neither gRPC nor HTTP.
-  access: { values: ['shared'], types: [], packages: ['jose'], builtins: true },
+  access: { values: ['shared', 'catalog/names'], types: [], packages: ['jose'], builtins: true },
   metrics: { values: [], types: [], packages: ['prom-client'], builtins: false },
   transport: {
     values: ['shared', 'raft', 'catalog', 'rpc', 'generated'],

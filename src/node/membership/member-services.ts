@@ -60,6 +60,8 @@ export class MemberServices {
   readonly #learned = new Map<MemberId, Member>();
   /** Senders of messages to which this node has no link, and which it therefore cannot answer. */
   readonly #strangers = new Set<MemberId>();
+  /** The other members in `--members` that are not known to be removed. */
+  readonly #named: Set<MemberId>;
   #links: ReadonlyMap<MemberId, Member> = new Map();
   #linked: { readonly inForce: Configuration; readonly committed: Configuration } | undefined;
 
@@ -69,6 +71,7 @@ export class MemberServices {
     const { memberId } = options;
     this.acknowledgements = new PeerAcknowledgements((id) => this.#links.has(id));
     for (const member of options.initialMembers) this.#learned.set(member.id, member);
+    this.#named = new Set([...this.#learned.keys()].filter((id) => id !== memberId));
     const info = (to: MemberId | undefined): HandshakeInfo => this.handshakeInfo(to);
     this.changes = new MemberChanges({
       core,
@@ -203,6 +206,7 @@ export class MemberServices {
     )
       this.#deps.logger.info({ event: 'members.changed', ...members }, 'the members have changed');
     this.#linked = { inForce, committed };
+    this.#warnOfRemoved(this.#linked);
     const { memberId, address } = this.#deps.options;
     const learned = [...this.#learned.values()].filter(
       (member) => !wasRemoved({ inForce, committed }, member.id) && member.address !== address,
@@ -233,6 +237,19 @@ export class MemberServices {
   stop(): void {
     this.#watch.stop();
     this.changes.stop();
+  }
+
+  /** Its address is ignored. An operator who has given it to a new node would wait for that node in vain. */
+  #warnOfRemoved(knowledge: Parameters<typeof wasRemoved>[0]): void {
+    for (const id of this.#named) {
+      if (!wasRemoved(knowledge, id)) continue;
+      this.#named.delete(id);
+      this.#deps.logger.warn(
+        { peer: id },
+        `--members names member ${id}, which was removed from the cluster. That entry is ignored, and the id is never used again: ` +
+          "take it out of --members, and use 'sexton member add' for a new node",
+      );
+    }
   }
 
   #reminded(by: string, remembered: HandshakeInfo['remembered']): void {

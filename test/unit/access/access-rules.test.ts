@@ -126,3 +126,10 @@ describe('a token', () => {
     expect(hash).not.toContain(token.slice(-43));
   });
 });
+
+it('accepts a tenant that cannot exist, with a warning', () => {
+  const principals = [{ name: 'alice', role: 'reader', tenants: ['', 'acme', 'acme '] }];
+  expect(parseAccessRules(JSON.stringify({ principals })).warnings).toEqual([
+    expect.stringContaining('the tenant "acme ", which cannot exist'),
+  ]);
+});

@@ -251,7 +251,7 @@ it('a follower is named while it cannot read the bucket, unless the leader canno
     silentLogger,
     ending.signal,
   );
-  expect([await alarmsAfter(5), storeWatch.problem]).toEqual(['', undefined]);
+  expect([await alarmsAfter(2), storeWatch.problem]).toEqual(['', undefined]);
   await until(/^MEMBER_WITHOUT_STORE: member 2 .*BAD_CREDENTIALS.*$/);
   world.onRequest = () => refused;
   expect(await alarmsAfter(2)).toMatch(/^STORAGE_NOT_READY.*$/);

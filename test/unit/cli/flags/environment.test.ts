@@ -61,6 +61,11 @@ describe('variables', () => {
     expect(() => flagsFrom([], { SEXTON_KEEP: 'maybe' })).toThrow(/SEXTON_KEEP.*true or false/);
   });
 
+  it('show a carriage return in a refused value', async () => {
+    const { stderr } = await run(['stream', 'list'], { env: { SEXTON_OUTPUT: 'json\r' } });
+    expect(stderr).toContain(String.raw`value 'json\x0d' from env`);
+  });
+
   it('do not exist for flags that only print something', () => {
     expect(variableOf(new Option('--help'))).toBeUndefined();
     expect(variableOf(new Option('-n, --name-prefix <text>'))).toBe('SEXTON_NAME_PREFIX');

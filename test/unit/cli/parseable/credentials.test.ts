@@ -32,3 +32,16 @@ it('takes the credentials of a file that was replaced, and keeps the last valid 
   expect(logged).toEqual(['info', 'error']);
   credentials.close();
 });
+
+it.each([
+  ['secret ', /^P_PASSWORD .* ends in a space/],
+  ['secret # since May', /^P_PASSWORD .* ends in a comment/],
+  ['"secret" # since May', /^none$/],
+  ['sec#ret', /^none$/],
+])('has a doubt about the password %j that matches %s', (value, doubt) => {
+  const path = join(directory, 'doubt.env');
+  writeFileSync(path, `P_USERNAME=admin\nP_PASSWORD=${value}\n`);
+  const credentials = new ParseableCredentials(path, {}, silentLogger);
+  credentials.close();
+  expect(credentials.doubt ?? 'none').toMatch(doubt);
+});

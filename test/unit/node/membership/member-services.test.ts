@@ -22,6 +22,7 @@ function services(configuration: Configuration, initialMembers = [1, 2, 3].map(m
   const node = nodeWith({ configuration });
   const clock = new VirtualClock();
   const links: string[] = [];
+  const warnings: string[] = [];
   let answer: (to: Member) => Partial<HandshakeInfo> | undefined = () => undefined;
   const transport = {
     setPeers: (members: readonly Member[]) => {
@@ -56,7 +57,7 @@ function services(configuration: Configuration, initialMembers = [1, 2, 3].map(m
     } as unknown as NodeStorage,
     transport,
     clock,
-    logger: silentLogger,
+    logger: { ...silentLogger, warn: (_fields, message) => warnings.push(message) },
     appliedIndex: () => node.core.status().appliedIndex,
     removed: () => undefined,
     wiped: () => undefined,
@@ -74,7 +75,7 @@ function services(configuration: Configuration, initialMembers = [1, 2, 3].map(m
   const answers = (to: (member: Member) => Partial<HandshakeInfo> | undefined): void => {
     answer = to;
   };
-  return { node, members, tick, answers };
+  return { node, members, tick, answers, warnings };
 }
 
 const at = (...ids: readonly number[]): string => ids.map((id) => `${id}@node-${id}:7400`).join(' ');
@@ -90,6 +91,12 @@ describe('links', () => {
     node.receive(appendRequest({ from: 4, prevLogIndex: 1, prevLogTerm: 1, commitIndex: 1 }));
     node.settle();
     expect(await tick()).toBe(at(5, 6));
+  });
+
+  it('do not go to a removed member in --members, and the node says so', async () => {
+    const { tick, warnings } = services(configurationOf([1, 2, 4]));
+    expect([await tick(), await tick()]).toEqual([at(2, 4), at(2, 4)]);
+    expect(warnings).toEqual([expect.stringMatching(/^--members names member 3, which was removed/)]);
   });
 
   it('use the addresses of --members where it names a member', async () => {
