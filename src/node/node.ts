@@ -28,6 +28,7 @@ import { bootstrap } from './membership/bootstrap.js';
 import { awaitUpgradedMajority } from './membership/first-release.js';
 import { HandshakeResponder } from './membership/handshake-responder.js';
 import { joinCluster } from './membership/join.js';
+import { DiskWatch } from './monitoring/disk-watch.js';
 import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
 import type { ClusterClock } from './time/cluster-clock.js';
@@ -53,7 +54,7 @@ export interface NodeDeps {
   readonly objectStoreDescription: string;
   /** For status; absent where there is no file system. */
   readonly diskSpace?: () => Promise<DiskSpace>;
-  /** For status; absent where there is no process of its own. */
+  /** For status, here and on the leader; absent where there is no process of its own. */
   readonly processAlarms?: () => readonly ProcessAlarm[];
   /** For status: the alarms of what `startService` runs beside the purger. */
   readonly serviceAlarms?: () => readonly AlarmView[];
@@ -81,10 +82,12 @@ export class SextonNode implements NodeApi {
   readonly #phase: NodePhase;
   readonly #handshakes: HandshakeResponder;
   readonly #departure: Departure;
+  readonly #disk = new DiskWatch();
   readonly #stopping = new AbortController();
 
   constructor(deps: NodeDeps) {
-    this.#deps = deps;
+    const processAlarms = (): ProcessAlarm[] => [...this.#disk.alarms(), ...(deps.processAlarms?.() ?? [])];
+    this.#deps = { ...deps, processAlarms };
     const metrics = deps.metrics ?? noMetrics;
     this.#metrics = metrics;
     const phase = new NodePhase(deps);
@@ -100,7 +103,7 @@ export class SextonNode implements NodeApi {
       () => phase.engine?.leadership,
       () => phase.engine?.catalogReads.current,
     );
-    this.#cluster = new ClusterCalls({ ...deps, diskSpace: deps.diskSpace, phase });
+    this.#cluster = new ClusterCalls({ ...this.#deps, diskSpace: deps.diskSpace, phase });
   }
 
   get cluster(): ClusterApi {
@@ -118,7 +121,7 @@ export class SextonNode implements NodeApi {
 
   /** Takes part in the cluster, after the first start's handshakes. Rejects with FatalError. */
   async start(): Promise<void> {
-    const { storage, transport, options, clock, logger } = this.#deps;
+    const { storage, transport, options, clock, logger, diskSpace } = this.#deps;
     const phase = this.#phase;
     transport.start({
       handshake: (request) => this.#handshakes.answer(request),
@@ -132,6 +135,7 @@ export class SextonNode implements NodeApi {
       receiveSnapshot: (snapshot) => phase.running().snapshotReceiver.receive(snapshot),
     });
     const { signal } = this.#stopping;
+    if (diskSpace !== undefined) void this.#disk.run(diskSpace, clock, logger, signal);
     const entry = { storage, transport, clock, logger, signal, owner: this.#handshakes.owner };
     const members = options.initialMembers;
     // There is no way back to the first release, and therefore no rollback window to wait for.
@@ -205,8 +209,9 @@ export class SextonNode implements NodeApi {
     return this.engine?.proposals.pendingCount ?? 0;
   }
 
-  /** The alarms that this node knows of. */
-  alarms(): Promise<readonly AlarmView[]> {
+  /** The alarms that this node knows of. `space`: of the disk with the data directory, if the caller has just measured it. */
+  alarms(space?: DiskSpace): Promise<readonly AlarmView[]> {
+    if (space !== undefined) this.#disk.measured(space);
     return this.#cluster.alarms();
   }
 

@@ -62,8 +62,8 @@ export interface MetricsOptions {
 export interface ScrapeSources {
   readonly memberId: MemberId;
   readonly gauges: () => NodeGauges;
-  /** The alarms that this node knows of. */
-  readonly alarms: () => Promise<readonly AlarmView[]>;
+  /** The alarms that this node knows of, given the space on its disk if that could be read. */
+  readonly alarms: (space: DiskSpace | undefined) => Promise<readonly AlarmView[]>;
   readonly storageSizeBytes: () => Promise<number>;
   readonly diskSpace: () => Promise<DiskSpace>;
 }
@@ -110,7 +110,7 @@ async function sampleNode(sources: ScrapeSources): Promise<NodeSample> {
   const isLeader = gauges.core?.leader === sources.memberId;
   const storageSizeBytes = await sources.storageSizeBytes().catch(() => undefined);
   const disk = await sources.diskSpace().catch(() => undefined);
-  return { ...gauges, isLeader, storageSizeBytes, disk, alarms: await sources.alarms() };
+  return { ...gauges, isLeader, storageSizeBytes, disk, alarms: await sources.alarms(disk) };
 }
 
 function processMetrics(metrics: MetricSet, options: MetricsOptions): void {

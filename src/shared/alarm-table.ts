@@ -68,7 +68,7 @@ export const ALARMS = {
   DISK_NEARLY_FULL: {
     severity: 'critical',
     title: "A member's disk is nearly full.",
-    advice: (member) => `free space on the disk of ${member}, or it will stop`,
+    advice: (member) => `free space or inodes on the disk of ${member}, or it will stop`,
     next: 'df -h DATA_DIR',
     mayNameStreams: false,
   },

@@ -148,6 +148,9 @@ export interface DiskSpace {
   /** For this process. */
   readonly freeBytes: number;
   readonly totalBytes: number;
+  /** Absent or 0 for both: the file system has no fixed number of inodes. */
+  readonly freeInodes?: number;
+  readonly totalInodes?: number;
 }
 
 /** A member, and where to reach it. */

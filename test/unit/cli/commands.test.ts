@@ -238,12 +238,12 @@ describe('status', () => {
       alarms: [{ kind: 'ALARM_KIND_DISK_NEARLY_FULL', memberId: 1, message: '5 MiB are free' }],
     }));
     expect(await firstLine()).toBe(
-      "ALARM  DISK_NEARLY_FULL: free space on the disk of member 1, or it will stop; see 'df -h DATA_DIR'",
+      "ALARM  DISK_NEARLY_FULL: free space or inodes on the disk of member 1, or it will stop; see 'df -h DATA_DIR'",
     );
     const insecure = { kind: 'ALARM_KIND_INSECURE', memberId: 2, message: 'open to all' };
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, alarms: [insecure, ...LEADER_STATUS.alarms] }));
     expect(await firstLine()).toMatch(
-      /^ALARM {2}DISK_NEARLY_FULL \(2 more below\): free space on the disk of member 1/,
+      /^ALARM {2}DISK_NEARLY_FULL \(2 more below\): free space or inodes on the disk of member 1/,
     );
   });
 

@@ -58,8 +58,8 @@ describe('the leader', () => {
     expect(await alarms()).toEqual([['FOREIGN_MARKER', 'nothing is purged: storage: another cluster']]);
     // The same without a call: for metrics.
     await cluster.until(() => leader.gauges().purge);
-    const scraped = await leader.alarms();
-    expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER']);
+    const scraped = await leader.alarms({ freeBytes: 1_000, totalBytes: 1e12 });
+    expect(scraped.map(({ kind }) => kind)).toEqual(['FOREIGN_MARKER', 'DISK_NEARLY_FULL']);
   });
 
   it('shows the alarms of every member about itself, as long as they last', async () => {
@@ -96,7 +96,10 @@ describe('a node', () => {
     await cluster.until(
       () => (leader.cluster.clusterUid() && leader.gauges().featureLevel === NEWEST_LEVEL) || undefined,
     );
-    applyMore = () => leader.streams.propose(create('web'), { ...call(), requestId: undefined });
+    applyMore = () => {
+      applyMore = () => Promise.resolve();
+      return leader.streams.propose(create('web'), { ...call(), requestId: undefined });
+    };
     const { digest, digestIndex } = await leader.cluster.nodeView();
     expect(await leader.cluster.leaderView()).toMatchObject({ digestIndex, summary: { digest } });
   });
@@ -214,7 +217,6 @@ describe('a node that waits to be added', () => {
   it('says that it waits, from which directory, and nothing for the cluster', async () => {
     cluster = await NodeCluster.start(1, {}, () => ({
       diskSpace: () => Promise.resolve({ freeBytes: 1_000, totalBytes: 1e12 }),
-      processAlarms: () => [{ kind: 'DISK_NEARLY_FULL', message: 'no room' }],
     }));
     const leader = await cluster.leader();
     const joining = cluster.joinNode(4);

@@ -24,7 +24,7 @@ it('shows the alarms of the leader and of the members once each, the worst first
       memberId: 3,
       severity: 'critical',
       title: "A member's disk is nearly full.",
-      advice: 'free space on the disk of member 3, or it will stop',
+      advice: 'free space or inodes on the disk of member 3, or it will stop',
     },
     { kind: 'PURGE_BLOCKED', memberId: 0, severity: 'warning' },
     { kind: 'INSECURE', memberId: 1, severity: 'info' },

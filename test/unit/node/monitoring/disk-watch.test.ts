@@ -1,6 +1,6 @@
 /** When a disk is nearly full. */
 import { expect, it } from 'vitest';
-import { diskAlarms } from '../../../src/server/process/disk-watch.js';
+import { diskAlarms } from '../../../../src/node/monitoring/disk-watch.js';
 
 const GIB = 1024 ** 3;
 const ROOMY = { freeBytes: 500 * GIB, totalBytes: 1_000 * GIB, freeInodes: 1e6, totalInodes: 2e6 };

@@ -1,10 +1,9 @@
 /** Measures what is left on the disk of the data directory. A node with a full disk stops (S5), so the alarm comes earlier. */
-import { statfs } from 'node:fs/promises';
-import type { ProcessAlarm } from '../../node/api/alarm.js';
-import type { DiskSpace } from '../../node/api/cluster-api.js';
 import { type Clock, sleep } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { counted } from '../../shared/text.js';
+import type { ProcessAlarm } from '../api/alarm.js';
+import type { DiskSpace } from '../api/cluster-api.js';
 
 const MEASURE_EVERY_MS = 2_000;
 /** A resource is scarce if less is free than both its own limit and this part of the whole. */
@@ -12,23 +11,12 @@ const FREE_MIN_PART = 0.05;
 const FREE_MIN_BYTES = 1024 ** 3;
 const FREE_MIN_INODES = 10_000;
 
-/** Everything that a new file needs. A file system without a fixed number of inodes reports 0 for both. */
-export interface DiskResources extends DiskSpace {
-  readonly freeInodes: number;
-  readonly totalInodes: number;
-}
-
-export async function measureDisk(directory: string): Promise<DiskResources> {
-  const { bavail, blocks, bsize, ffree, files } = await statfs(directory);
-  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, freeInodes: ffree, totalInodes: files };
-}
-
 export function diskAlarms({
   freeBytes,
   totalBytes,
-  freeInodes,
-  totalInodes,
-}: DiskResources): ProcessAlarm[] {
+  freeInodes = 0,
+  totalInodes = 0,
+}: DiskSpace): ProcessAlarm[] {
   const left: string[] = [];
   if (freeBytes < Math.min(FREE_MIN_BYTES, totalBytes * FREE_MIN_PART))
     left.push(`${Math.floor(freeBytes / 1024 ** 2)} MiB`);
@@ -51,11 +39,20 @@ export class DiskWatch {
     return this.#alarms;
   }
 
+  measured(space: DiskSpace): void {
+    this.#alarms = diskAlarms(space);
+  }
+
   /** Runs until the signal fires. Never rejects. */
-  async run(directory: string, clock: Clock, logger: Logger, signal: AbortSignal): Promise<void> {
+  async run(
+    measure: () => Promise<DiskSpace>,
+    clock: Clock,
+    logger: Logger,
+    signal: AbortSignal,
+  ): Promise<void> {
     while (!signal.aborted) {
       try {
-        this.#alarms = diskAlarms(await measureDisk(directory));
+        this.measured(await measure());
       } catch (err) {
         logger.debug({ err }, 'could not measure the disk of the data directory, will retry');
       }
