@@ -103,7 +103,7 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
       writeOut: io.stdout,
       writeErr: io.stderr,
       // Commander quotes a refused value as it is. A carriage return in it would be invisible.
-      outputError: (text, write) => write(text.split('\n').map(printable).join('\n')),
+      outputError: (text, write) => write(printableJson(text).split('\n').map(printable).join('\n')),
     })
     .addHelpText(
       'after',

@@ -79,7 +79,7 @@ export interface DeleteTarget {
   readonly key: string;
   /** Deletes exactly this version or marker. Absent: the current object. */
   readonly versionId?: string;
-  /** Delete only if the object still has this etag. Needs `capabilities.conditionalDelete`. */
+  /** Delete only if the object still has this etag. Only `capabilities.conditionalDelete` promises that. */
   readonly ifMatch?: string;
 }
 
@@ -114,6 +114,11 @@ export interface Capabilities {
   readonly hasSnapshots?: true;
   /** The store honours If-Match on deletes, and does not only parse it. */
   readonly conditionalDelete: boolean;
+  /**
+   * The store accepts If-Match, but the probe could not try whether it honours it, and requests do not expire. Deletes must carry
+   * it nevertheless: a later probe may find it honoured, and the purge then counts on it for all of its requests (P11).
+   */
+  readonly needsUncheckedConditions?: boolean;
   /** The store honours If-Match inside batches too. False: a conditional delete costs one request for each key. */
   readonly conditionalBatches: boolean;
   /** The store honours If-None-Match on writes: if two clients create one key, it refuses one of them (P9). */

@@ -247,7 +247,7 @@ export class MemberServices {
       this.#deps.logger.warn(
         { peer: id },
         `--members names member ${id}, which was removed from the cluster. That entry is ignored, and the id is never used again: ` +
-          "take it out of --members, and use 'sexton member add' for a new node",
+          "take it out of --members, and add a new node with 'sexton member add --address HOST:PORT'",
       );
     }
   }

@@ -122,7 +122,7 @@ export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): Al
 
 export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
   if (store?.writeProblem === undefined) return [];
-  const lost = store.conditionalDelete ? '' : ', but without conditions on their deletes';
+  const lost = store.conditionalDelete ? '' : ', but cannot rely on conditional deletes';
   const message = `the leader cannot write to the object store. Purges continue${lost}. Scans are not saved. The cause: ${store.writeProblem}`;
   return [{ kind: 'STORAGE_NOT_WRITABLE', memberId: undefined, message, raisedMs: undefined }];
 }

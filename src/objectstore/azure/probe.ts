@@ -100,7 +100,9 @@ export async function probe(
     clockOffsetMs: account.time.offsetMs,
     clockErrorMs: account.time.errorMs,
     limits,
-    ...(found.writeProblem === undefined ? {} : { writeProblem: found.writeProblem }),
+    ...(found.writeProblem === undefined
+      ? {}
+      : { writeProblem: found.writeProblem, needsUncheckedConditions: !found.requestExpiry }),
   };
   return { capabilities, plan };
 }
@@ -187,7 +189,7 @@ async function findWithoutBlob(
     conditionalCreate: false,
     requestExpiry: await refusesExpired(ABSENT_KEY, plan, call),
     isLocked,
-    limits: [`conditions are not checked and not used, because the store ${cause}`],
+    limits: [`conditions are not checked and not relied on, because the store ${cause}`],
     ...(isLocked ? {} : { writeProblem }),
   };
 }

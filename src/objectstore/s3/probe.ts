@@ -114,9 +114,11 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
   limits.push(...uploadLimits);
   if (!mayRead) limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
   const { writeProblem } = scratch;
+  const needsUncheckedConditions =
+    writeProblem !== undefined && !requestExpiry && mayRead && (await acceptsCondition(options, first, call));
   if (!scratch.storesObjects) {
     const cause = scratch.isLocked ? 'would retain the scratch objects' : 'accepts no scratch objects';
-    limits.push(`conditions are not checked and not used, because the store ${cause}`);
+    limits.push(`conditions are not checked and not relied on, because the store ${cause}`);
   }
   if (!requestExpiry) limits.push(withoutExpiry(dialect.presigned, conditionalDelete, versioning));
   return {
@@ -130,7 +132,7 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
     clockOffsetMs: transport.time.offsetMs,
     clockErrorMs: transport.time.errorMs,
     limits,
-    ...(writeProblem === undefined ? {} : { writeProblem }),
+    ...(writeProblem === undefined ? {} : { writeProblem, needsUncheckedConditions }),
   };
 }
 
@@ -371,6 +373,19 @@ async function findConditions(options: ProbeOptions, call: CallOptions): Promise
   if (options.dialect.batches && (await honoursCondition(options, 'single-condition', call))) return true;
   options.dialect.batchConditions = true;
   return false;
+}
+
+/** For a key that does not exist. Conditions then go on single deletes, because more servers honour them there. */
+async function acceptsCondition(options: ProbeOptions, key: string, call: CallOptions): Promise<boolean> {
+  options.dialect.batchConditions = false;
+  const dialect = { ...options.dialect, batches: false };
+  try {
+    await send([{ key, ifMatch: WRONG_ETAG }], { ...options, dialect }, call);
+    return true;
+  } catch (error) {
+    if (isRefusal(error)) return false;
+    throw error;
+  }
 }
 
 /** The server must refuse a wrong etag and keep the object, and must accept the right one. */

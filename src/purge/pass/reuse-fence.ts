@@ -35,6 +35,7 @@ function requestFenceOf(capabilities: Capabilities): RequestFence {
  * the expiry is already a fence.
  */
 export function sendsConditions(capabilities: Capabilities): boolean {
+  if (capabilities.needsUncheckedConditions === true) return true;
   return capabilities.conditionalDelete && (capabilities.conditionalBatches || !capabilities.requestExpiry);
 }
 

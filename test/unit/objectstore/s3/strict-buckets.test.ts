@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { OWNERSHIP_MARKER_KEY } from '../../../../src/objectstore/reserved-keys.js';
 import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
+import { sendsConditions } from '../../../../src/purge/pass/reuse-fence.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import type { Bucket } from '../../../support/s3-endpoint/bucket.js';
@@ -128,6 +129,20 @@ describe.each([
     await expect(open().probe(call)).rejects.toThrow(cause);
   });
 });
+
+it.each([true, false])(
+  'without writes and expiry, sends unchecked conditions if they are accepted: %s',
+  async (isAccepted) => {
+    bucket.put(OWNERSHIP_MARKER_KEY, Buffer.from('{}'));
+    refuse(
+      ({ method, expiresAtMs, headers }) =>
+        method === 'PUT' || expiresAtMs !== undefined || (!isAccepted && 'if-match' in headers),
+    );
+    const capabilities = await open().probe(call);
+    expect(capabilities).toMatchObject({ requestExpiry: false, conditionalDelete: false });
+    expect(sendsConditions(capabilities)).toBe(isAccepted);
+  },
+);
 
 it('keeps its features after a single failed write', async () => {
   bucket.put(OWNERSHIP_MARKER_KEY, Buffer.from('{}'));
