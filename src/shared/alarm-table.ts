@@ -61,14 +61,14 @@ export const ALARMS = {
     severity: 'critical',
     title: 'The cluster cannot lose another member.',
     advice: () =>
-      "start the members that are down, and repair stalled disks; while a member's address changes, follow 'sexton doctor'",
+      "start the members that are down, repair stalled disks, and let members that are behind catch up; while a member's address changes, follow 'sexton doctor'",
     next: MEMBERS,
     mayNameStreams: false,
   },
   DISK_NEARLY_FULL: {
     severity: 'critical',
     title: "A member's disk is nearly full.",
-    advice: (member) => `free space on the disk of ${member}, or it will stop`,
+    advice: (member) => `free space or inodes on the disk of ${member}, or it will stop`,
     next: 'df -h DATA_DIR',
     mayNameStreams: false,
   },
@@ -83,7 +83,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'Nothing is purged, because the object store is not ready.',
     advice: () =>
-      "check the object store and the leader's credentials for it; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
+      "remove the cause that the alarm names; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
     next: 'sexton status',
     mayNameStreams: false,
   },
@@ -158,6 +158,14 @@ export const ALARMS = {
     advice: (member) =>
       `slow down the clients that call most, or give ${member} more CPU time; refused calls changed nothing and can be repeated`,
     next: 'sexton status',
+    mayNameStreams: false,
+  },
+  MEMBER_BEHIND: {
+    severity: 'warning',
+    title: 'A member answers, but has not caught up.',
+    advice: (member) =>
+      `stop no other member until ${member} has caught up; if it makes no progress, check its network and its disk`,
+    next: MEMBERS,
     mayNameStreams: false,
   },
   DISK_SLOW: {
@@ -275,6 +283,14 @@ export const ALARMS = {
     advice: () => 'remove the cause that the alarm names, unless it says that the wait ends by itself',
     next: 'sexton status',
     mayNameStreams: true,
+  },
+  STORAGE_NOT_WRITABLE: {
+    severity: 'warning',
+    title: 'The object store accepts no writes.',
+    advice: () =>
+      'remove the cause that the alarm names; if the store is full, purges of deleted streams make room',
+    next: 'sexton status',
+    mayNameStreams: false,
   },
   BACKUP_OVERDUE: {
     severity: 'warning',
