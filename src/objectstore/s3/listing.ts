@@ -25,6 +25,9 @@ const KEYS_AT_ONCE = 4;
 
 type PlainListOptions = Omit<ListOptions, 'startAfter' | 'delimiter'>;
 
+/** Marks a page that begins after a key. No server's token begins with a line break. */
+const AFTER_KEY = '\n';
+
 export async function listObjects(
   transport: S3Transport,
   options: ListOptions,
@@ -37,10 +40,7 @@ export async function listObjects(
     'max-keys': String(pageKeys(options.maxKeys)),
     prefix: options.prefix,
     ...(options.delimiter === undefined ? {} : { delimiter: options.delimiter }),
-    ...(options.page !== undefined ? { 'continuation-token': options.page } : {}),
-    ...(options.page === undefined && options.startAfter !== undefined
-      ? { 'start-after': options.startAfter }
-      : {}),
+    ...objectPosition(options),
   };
   const answer = await requestPage(transport, query, 'ListBucketResult', doing, call);
   const items: ObjectInfo[] = [];
@@ -49,11 +49,23 @@ export async function listObjects(
     if (element.name === 'Contents') items.push(answer.object(element));
     else if (element.name === 'CommonPrefixes') commonPrefixes.push(answer.key(element, 'Prefix'));
   }
+  const token = childText(answer.root, 'NextContinuationToken');
+  // S3Proxy's token is the last key. It encodes the token like a key, but does not decode it again, and repeats or skips keys.
+  const last = answer.root.children.findLast(({ name }) => name === 'Contents');
+  const lastKey = items.at(-1)?.key ?? '';
+  const isEncodedKey = last !== undefined && token === childText(last, 'Key') && token !== lastKey;
   return {
     items,
     commonPrefixes,
-    next: answer.next(options.page, childText(answer.root, 'NextContinuationToken')),
+    next: answer.next(options.page, isEncodedKey ? AFTER_KEY + lastKey : token),
   };
+}
+
+function objectPosition({ page, startAfter }: ListOptions): Readonly<Record<string, string>> {
+  if (page === undefined) return startAfter === undefined ? {} : { 'start-after': startAfter };
+  return page.startsWith(AFTER_KEY)
+    ? { 'start-after': page.slice(AFTER_KEY.length) }
+    : { 'continuation-token': page };
 }
 
 export async function listVersions(

@@ -125,7 +125,8 @@ async function testServer(recipe: ServerRecipe): Promise<Row> {
   let directory: string | undefined;
   try {
     const { stdout } = await promisify(execFile)(program, versionArgs, { env: BASE_ENV });
-    version = /RELEASE\.\S+|v?\d+\.\d+[\w.-]*|git:\S+/.exec(stdout)?.[0] ?? 'unknown';
+    version =
+      (recipe.versionPattern ?? /RELEASE\.\S+|v?\d+\.\d+[\w.-]*|git:\S+/).exec(stdout)?.[0] ?? 'unknown';
     process.stdout.write(`\n== ${name} ${version}\n`);
     directory = await mkdtemp(join(tmpdir(), `sexton-${name}-`));
     const { result, isFailure = false } = await startAndPlay(recipe, directory);

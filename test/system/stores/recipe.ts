@@ -39,6 +39,8 @@ export interface ServerRecipe {
   readonly name: string;
   readonly program: string;
   readonly versionArgs: readonly string[];
+  /** Finds the version, if the output has other numbers before it. */
+  readonly versionPattern?: RegExp;
   readonly api: 's3' | 'azure';
   /** Of the endpoint. */
   readonly path?: string;

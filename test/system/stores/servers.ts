@@ -111,6 +111,7 @@ api_bind_addr = "${at(port)}"
     name: 's3proxy',
     program: 's3proxy',
     versionArgs: ['--version'],
+    versionPattern: /[\d.]+(?=\s*$)/,
     api: 's3',
     async launch({ directory, port }) {
       const properties = `s3proxy.endpoint=http://${at(port)}

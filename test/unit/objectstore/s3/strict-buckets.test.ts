@@ -144,6 +144,18 @@ it.each([true, false])(
   },
 );
 
+it('continues after the last key if the token is that key in encoded form', async () => {
+  for (const key of ['day=1', 'day=2']) bucket.put(key, Buffer.from('x'));
+  const body =
+    '<ListBucketResult><EncodingType>url</EncodingType><IsTruncated>true</IsTruncated><NextContinuationToken>day%3D1</NextContinuationToken>' +
+    '<Contents><Key>day%3D1</Key><Size>1</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents></ListBucketResult>';
+  endpoint.onRequest = ({ query }) =>
+    query.has('start-after') ? undefined : { kind: 'answer', status: 200, body };
+  const store = open();
+  const { next = '' } = await store.listObjects({ prefix: '' }, call);
+  expect((await store.listObjects({ prefix: '', page: next }, call)).items).toMatchObject([{ key: 'day=2' }]);
+});
+
 it('keeps its features after a single failed write', async () => {
   bucket.put(OWNERSHIP_MARKER_KEY, Buffer.from('{}'));
   let writes = 0;
