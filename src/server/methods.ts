@@ -104,7 +104,7 @@ const METHODS = {
     limits: inHandler,
     needsLeader: true,
     visible: visibleLeaderStatus,
-    lane: 'control',
+    lane: 'status',
   },
   GetNodeStatus: {
     permission: 'read',

@@ -158,7 +158,7 @@ export const ALARMS = {
     advice: (member) =>
       `slow down the clients that call most, or give ${member} more CPU time; refused calls changed nothing and can be repeated`,
     next: 'sexton status',
-    mayNameStreams: false,
+    mayNameStreams: true,
   },
   MEMBER_BEHIND: {
     severity: 'warning',

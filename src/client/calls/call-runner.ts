@@ -8,6 +8,7 @@
 import { delay, type Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Random } from '../../shared/random.js';
+import type { CallSlots } from './call-slots.js';
 import type { LeaderRouting, Route } from './leader-routing.js';
 import type { Lifetime } from './lifetime.js';
 import { RetryPlan, type CallKind, type RetryLimits, type TryFailure } from './retry.js';
@@ -26,6 +27,8 @@ export interface CallOptions {
 
 export interface Call<T> extends CallKind {
   readonly route: Route;
+  /** The call waits for one of these before its first try. Undefined: it begins at once. */
+  readonly slots?: CallSlots | undefined;
   attempt(endpoint: string, settings: TrySettings): Promise<T>;
 }
 
@@ -48,25 +51,37 @@ export class CallRunner {
 
   /** Resolves with the answer of one try. Rejects with SextonError, or with the reason of `options.signal`. */
   async run<T>(call: Call<T>, options: CallOptions = {}): Promise<T> {
-    const { limits, random, lifetime, requestTimeoutMs } = this.#deps;
+    const { clock, limits, random, lifetime, requestTimeoutMs } = this.#deps;
     options.signal?.throwIfAborted();
     if (lifetime.closed) throw new SextonError('CANCELLED', 'the client is closed');
     const plan = new RetryPlan(call, limits, random);
     const scope = lifetime.begin(options.signal);
+    const timeoutMs = options.timeoutMs ?? requestTimeoutMs;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    let hasBegun = false;
     try {
-      return await this.#tryUntilDone(call, plan, options.timeoutMs ?? requestTimeoutMs, scope.signal);
+      const slot = call.slots?.take(timeoutMs, scope.signal);
+      if (slot !== undefined) await slot;
+      hasBegun = true;
+      return await this.#tryUntilDone(call, plan, { timeoutMs, deadlineMs }, scope.signal);
     } catch (error) {
-      if (scope.closed) throw plan.closed();
+      if (scope.closed)
+        throw hasBegun ? plan.closed() : new SextonError('CANCELLED', 'the client was closed');
       if (scope.signal.aborted) throw scope.signal.reason;
       throw error;
     } finally {
+      if (hasBegun) call.slots?.giveBack();
       scope.end();
     }
   }
 
-  async #tryUntilDone<T>(call: Call<T>, plan: RetryPlan, timeoutMs: number, signal: AbortSignal): Promise<T> {
+  async #tryUntilDone<T>(
+    call: Call<T>,
+    plan: RetryPlan,
+    { timeoutMs, deadlineMs }: { readonly timeoutMs: number; readonly deadlineMs: number },
+    signal: AbortSignal,
+  ): Promise<T> {
     const { routing, clock, perTryTimeoutMs } = this.#deps;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
     const tried = new Set<string>();
     while (true) {
       const remainingMs = deadlineMs - clock.monotonicMs();

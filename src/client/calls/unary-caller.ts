@@ -4,6 +4,7 @@
  */
 import type { Tracer } from '../../shared/tracing.js';
 import { CallRunner, type Call, type CallOptions, type CallRunnerDeps } from './call-runner.js';
+import { CallSlots } from './call-slots.js';
 import { CallSpan } from './call-span.js';
 import { LeaderDiscovery, type LeaderDiscoveryDeps } from './leader-discovery.js';
 import { LeaderRouting, type Route } from './leader-routing.js';
@@ -12,6 +13,9 @@ import type { Consistency } from '../types.js';
 
 /** How long a failed endpoint is not used while others answer. */
 export const COOLDOWN = { cooldownInitialMs: 100, cooldownMaxMs: 2_000 };
+
+/** The calls that programs make in bursts. Others, such as holds and undeletes, never wait behind them. */
+const BURST_METHODS: ReadonlySet<UnaryMethod> = new Set(['CreateStream', 'GetStream', 'DeleteStream']);
 
 type Request<Method extends UnaryMethod> = UnaryCalls[Method]['request'];
 type Answer<Method extends UnaryMethod> = Promise<UnaryCalls[Method]['response']>;
@@ -27,11 +31,13 @@ export type UnaryCallerDeps = CallRunnerDeps &
 export class UnaryCaller {
   readonly #deps: UnaryCallerDeps;
   readonly #runner: CallRunner;
+  readonly #slots: CallSlots;
   readonly #discovery: LeaderDiscovery;
 
   constructor(deps: UnaryCallerDeps) {
     this.#deps = deps;
     this.#runner = new CallRunner(deps);
+    this.#slots = new CallSlots(deps.clock);
     this.#discovery = new LeaderDiscovery(deps);
   }
 
@@ -89,7 +95,8 @@ export class UnaryCaller {
       if (span === undefined) return transport.unary(endpoint, method, request, settings);
       return span.attempt(endpoint, settings, (traced) => transport.unary(endpoint, method, request, traced));
     };
-    const answer = await this.#runner.run({ ...kind, attempt }, options);
+    const slots = BURST_METHODS.has(method) ? this.#slots : undefined;
+    const answer = await this.#runner.run({ ...kind, slots, attempt }, options);
     if (kind.route === 'leader') this.#discovery.afterAnswer(answeredBy);
     return answer;
   }

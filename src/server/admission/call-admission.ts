@@ -10,8 +10,10 @@ import { CallLane, type LaneDeps, type LaneLimits } from './call-lane.js';
 const LANES = {
   /** Keep-alives. Even with slow turns and slow answers, these limits renew all possible leases in time. */
   lease: { callsPerTurn: 128, inProgressMin: 512, inProgressMax: 4_096 },
-  /** What follows the catalog, shows the state of the cluster, or saves data. */
-  control: { callsPerTurn: 32, inProgressMin: 256, inProgressMax: 2_048 },
+  /** What follows the catalog, saves data, or changes the members. */
+  control: { callsPerTurn: 32, inProgressMin: 64, inProgressMax: 2_048 },
+  /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
+  status: { callsPerTurn: 4, inProgressMin: 4, inProgressMax: 32 },
   /** Reads and changes of one stream. */
   ordinary: { callsPerTurn: 128, inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
@@ -53,14 +55,17 @@ export class CallAdmission {
   readonly lanes: Readonly<Record<Lane, CallLane>>;
   readonly #deps: AdmissionDeps;
   #refusedMs = -Infinity;
+  /** The address of the connection that was refused last. The more calls one has refused, the more likely it is this one. */
+  #refusedPeer: string | undefined;
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
     const lane = (name: Lane): CallLane =>
-      new CallLane({ ...deps, onRefused: () => this.#refused(name) }, LANES[name]);
+      new CallLane({ ...deps, onRefused: (caller) => this.#refused(name, caller) }, LANES[name]);
     this.lanes = {
       lease: lane('lease'),
       control: lane('control'),
+      status: lane('status'),
       ordinary: lane('ordinary'),
       list: lane('list'),
     };
@@ -77,11 +82,13 @@ export class CallAdmission {
 
   alarms(): readonly ProcessAlarm[] {
     if (this.#deps.clock.monotonicMs() - this.#refusedMs > ALARM_MS) return [];
-    const message = `more calls arrive than it can answer in time, and it has refused some in the last ${ALARM_MS / 1000} s`;
+    const from = this.#refusedPeer === undefined ? '' : `, most recently from ${this.#refusedPeer}`;
+    const message = `more calls arrive than it can answer in time, and it has refused some in the last ${ALARM_MS / 1000} s${from}`;
     return [{ kind: 'CALLS_REFUSED', message }];
   }
 
-  #refused(lane: Lane): void {
+  #refused(lane: Lane, caller?: unknown): void {
+    this.#refusedPeer = typeof caller === 'string' ? caller : undefined;
     this.#refusedMs = this.#deps.clock.monotonicMs();
     this.#deps.onRefused(lane);
   }

@@ -34,10 +34,11 @@ export interface LaneDeps extends WindowDeps {
   /** Runs the callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   /** A caller that still waited was refused. */
-  readonly onRefused: () => void;
+  readonly onRefused: (caller: unknown) => void;
 }
 
 interface Waiting {
+  readonly caller: unknown;
   readonly call: ArrivingCall;
   readonly arrivedMs: number;
 }
@@ -49,6 +50,8 @@ const LASTING_BACKLOG_MAX = (OPEN_CALLS_PER_CONNECTION_MAX * 3) / 4;
 /** The share of its timeout that a call may need: by prediction when it arrives, and in fact. The rest is for the network. */
 const PREDICTED_SHARE = 0.75;
 const ACTUAL_SHARE = 0.9;
+/** The lane predicts nothing until calls have waited without a break for this share of the timeout. */
+const PATIENT_SHARE = 1 / 3;
 /** The longest wait once a backlog has proved to be more than a burst, and how long after the last refusal that holds. */
 const OVERLOADED_WAIT_MS = 500;
 const OVERLOAD_ENDS_MS = 2_000;
@@ -68,6 +71,7 @@ export class CallLane {
   #review: Timer | undefined;
   #period = { beganMs: 0, calls: 0 };
   #rate = { callsPerMs: Infinity, atMs: -Infinity };
+  #backlogSinceMs = 0;
   #overloadedUntilMs = -Infinity;
 
   constructor(deps: LaneDeps, limits: LaneLimits) {
@@ -86,7 +90,7 @@ export class CallLane {
     if (this.#queue.size === 0 && this.#openTurn() > 0) return false;
     if (this.#mayWait(caller, timeoutMs)) return false;
     this.#queue.countDemand(caller);
-    this.#deps.onRefused();
+    this.#deps.onRefused(caller);
     return true;
   }
 
@@ -97,8 +101,11 @@ export class CallLane {
       return;
     }
     const nowMs = this.#deps.clock.monotonicMs();
-    if (this.#queue.size === 0) this.#period = { beganMs: nowMs, calls: 0 };
-    this.#queue.add(caller, { call, arrivedMs: nowMs }, nowMs);
+    if (this.#queue.size === 0) {
+      this.#backlogSinceMs = nowMs;
+      this.#period = { beganMs: nowMs, calls: 0 };
+    }
+    this.#queue.add(caller, { caller, call, arrivedMs: nowMs }, nowMs);
     if (this.#review !== undefined) return;
     this.#window.observe();
     this.#reviewLater();
@@ -121,18 +128,21 @@ export class CallLane {
     const queue = this.#queue;
     const { length, sinceMs } = queue.backlogOf(caller) ?? { length: 0, sinceMs: nowMs };
     const round = queue.roundOf(caller);
-    const callsPerMs = this.#rateAt(nowMs) ?? Infinity;
+    const isOverloaded = nowMs < this.#overloadedUntilMs;
+    // A node is slow while it still receives a burst, so an early prediction would refuse calls that it can answer.
+    const mayPredict =
+      isOverloaded || (queue.size > 0 && nowMs - this.#backlogSinceMs >= timeoutMs * PATIENT_SHARE);
+    const callsPerMs = (mayPredict ? this.#rateAt(nowMs) : undefined) ?? Infinity;
     const waitMs = Math.min(queue.size, (length + 1) * round) / callsPerMs;
     const usableMs = timeoutMs * PREDICTED_SHARE;
     // Under a lasting overload, every other caller has a call for each of its turns.
     const isLong = length > 1 && (length * round) / callsPerMs > OVERLOADED_WAIT_MS;
-    const isRefused =
-      waitMs + this.#answerMs(timeoutMs) > usableMs ||
-      (isLong && nowMs < this.#overloadedUntilMs) ||
+    const isFull =
       // A burst is over within its deadline.
       (length >= LASTING_BACKLOG_MAX && nowMs - sinceMs > usableMs) ||
       (queue.size >= WAITING_MAX && length >= WAITING_MAX / queue.callers);
-    if (isRefused && isLong) this.#overloadedUntilMs = nowMs + OVERLOAD_ENDS_MS;
+    const isRefused = isFull || (isLong && isOverloaded) || waitMs + this.#answerMs(timeoutMs) > usableMs;
+    if (isFull || (isRefused && isLong)) this.#overloadedUntilMs = nowMs + OVERLOAD_ENDS_MS;
     return !isRefused;
   }
 
@@ -149,8 +159,8 @@ export class CallLane {
     return Math.min(this.#window.answerMs, timeoutMs / 2);
   }
 
-  #refuse(call: ArrivingCall): void {
-    if (!call.isGone()) this.#deps.onRefused();
+  #refuse({ caller, call }: Waiting): void {
+    if (!call.isGone()) this.#deps.onRefused(caller);
     call.refuse?.();
   }
 
@@ -177,7 +187,7 @@ export class CallLane {
       const waiting = this.#queue.take();
       if (waiting === undefined) return;
       if (this.#isLate(waiting, nowMs)) {
-        this.#refuse(waiting.call);
+        this.#refuse(waiting);
         continue;
       }
       this.#takeRoom();
@@ -192,8 +202,7 @@ export class CallLane {
       const queue = this.#queue;
       this.#window.review();
       if (queue.size > 0) this.#measureRate(nowMs);
-      for (const { call } of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs)))
-        this.#refuse(call);
+      for (const late of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs))) this.#refuse(late);
       queue.fadeDemands(queue.size === 0 ? 0 : DEMAND_FADING);
       this.#review = undefined;
       if (queue.size === 0) return;

@@ -16,7 +16,7 @@ interface Call {
 }
 
 /** The node works on one call after the other for `costMs`. Each then waits `diskMs`, which costs nothing. */
-function node({ costMs = 1, diskMs = 0 } = {}) {
+function node(speed: { costMs?: number; diskMs?: number } = {}) {
   const clock = new VirtualClock();
   const calls: Call[] = [];
   const begun: Call[] = [];
@@ -39,6 +39,7 @@ function node({ costMs = 1, diskMs = 0 } = {}) {
       Object.assign(call, { outcome, tookMs: clock.monotonicMs() - call.sentMs });
     };
     const begin = (): void => {
+      const { costMs = 1, diskMs = 0 } = speed;
       begun.push(call);
       const leave = lane.enter(timeoutMs);
       counts.inProgressMax = Math.max(counts.inProgressMax, ++counts.inProgress);
@@ -118,6 +119,18 @@ describe('a burst', () => {
     for (let nth = 0; nth < count; nth++) send('one', timeoutMs);
     clock.advanceSync(timeoutMs);
     expect(withOutcome(calls, 'answered')).toHaveLength(count);
+  });
+
+  it('is answered although the node is slow while it arrives', () => {
+    const speed = { costMs: 10 };
+    const { clock, calls, send } = node(speed);
+    for (let atMs = 0; atMs < 1_500; atMs++) {
+      for (let nth = 0; nth < 4; nth++) send(`c${atMs % 20}`, 10_000);
+      clock.advanceSync(1);
+    }
+    speed.costMs = 0.5;
+    clock.advanceSync(10_000);
+    expect(withOutcome(calls, 'answered')).toHaveLength(6_000);
   });
 
   it('that is too large loses only its end, which is refused before its deadline', () => {

@@ -61,7 +61,9 @@ describe('an overloaded node', () => {
     expect(await failure(create('next'))).toMatchObject(refusal);
     clock.advanceSync(0.9 * TIMEOUT_MS);
     expect(await late).toMatchObject(refusal);
-    expect(admission.alarms()).toMatchObject([{ kind: 'CALLS_REFUSED' }]);
+    expect(admission.alarms()).toMatchObject([
+      { kind: 'CALLS_REFUSED', message: expect.stringMatching(/most recently from 127\.0\.0\.1:\d+$/) },
+    ]);
     relieve();
     await create('last');
     expect(proposals()).toMatchObject([{ command: { name: 'last' } }]);

@@ -1,0 +1,63 @@
+/**
+ * Limits the calls that one client works on at once. Without a limit, the tries of a large burst would time out while they wait for
+ * each other, and be sent again and again. The client would then be too busy to keep its sessions alive.
+ */
+import { onAbort } from '../../shared/abort.js';
+import type { Clock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+
+export const CALLS_AT_ONCE_MAX = 2_048;
+/** A call waits for at most this share of its timeout. A write that is sent later would probably end with an unknown outcome. */
+const WAIT_SHARE = 0.9;
+const RETRY_AFTER_MS = 500;
+
+export class CallSlots {
+  readonly #clock: Clock;
+  /** In the order of the calls. Each returns false if its call no longer waits. */
+  readonly #waiting: (() => boolean)[] = [];
+  #next = 0;
+  #free: number;
+
+  constructor(clock: Clock, count = CALLS_AT_ONCE_MAX) {
+    this.#clock = clock;
+    this.#free = count;
+  }
+
+  /** Undefined: a slot was free. Rejects with TOO_MANY_REQUESTS or with the signal's reason, and has then taken none. */
+  take(timeoutMs: number, signal: AbortSignal): Promise<void> | undefined {
+    if (this.#free > 0) {
+      this.#free--;
+      return undefined;
+    }
+    return new Promise((resolve, reject) => {
+      let isWaiting = true;
+      const end = (settle: () => void): boolean => {
+        if (!isWaiting) return false;
+        isWaiting = false;
+        timer.cancel();
+        forget();
+        settle();
+        return true;
+      };
+      const timer = this.#clock.setTimer(timeoutMs * WAIT_SHARE, () => end(() => reject(notSent())));
+      const forget = onAbort(signal, () => end(() => reject(signal.reason as Error)));
+      this.#waiting.push(() => end(resolve));
+    });
+  }
+
+  giveBack(): void {
+    const waiting = this.#waiting;
+    let isTaken = false;
+    while (!isTaken && this.#next < waiting.length) isTaken = waiting[this.#next++]?.() === true;
+    if (!isTaken) this.#free++;
+    // Removing the first element each time would be slow for a long queue.
+    if (this.#next < waiting.length / 2) return;
+    waiting.splice(0, this.#next);
+    this.#next = 0;
+  }
+}
+
+function notSent(): SextonError {
+  const text = 'this client has more calls than the cluster answers in time, and did not send this one';
+  return new SextonError('TOO_MANY_REQUESTS', text, { retryAfterMs: RETRY_AFTER_MS });
+}
