@@ -55,6 +55,8 @@ const PATIENT_SHARE = 1 / 3;
 /** The longest wait once a backlog has proved to be more than a burst, and how long after the last refusal that holds. */
 const OVERLOADED_WAIT_MS = 500;
 const OVERLOAD_ENDS_MS = 2_000;
+/** The time of a whole burst can be up at the same moment, and refusing it in one turn would stall the node. */
+const REFUSALS_PER_TURN = 256;
 const REVIEW_EVERY_MS = 100;
 /** At each review. A caller's demand is therefore that of about the last second. */
 const DEMAND_FADING = 0.9;
@@ -66,6 +68,8 @@ export class CallLane {
   readonly #callsPerTurn: number;
   readonly #window: CallWindow;
   readonly #queue = new FairQueue<Waiting>();
+  /** Calls that have left the queue, and whose refusal is not sent yet. */
+  readonly #late: Waiting[] = [];
   /** The calls that may still begin in this turn. Undefined: none has begun in it. */
   #room: number | undefined;
   #review: Timer | undefined;
@@ -159,9 +163,17 @@ export class CallLane {
     return Math.min(this.#window.answerMs, timeoutMs / 2);
   }
 
-  #refuse({ caller, call }: Waiting): void {
-    if (!call.isGone()) this.#deps.onRefused(caller);
-    call.refuse?.();
+  #refuse(waiting: Waiting): void {
+    if (this.#late.push(waiting) === 1) this.#deps.defer(() => this.#refuseSome());
+  }
+
+  #refuseSome(): void {
+    const some = this.#late.splice(0, REFUSALS_PER_TURN);
+    if (this.#late.length > 0) this.#deps.defer(() => this.#refuseSome());
+    for (const { caller, call } of some) {
+      if (!call.isGone()) this.#deps.onRefused(caller);
+      call.refuse?.();
+    }
   }
 
   #takeRoom(): boolean {

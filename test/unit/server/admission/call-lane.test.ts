@@ -141,6 +141,9 @@ describe('a burst', () => {
     expect(withOutcome(calls, 'answered')).toEqual(begun);
     expect(begun).toEqual(calls.slice(0, begun.length));
     expect(begun.length).toBeGreaterThan(1_600);
+    // In several turns.
+    const refused = withOutcome(calls, 'refused');
+    expect(refused.filter(({ tookMs }) => tookMs === refused[0]?.tookMs)).toHaveLength(256);
   });
 
   it('is answered again when an overload is over', () => {
