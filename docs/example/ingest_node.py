@@ -23,7 +23,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Itera
 from contextlib import asynccontextmanager, contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from time import monotonic
+from time import monotonic, time
 from xml.etree import ElementTree
 
 import boto3
@@ -101,6 +101,23 @@ class CallError(Exception):
 # ------------------------------------------------------------------------------------------------ protocol
 
 
+class LeaseClock:
+    """Rule 5: also counts what the wall clock gains, because a sleep of the machine stops `monotonic`."""
+
+    def __init__(self) -> None:
+        self._ahead_s, self._missed_s = time() - monotonic(), 0.0
+
+    def __call__(self) -> float:
+        gained_s = time() - monotonic() - self._ahead_s
+        if abs(gained_s) >= 0.02:
+            self._ahead_s += gained_s
+            self._missed_s += max(0, gained_s)
+        return monotonic() + self._missed_s
+
+
+lease_time = LeaseClock()
+
+
 @dataclass
 class Pin:
     revision: int
@@ -132,7 +149,7 @@ class Session:
         while not (self._opened.session_id or self.is_over or stopping.is_set()):
             try:
                 with self._node() as (channel, headers):
-                    sent_s, stub = monotonic(), IngestServiceStub(channel)
+                    sent_s, stub = lease_time(), IngestServiceStub(channel)
                     call = stub.OpenSession(request, metadata=headers, timeout=CALL_TIMEOUT_S)
                     self._opened = (await call).session
                     self._cluster_uid = str((await call.initial_metadata())[UID_HEADER])
@@ -146,20 +163,22 @@ class Session:
     @asynccontextmanager
     async def permit(self, name: str) -> AsyncIterator[tuple[Stream, float]]:
         """Allows one request to the store, and cancels it in time. Yields the stream and the deadline."""
-        if monotonic() >= self._lease_until_s:
+        if (left_s := self._lease_until_s - lease_time()) <= 0:
             raise TimeoutError("the lease has run out")
-        async with asyncio.timeout_at(self._lease_until_s) as lease:  # Rule 6: ends the read too.
+        async with asyncio.timeout(left_s) as lease:  # Rule 6: ends the read too.
             self._lease_timers.add(lease)
             self._pins.append(pin := Pin(self._known))  # Rule 4: before the read.
             settles_s = 0.0
             try:
                 stream = await self._read(name)
                 start_s, limit_s = monotonic(), self._opened.upload_deadline.ToMilliseconds() / 1000
-                if start_s >= (lease.when() or 0):  # After a freeze, the answer can come before the timer.
+                deadline_s = lease_time() + limit_s
+                # After a freeze or a sleep, the answer can come before the timer.
+                if start_s >= (lease.when() or 0) or lease_time() >= self._lease_until_s:
                     raise TimeoutError("the lease has run out")
                 settles_s = start_s + limit_s  # Rule 11: unless the outcome becomes known.
                 async with asyncio.timeout_at(start_s + limit_s * 3 / 4):  # Rule 10.
-                    yield stream, settles_s
+                    yield stream, deadline_s
                 settles_s = 0
             except NotAppliedError:
                 settles_s = 0
@@ -176,7 +195,7 @@ class Session:
                     await self._send_frames(channel, headers)
             except CallError as error:
                 log.warning("keep-alive failed: %s", error)
-                if error.reason in LASTING and monotonic() >= self._lease_until_s:
+                if error.reason in LASTING and lease_time() >= self._lease_until_s:
                     self.is_over = True
                 await asyncio.sleep(PAUSE_S / len(ENDPOINTS))
 
@@ -215,7 +234,7 @@ class Session:
         try:
             while not self.is_over:
                 frame.sequence += 1
-                frame.drained_revision, sent_s = self._drained(), monotonic()
+                frame.drained_revision, sent_s = self._drained(), lease_time()
                 async with asyncio.timeout(every_s):
                     with suppress(asyncio.InvalidStateError):  # The call has ended; the read raises why.
                         await call.write(frame)
@@ -224,10 +243,11 @@ class Session:
                     raise ConnectionError("the node has ended the call")
                 self._known = max(self._known, answer.revision)
                 self._renew(sent_s, answer.lease_remaining.ToMilliseconds())
-                while monotonic() < sent_s + every_s and not self.is_over:
+                while lease_time() < sent_s + every_s and not self.is_over:
                     await asyncio.sleep(FRAME_GAP_S)
                     if frame.drained_revision < answer.awaited_revision <= self._drained():
                         break
+                self._set_lease(self._lease_until_s)  # After a sleep, the timers are late.
         finally:
             call.cancel()
 
@@ -244,10 +264,10 @@ class Session:
             self._set_lease(max(self._lease_until_s, sent_s + remaining_ms / 1000 * 0.97))
 
     def _set_lease(self, until_s: float) -> None:
-        self._lease_until_s = until_s
+        has_lapsed, self._lease_until_s = lease_time() >= self._lease_until_s, until_s
         for timer in self._lease_timers:
             if not timer.expired() and monotonic() < (timer.when() or 0):  # Rule 6: a lapse is final.
-                timer.reschedule(until_s)
+                timer.reschedule(0 if has_lapsed else monotonic() + until_s - lease_time())
 
     @contextmanager
     def _node(self) -> Iterator[tuple[grpc.aio.Channel, grpc.aio.Metadata]]:
@@ -378,7 +398,7 @@ class S3Store:
         except BaseException:
             try:  # An abort writes nothing, and needs no permit.
                 async with asyncio.timeout(CALL_TIMEOUT_S):
-                    await self._call("abort_multipart_upload", monotonic() + CALL_TIMEOUT_S, b"", **ids)
+                    await self._call("abort_multipart_upload", lease_time() + CALL_TIMEOUT_S, b"", **ids)
             except Exception as error:
                 log.warning("left an unfinished upload of %s: %r", ids["Key"], error)
             raise
@@ -391,13 +411,13 @@ class S3Store:
 
     async def _call(self, action: str, deadline_s: float, body: bytes, **params: str | int) -> httpx.Response:
         """An abort cannot recall a request that waits in a proxy. The store refuses it after the deadline."""
-        expires_s = int(deadline_s - monotonic()) - 1
+        expires_s = int(deadline_s - lease_time()) - 1
         params["Bucket"] = self._bucket
         try:
             url = await asyncio.to_thread(self._s3.generate_presigned_url, action, params, expires_s)
         except Exception as error:
             raise NotAppliedError(f"cannot sign the request: {error}") from error
-        if monotonic() + expires_s > deadline_s:
+        if lease_time() + expires_s > deadline_s:
             raise NotAppliedError("signing took so long that the request would expire after its deadline")
         headers = {
             f"x-amz-checksum-{name.removeprefix('Checksum').lower()}": str(value)

@@ -3,7 +3,7 @@
  * {@link ResolvedOptions}.
  */
 import { randomUUID } from 'node:crypto';
-import { systemClock, type Clock } from '../shared/clock.js';
+import { systemClock, systemTimer, type Clock } from '../shared/clock.js';
 import { invalidArgument } from '../shared/errors.js';
 import { silentLogger, type Logger } from '../shared/logger.js';
 import { systemRandom, type Random } from '../shared/random.js';
@@ -77,10 +77,7 @@ const TIMEOUT_MAX_MS = 600_000;
  */
 const callClock: Clock = {
   ...systemClock,
-  setTimer(delayMs, callback) {
-    const timeout = setTimeout(callback, delayMs);
-    return { cancel: () => clearTimeout(timeout) };
-  },
+  setTimer: (delayMs, callback) => systemTimer(delayMs, callback, { keepsAlive: true }),
 };
 
 /** Throws INVALID_ARGUMENT, which names the option. */

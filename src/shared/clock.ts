@@ -27,16 +27,47 @@ export interface Clock {
 export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
-  setTimer(delayMs, callback) {
-    const timeout = setTimeout(callback, delayMs);
-    timeout.unref();
-    return {
-      cancel: () => {
-        clearTimeout(timeout);
-      },
-    };
-  },
+  setTimer: (delayMs, callback) => systemTimer(delayMs, callback, { keepsAlive: false }),
 };
+
+/** A timer of Node for any delay, however long. */
+export function systemTimer(
+  delayMs: number,
+  callback: () => void,
+  { keepsAlive }: { readonly keepsAlive: boolean },
+): Timer {
+  let timeout: NodeJS.Timeout;
+  const arm = (leftMs: number): void => {
+    timeout =
+      leftMs > TIMER_MAX_MS
+        ? setTimeout(arm, TIMER_MAX_MS, leftMs - TIMER_MAX_MS)
+        : setTimeout(callback, leftMs);
+    if (!keepsAlive) timeout.unref();
+  };
+  arm(delayMs);
+  return { cancel: () => clearTimeout(timeout) };
+}
+
+/** Two readings of the clocks differ by less than this, unless the machine has slept or its clock was set. */
+const JUMP_MS_MIN = 20;
+
+/**
+ * Monotonic milliseconds that also count what the wall clock gains, because the monotonic clock stands still while a machine sleeps.
+ * A clock that is set forward looks the same. Use it for permissions that may end early, and never for a wait that must be complete.
+ */
+export function leaseClock(clock: Clock): () => number {
+  let aheadMs = clock.wallMs() - clock.monotonicMs();
+  let missedMs = 0;
+  return () => {
+    const nowMs = clock.monotonicMs();
+    const gainedMs = clock.wallMs() - nowMs - aheadMs;
+    if (Math.abs(gainedMs) >= JUMP_MS_MIN) {
+      aheadMs += gainedMs;
+      missedMs += Math.max(0, gainedMs);
+    }
+    return nowMs + missedMs;
+  };
+}
 
 /**
  * Resolves after `delayMs`, or rejects with the signal's reason as soon as it aborts. In both cases no timer and no listener remains.

@@ -18,7 +18,7 @@ import type { OpenSessionResponse__Output } from '../../generated/sexton/v1/Open
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import { durationMs, wireDuration } from '../../rpc/plain-values.js';
 import { onAbort } from '../../shared/abort.js';
-import type { Timer } from '../../shared/clock.js';
+import { leaseClock, type Timer } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
 import { SextonError } from '../../shared/errors.js';
@@ -33,7 +33,7 @@ import { FirstWatch } from '../streams/first-watch.js';
 import type { WatchOptions } from '../streams/watch.js';
 import type { ClientTransport } from '../transport/transport.js';
 import type { Stream, WatchItem } from '../types.js';
-import { LeaseKeeper } from './keeper.js';
+import { type KeeperDeps, LeaseKeeper } from './keeper.js';
 import { IngestLedger, type LedgerUpload, type Tombstone } from './ledger.js';
 import {
   resolveIngestOptions,
@@ -60,6 +60,9 @@ import {
 import { UnseenStreams } from './unseen-streams.js';
 import { RunningUpload, type Upload } from './upload.js';
 
+/** Timers stand still while the machine sleeps, so the end of the lease is also polled. */
+const LEASE_POLL_MS = 1_000;
+
 export interface IngestSessionDeps extends CallRunnerDeps {
   readonly transport: ClientTransport;
   readonly logger: Logger;
@@ -83,8 +86,10 @@ export async function openIngestSession(
   const options = resolveIngestOptions(given);
   const { nodeId, ttlMs, uploadDeadlineMs, openTimeoutMs } = options;
   const { clock } = deps;
+  const leaseNowMs = leaseClock(clock);
+  const openByMs = clock.monotonicMs() + openTimeoutMs;
   // Taken before the first try. Whichever try was executed, the lease began later.
-  const sentMs = clock.monotonicMs();
+  const sentMs = leaseNowMs();
   const request = { nodeId, ttl: wireDuration(ttlMs), uploadDeadline: wireDuration(uploadDeadlineMs) };
   const { signal } = given;
   const answer = await deps.open(request, {
@@ -92,9 +97,9 @@ export async function openIngestSession(
     ...(signal === undefined ? {} : { signal }),
   });
   if (!answer.session) throw new SextonError('INTERNAL', 'the server sent an answer without the session');
-  const session = new IngestSession(deps, options, answer.session, sentMs);
+  const session = new IngestSession({ ...deps, leaseNowMs }, options, answer.session, sentMs);
   try {
-    await session.ready(sentMs + openTimeoutMs, signal);
+    await session.ready(openByMs, signal);
     return session;
   } catch (error) {
     // Nothing was uploaded. If this call fails too, the lease runs out.
@@ -117,7 +122,7 @@ export class IngestSession {
   /** Resolves when the session is over and no new upload may begin. Never rejects. */
   readonly ended: Promise<IngestSessionEnd>;
 
-  readonly #deps: IngestSessionDeps;
+  readonly #deps: IngestSessionDeps & Pick<KeeperDeps, 'leaseNowMs'>;
   readonly #options: ResolvedIngestOptions;
   readonly #ledger: IngestLedger;
   readonly #unseen: UnseenStreams;
@@ -137,9 +142,9 @@ export class IngestSession {
   #clusterRevision = 0;
   #awaitedRevision = 0;
 
-  /** Called by `openIngestSession`. `sentMs`: when the request that opened the session was sent, by the monotonic clock. */
+  /** Called by `openIngestSession`. `sentMs`: when the request that opened the session was sent, by `leaseNowMs`. */
   constructor(
-    deps: IngestSessionDeps,
+    deps: IngestSessionDeps & Pick<KeeperDeps, 'leaseNowMs'>,
     options: ResolvedIngestOptions,
     wire: Session__Output,
     sentMs: number,
@@ -209,9 +214,10 @@ export class IngestSession {
   /** Returns the state of the session at this moment. Makes no call. */
   status(): IngestSessionStatus {
     const nowMs = this.#deps.clock.monotonicMs();
+    const leaseNowMs = this.#deps.leaseNowMs();
     const { view, leaseUntilMs, uploadsInFlight } = this.#ledger;
     return {
-      leaseRemainingMs: this.#ledger.leaseIsSure(nowMs) ? leaseUntilMs - nowMs : 0,
+      leaseRemainingMs: this.#ledger.leaseIsSure(leaseNowMs) ? leaseUntilMs - leaseNowMs : 0,
       viewRevision: view.revision,
       drainedRevision: this.#ledger.drainedRevision(nowMs),
       clusterRevision: this.#clusterRevision,
@@ -250,7 +256,7 @@ export class IngestSession {
     if (this.#viewMayBeBehind(target)) await this.#catchUp(target, call);
     signal?.throwIfAborted();
     if (this.#closing !== undefined) throw overError(this.#facts);
-    const admission = this.#ledger.begin(target.incarnation, clock.monotonicMs());
+    const admission = this.#ledger.begin(target.incarnation, clock.monotonicMs(), this.#deps.leaseNowMs());
     if (!admission.admitted) throw refusalError(admission.refusal, target, this.#facts);
     const handle = admission.upload;
     const running = new RunningUpload({
@@ -299,7 +305,7 @@ export class IngestSession {
     const isReady = (): boolean =>
       this.#firstWatch.isAccepted &&
       this.#ledger.viewIsReady &&
-      this.#ledger.leaseIsSure(clock.monotonicMs());
+      this.#ledger.leaseIsSure(this.#deps.leaseNowMs());
     const maxMs = Math.max(0, byMs - clock.monotonicMs());
     await this.#changed.until(() => isReady() || this.#endedWith !== undefined, {
       clock,
@@ -349,21 +355,23 @@ export class IngestSession {
   #onRefused(error: SextonError): boolean {
     const expired = error.reason === 'SESSION_EXPIRED';
     const isGone = expired || error.reason === 'CLUSTER_REPLACED';
-    if (!isGone && this.#ledger.leaseIsSure(this.#deps.clock.monotonicMs())) return false;
+    if (!isGone && this.#ledger.leaseIsSure(this.#deps.leaseNowMs())) return false;
     this.#over({ reason: expired ? 'EXPIRED' : 'FAILED', error });
     return true;
   }
 
   /** Aborts all uploads when the lease ends, unless it was renewed by then. */
   #watchLease(): void {
-    const { clock } = this.#deps;
-    const remainingMs = this.#ledger.leaseUntilMs - clock.monotonicMs();
+    const { clock, leaseNowMs } = this.#deps;
+    const remainingMs = this.#ledger.leaseUntilMs - leaseNowMs();
     this.#leaseTimer?.cancel();
     if (remainingMs > 0) {
-      this.#leaseTimer = clock.setTimer(remainingMs, () => this.#watchLease());
+      this.#leaseTimer = clock.setTimer(Math.min(remainingMs, LEASE_POLL_MS), () => this.#watchLease());
       return;
     }
     this.#stopAll(notReadyError(this.#facts));
+    // The clock may only have been set, and the next frame may be a long way off.
+    this.#keeper.nudge();
   }
 
   // ------------------------------------------------------------------------------------------ view
@@ -372,7 +380,7 @@ export class IngestSession {
   #viewMayBeBehind(target: UploadTarget): boolean {
     const isInView = this.#ledger.view.stream(target.incarnation) !== undefined;
     if (isInView && this.#unseen.named(target) === undefined) return false;
-    return this.#closing === undefined && this.#ledger.leaseIsSure(this.#deps.clock.monotonicMs());
+    return this.#closing === undefined && this.#ledger.leaseIsSure(this.#deps.leaseNowMs());
   }
 
   /** Rejects if the target is not ACTIVE. Otherwise waits for the view to show it, but not beyond the time limit of a call. */

@@ -28,7 +28,9 @@ export interface KeeperDeps extends ReconnectorDeps {
   readonly everyMs: number;
   /** Returns the content of the next frame. Called right before the frame is sent. */
   readonly frame: () => Omit<KeepAliveRequest, 'sequence'>;
-  /** `sentMs`: when the answered frame was sent, by the monotonic clock. May call `nudge` again. */
+  /** See `leaseClock`. */
+  readonly leaseNowMs: () => number;
+  /** `sentMs`: when the answered frame was sent, by {@link leaseNowMs}. May call `nudge` again. */
   readonly onAnswer: (answer: KeepAliveResponse__Output, sentMs: number) => void;
   /** A node refused the session permanently. Return true to stop, or false to try other nodes. */
   readonly onRefused: (error: SextonError) => boolean;
@@ -49,6 +51,7 @@ export class LeaseKeeper {
   #link: Link | undefined;
   #timer: Timer | undefined;
   #lastFrameMs = -Infinity;
+  #lastFrameLeaseMs = -Infinity;
   #stopped = false;
 
   constructor(deps: KeeperDeps) {
@@ -95,6 +98,7 @@ export class LeaseKeeper {
     link.sequence += 1;
     link.sentMs = clock.monotonicMs();
     this.#lastFrameMs = link.sentMs;
+    this.#lastFrameLeaseMs = this.#deps.leaseNowMs();
     const patienceMs = Math.min(perTryTimeoutMs, everyMs);
     this.#timer = clock.setTimer(patienceMs, () => {
       this.#failed(link, new TransportError('timeout', link.endpoint, 'no answer to the keep-alive in time'));
@@ -119,10 +123,11 @@ export class LeaseKeeper {
       return;
     }
     link.sentMs = undefined;
+    const sentLeaseMs = this.#lastFrameLeaseMs;
     this.#reconnector.reset(link.endpoint);
     this.#deps.routing.onAnswered(link.endpoint);
     this.#sendAt(link, sentMs + this.#deps.everyMs);
-    this.#deps.onAnswer(answer, sentMs);
+    this.#deps.onAnswer(answer, sentLeaseMs);
   }
 
   /** Tries the next endpoint at once. After all endpoints have failed, waits before the next round. */

@@ -2,7 +2,7 @@
  * The state of one session: the uploads in flight, the uploads that the store may still apply, the revision of the
  * view, and the end of the lease. From these it computes the revision that may be reported as drained. This is the
  * ingest node's part of the barrier: no stream is purged before its uploads have settled (P3). The ledger is pure: time
- * is an argument, from one monotonic clock.
+ * is an argument, from one monotonic clock. The lease has its own, which also counts a sleep of the machine (`leaseClock`).
  *
  * - An upload is admitted only if its stream is ACTIVE in the view, the view has reached the revision at which the
  *   session opened, and the lease is certainly valid.
@@ -108,7 +108,7 @@ export class IngestLedger {
 
   // ------------------------------------------------------------------------------------------ lease
 
-  /** By the monotonic clock; -Infinity: the lease was never valid. */
+  /** By the lease's clock; -Infinity: the lease was never valid. */
   get leaseUntilMs(): number {
     return this.#leaseUntilMs;
   }
@@ -151,10 +151,10 @@ export class IngestLedger {
 
   // ---------------------------------------------------------------------------------------- uploads
 
-  begin(incarnation: number, nowMs: number): Admission {
+  begin(incarnation: number, nowMs: number, leaseNowMs = nowMs): Admission {
     if (this.#over) return { admitted: false, refusal: 'session-over' };
     if (!this.viewIsReady) return { admitted: false, refusal: 'view-behind' };
-    if (!this.leaseIsSure(nowMs)) return { admitted: false, refusal: 'lease-unsure' };
+    if (!this.leaseIsSure(leaseNowMs)) return { admitted: false, refusal: 'lease-unsure' };
     const stream = this.#view.stream(incarnation);
     if (stream === undefined) return { admitted: false, refusal: 'stream-not-active' };
     const { uploadsMax, uploadDeadlineMs } = this.#settings;

@@ -10,6 +10,7 @@
  * - Released versions differ in what a report covers: deletes, or only drains. If the holder does not say which, a
  *   purge waits for its report of the drain, but after one TTL and one upload deadline that of the delete is enough.
  */
+import { leaseClock } from '../../shared/clock.js';
 import { deferred, type Deferred } from '../../shared/deferred.js';
 import { SextonError } from '../../shared/errors.js';
 import type { KeepAliveRequest } from '../../generated/sexton/v1/KeepAliveRequest.js';
@@ -140,7 +141,10 @@ export type SessionLeaseEnd =
   | { readonly reason: 'LEFT' }
   | { readonly reason: 'EXPIRED' | 'REFUSED'; readonly error: SextonError };
 
-export interface SessionLeaseDeps extends Omit<KeeperDeps, 'everyMs' | 'frame' | 'onAnswer' | 'onRefused'> {
+export interface SessionLeaseDeps extends Omit<
+  KeeperDeps,
+  'everyMs' | 'frame' | 'leaseNowMs' | 'onAnswer' | 'onRefused'
+> {
   readonly lifetime: Lifetime;
   readonly open: (request: OpenSessionRequest, options: CallOptions) => Promise<OpenSessionResponse__Output>;
   readonly list: (nodeId: string, options: CallOptions) => AsyncIterable<Session>;
@@ -155,15 +159,16 @@ export async function holdSession(
   const { nodeId, signal } = options;
   within('reportEveryMs', options.reportEveryMs ?? HOUR_MS, 100, HOUR_MS);
   const call: CallOptions = signal === undefined ? {} : { signal };
+  const timed = { ...deps, leaseNowMs: leaseClock(deps.clock) };
   // Taken before the first try. Whichever try was executed, the lease began later.
-  const sentMs = deps.clock.monotonicMs();
+  const sentMs = timed.leaseNowMs();
   if (options.resume === true) {
     let newest: Session | undefined;
     for await (const session of deps.list(nodeId, call)) {
       // The list is ordered by id, so the last one is the newest.
       if (session.nodeId === nodeId && session.state === 'OPEN') newest = session;
     }
-    if (newest !== undefined) return new SessionLease(deps, options, newest, true, sentMs);
+    if (newest !== undefined) return new SessionLease(timed, options, newest, true, sentMs);
   }
   const ttl = within('ttlMs', options.ttlMs ?? 30_000, 5_000, HOUR_MS);
   const uploadDeadline = within('uploadDeadlineMs', options.uploadDeadlineMs ?? 60_000, 1_000, HOUR_MS);
@@ -176,7 +181,7 @@ export async function holdSession(
   };
   const answer = await deps.open(request, call);
   if (!answer.session) throw new SextonError('INTERNAL', 'the server sent an answer without the session');
-  return new SessionLease(deps, options, toSession(answer.session), false, sentMs);
+  return new SessionLease(timed, options, toSession(answer.session), false, sentMs);
 }
 
 /** A session that is kept alive. `SextonClient.sessions.hold` opens it. */
@@ -191,7 +196,7 @@ export class SessionLease {
   /** Resolves when the lease no longer sends reports. Never rejects. */
   readonly ended: Promise<SessionLeaseEnd>;
 
-  readonly #deps: SessionLeaseDeps;
+  readonly #deps: SessionLeaseDeps & Pick<KeeperDeps, 'leaseNowMs'>;
   readonly #options: SessionLeaseOptions;
   readonly #keeper: LeaseKeeper;
   readonly #scope: Scope;
@@ -206,7 +211,7 @@ export class SessionLease {
 
   /** Called by {@link holdSession}. */
   constructor(
-    deps: SessionLeaseDeps,
+    deps: SessionLeaseDeps & Pick<KeeperDeps, 'leaseNowMs'>,
     options: SessionLeaseOptions,
     session: Session,
     resumed: boolean,
@@ -242,7 +247,10 @@ export class SessionLease {
 
   /** Returns how long the lease is certainly valid; 0: it may have run out. */
   leaseRemainingMs(): number {
-    return Math.max(0, this.#leaseUntilMs - this.#deps.clock.monotonicMs());
+    const remainingMs = Math.max(0, this.#leaseUntilMs - this.#deps.leaseNowMs());
+    // The clock may only have been set, and the next report may be a long way off.
+    if (remainingMs === 0) this.nudge();
+    return remainingMs;
   }
 
   /** Sends the next report earlier, because something has drained. */

@@ -2,7 +2,7 @@
  * One upload that `guard` runs: its signal, its time limits, and its outcome. An upload that rejects has an unknown
  * outcome by default: the store may still apply it until the upload deadline.
  */
-import type { Clock, Timer } from '../../shared/clock.js';
+import { type Clock, leaseClock, type Timer } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
 import type { Stream } from '../types.js';
@@ -58,12 +58,14 @@ const EXPIRY_MARGIN = 1 / 32;
 export class RunningUpload {
   readonly #deps: RunningUploadDeps;
   readonly #scope: Scope;
+  readonly #nowMs: () => number;
   readonly #startMs: number;
   readonly #forget: () => void;
 
   constructor(deps: RunningUploadDeps) {
     this.#deps = deps;
-    this.#startMs = deps.clock.monotonicMs();
+    this.#nowMs = leaseClock(deps.clock);
+    this.#startMs = this.#nowMs();
     this.#scope = deps.lifetime.begin(deps.signal);
     this.#forget = onAbort(this.#scope.signal, deps.onStopped);
   }
@@ -95,8 +97,7 @@ export class RunningUpload {
       const { signal } = this.#scope;
       const context: UploadContext = {
         stream,
-        expiresInMs: () =>
-          Math.max(0, this.#startMs + deadlineMs * (1 - EXPIRY_MARGIN) - clock.monotonicMs()),
+        expiresInMs: () => Math.max(0, this.#startMs + deadlineMs * (1 - EXPIRY_MARGIN) - this.#nowMs()),
       };
       // The async function turns a synchronous exception of `upload` into a rejection.
       (async () => upload(signal, context))().then(

@@ -10,6 +10,7 @@
  */
 import type { NodeProblems } from '../../client/index.js';
 import { backoffMs } from '../../shared/backoff.js';
+import { leaseClock } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
 import type { NodeFault } from '../../shared/session-holders.js';
@@ -62,6 +63,9 @@ export class NodeWorker {
   #fault: NodeFault | undefined;
   #identity: NodeIdentity | undefined;
   #identifiedMs = -Infinity;
+  /** The same moment by a clock that also counts a sleep of the helper's machine. */
+  #consentMs = -Infinity;
+  readonly #consentNowMs: () => number;
   /** Since when the node has answered without a gap. */
   #answeringSinceMs = Infinity;
   #probedMs = -Infinity;
@@ -76,6 +80,7 @@ export class NodeWorker {
   constructor(deps: NodeWorkerDeps, options: ForgetPlanOptions) {
     this.#deps = deps;
     this.#wake = new WakeUp(deps.clock);
+    this.#consentNowMs = leaseClock(deps.clock);
     this.#options = options;
     this.#duties = this.#newDuties();
   }
@@ -189,7 +194,7 @@ export class NodeWorker {
     const problem = nodeFault === undefined ? this.#deps.stale.problem : this.#lastError;
     const nodeProblem = problem && `${url}: ${problem}`;
     if (nodeFault === 'REFUSES_HELPER') return { nodeFault, nodeProblem, objection: nodeProblem };
-    const isStale = this.#state === 'UP' && this.#deps.clock.monotonicMs() - this.#identifiedMs > CONSENT_MS;
+    const isStale = this.#state === 'UP' && this.#consentNowMs() - this.#consentMs > CONSENT_MS;
     if (isStale && kind !== 'query')
       return {
         nodeProblem,
@@ -347,6 +352,7 @@ export class NodeWorker {
     this.#fault = undefined;
     this.#identity = identity;
     this.#identifiedMs = nowMs;
+    this.#consentMs = this.#consentNowMs();
     this.#failures = 0;
   }
 

@@ -63,7 +63,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/client/ingest/ledger.ts',
-        find: "    if (!this.leaseIsSure(nowMs)) return { admitted: false, refusal: 'lease-unsure' };",
+        find: "    if (!this.leaseIsSure(leaseNowMs)) return { admitted: false, refusal: 'lease-unsure' };",
         replace: '',
       },
     ],

@@ -588,3 +588,27 @@ describe('on nodes that refuse every watch', () => {
     await expect(clock.run<unknown>(open(client))).rejects.toThrow(/DEADLINE_EXCEEDED.*too many watches/);
   });
 });
+
+describe('a machine that sleeps, or whose clock is set forward', () => {
+  it('admits no upload and aborts the running one, until one renewal', async () => {
+    const { clock, open } = cluster();
+    const session = await open();
+    const running = upload(session);
+    await clock.advance(200);
+    clock.wallOffsetMs = 2 * DEADLINE_MS;
+    expect(running.context.expiresInMs()).toBe(0);
+    expect(await reasonOf(session.guard(WEB, never))).toBe('SESSION_NOT_READY');
+    await clock.advance(1_000);
+    expect(running.stoppedFor).toBe('SESSION_NOT_READY');
+    expect(await session.guard(WEB, () => Promise.resolve('stored'))).toBe('stored');
+  });
+
+  it('does not take an upload with an unknown outcome for settled', async () => {
+    const { clock, transport, open, drained } = cluster();
+    await upload(await open()).reject();
+    transport.event(DEAD, 20);
+    clock.wallOffsetMs = 2 * DEADLINE_MS;
+    await clock.advance(DEADLINE_MS / 2);
+    expect(drained()).toBe(19);
+  });
+});

@@ -27,6 +27,7 @@ function keeper(endpoints = ['a:1', 'b:1']) {
     limits: { maxTries: 100, backoff: { initialMs: 25, maxMs: 1_000 } },
     perTryTimeoutMs: 2_000,
     everyMs: EVERY_MS,
+    leaseNowMs: () => clock.monotonicMs(),
     frame: () => ({ sessionId: '9', drainedRevision }),
     onAnswer: (_answer, sentMs) => answers.push(sentMs),
     onRefused: ({ reason }) => {

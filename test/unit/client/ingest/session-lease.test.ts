@@ -276,3 +276,13 @@ describe('a held session of a released program', () => {
     },
   );
 });
+
+it('a sleep of the machine ends the lease, and the next report is sent at once', async () => {
+  const { clock, hold } = cluster();
+  const lease = await hold();
+  await clock.advance(1_000);
+  clock.wallOffsetMs = 60_000;
+  expect(lease.leaseRemainingMs()).toBe(0);
+  await clock.advance(10);
+  expect(lease.leaseRemainingMs()).toBeGreaterThan(29_000);
+});
