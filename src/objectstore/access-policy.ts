@@ -102,7 +102,11 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
 
 /** Throws INVALID_ARGUMENT. */
 function kmsKeysOf(setup: AccessSetup, kmsKeyId: string | undefined): string[] {
-  const keys = [...new Set([...setup.kmsKeys, ...(kmsKeyId?.startsWith('arn:') === true ? [kmsKeyId] : [])])];
+  const ofBackups = new URLSearchParams(setup.backupTo?.split('?')[1]).get('sse-kms-key-id');
+  const inUrls = [kmsKeyId, setup.isReadOnly === true ? undefined : ofBackups];
+  const keys = [
+    ...new Set([...setup.kmsKeys, ...inUrls.flatMap((id) => (id?.startsWith('arn:') === true ? id : []))]),
+  ];
   for (const key of keys)
     if (!/^arn:[a-z-]+:kms:\S+:key\/\S+$/.test(key))
       throw configError(

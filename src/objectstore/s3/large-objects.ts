@@ -12,6 +12,7 @@ import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { addressOf, openS3Account } from './account.js';
 import type { S3Config } from './config.js';
+import type { S3Credentials } from './credentials.js';
 import { networkError, s3Error } from './errors.js';
 import { KeptConnections } from './kept-connections.js';
 import { commandToList } from './vendor-commands.js';
@@ -51,8 +52,10 @@ export class S3LargeObjects implements LargeObjects {
         httpAgent,
         httpsAgent,
       },
-      credentials: () => credentials.current(),
+      // Without a time that has passed, the SDK would keep the first credentials for ever.
+      credentials: async () => ({ ...(await credentials.current()), expiration: new Date(0) }),
     });
+    this.#renewWhenRefused(credentials);
     addChecksums(this.#client);
   }
 
@@ -112,6 +115,24 @@ export class S3LargeObjects implements LargeObjects {
 
   close(): void {
     this.#client.destroy();
+  }
+
+  /** As for the bucket of the logs, a refused request is sent once more if the source of the credentials has new ones. */
+  #renewWhenRefused(credentials: S3Credentials): void {
+    this.#client.middlewareStack.add(
+      (next) => async (args) => {
+        await credentials.current();
+        const signedWith = credentials.generation;
+        try {
+          return await next(args);
+        } catch (error) {
+          const isRefused = this.#failure(error, 'a request', '').kind === 'BAD_CREDENTIALS';
+          if (isRefused && (await credentials.renew(signedWith))) return next(args);
+          throw error;
+        }
+      },
+      { step: 'initialize', name: 'sextonRenewal' },
+    );
   }
 
   #failure(error: unknown, doing: string, permission: string): ObjectStoreError {

@@ -44,6 +44,7 @@ it.each<[string, Partial<AccessSetup>, string[]]>([
   ['s3:GetObject', { objectStore: 's3://logs?region=cn-north-1' }, ['arn:aws-cn:s3:::logs/*']],
   ['s3:DeleteObjectVersion', { versioning: false }, []],
   ['kms:Decrypt', { kmsKeys: [KMS_KEY] }, [KMS_KEY]],
+  ['kms:Decrypt', { backupTo: `s3://safe?sse=aws:kms&sse-kms-key-id=${KMS_KEY}` }, [KMS_KEY]],
 ])('allows %s with %j for %j', (action, setup, resources) => {
   expect(resourcesOf(action, setup)).toEqual(resources);
 });

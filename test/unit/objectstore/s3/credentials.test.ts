@@ -4,8 +4,10 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { provideHome } from '../../../../src/objectstore/s3/credentials.js';
+import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
@@ -72,6 +74,18 @@ describe('credentials that are replaced', () => {
     await writeShared('new');
     endpoint.credentials = pair('new');
     expect(await Promise.all([keys(), keys(), keys()])).toEqual([['a'], ['a'], ['a']]);
+  });
+
+  it('are read again for backups too', async () => {
+    await writeShared('old');
+    store = open();
+    const backups = new S3LargeObjects(s3Config(endpoint.storeUrl('logs'), {}));
+    await backups.delete('a');
+    await writeShared('new');
+    endpoint.credentials = pair('new');
+    await backups.put('b', Readable.from([Buffer.from('x')]));
+    backups.close();
+    expect(await keys()).toEqual(['b']);
   });
 
   it('expire a prepared delete, but keep the store usable', async () => {
