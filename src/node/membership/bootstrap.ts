@@ -18,7 +18,7 @@ import { delay, type Clock } from '../../shared/clock.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
 import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
-import type { Identity, NodeStorage } from '../../storage/node-storage.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
 import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport/transport.js';
 import { ANYBODY, judgePeer } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';
@@ -28,6 +28,18 @@ const ASK_AGAIN_MS = 200;
 const REMIND_MS = 10_000;
 /** How long a start insists on an answer of every member. Each answer can reveal a wrong address or setting. */
 const INSIST_MS = 10_000;
+
+/** The refusals that a restored directory gets from a member that has not been restored with it. */
+const BY_EARLIER_CLUSTER: Partial<Record<HandshakeRefusal, FatalError['kind']>> = {
+  DIRECTORY_MISMATCH: 'MEMBER_WIPED',
+  NOT_A_MEMBER: 'MEMBER_REMOVED',
+  CLUSTER_MISMATCH: 'CONFIG',
+};
+/** To replace this member would give up the backup that it was restored from. */
+const RESTORE_ALL =
+  'This directory was restored from a backup, and that member belongs to another cluster or to an earlier restore. Stop every member, ' +
+  'and restore the others too, with the same backup, --cluster-id and --members. Then start them all (docs/operating/backup.md#restore).\n' +
+  'If only this member was lost, do not restore it, but replace it (docs/operating/members.md#replace-a-member).';
 
 /** `agrees`: the member has a complete map that equals ours. `initialized`: it has also begun with that map. */
 type Agreement = 'unknown' | 'agrees' | 'initialized';
@@ -110,8 +122,7 @@ function uidOf(directories: ReadonlyMap<MemberId, string>): string {
 }
 
 async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreement> {
-  const { storage, members, logger, owner } = deps;
-  const { identity } = storage;
+  const { storage, members, logger } = deps;
   const outcome = await deps.transport.handshake(member, handshakeInfo(storage, member.id));
   if (outcome.kind === 'unreachable') {
     logger.debug({ member: member.id, cause: outcome.message }, 'first start: no answer yet');
@@ -119,12 +130,12 @@ async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreeme
   }
   if (outcome.kind === 'refused') {
     if (outcome.refusal === 'WRONG_MEMBER') await askWhoeverIsThere(deps, member);
-    throw refusalToStart(outcome.refusal, member, outcome.message, owner);
+    throw refusalToStart(deps, outcome.refusal, member, outcome.message);
   }
   const { info } = outcome;
-  mustNotRunWithout(identity, info, member, owner);
+  mustNotRunWithout(deps, info, member);
   const refusal = await judgePeer(storage, info, { kind: 'firstStart' });
-  if (refusal !== undefined) throw refusalToStart(refusal.refusal, member, refusal.message, owner);
+  if (refusal !== undefined) throw refusalToStart(deps, refusal.refusal, member, refusal.message);
   const ours = storage.membership.knownDirectories;
   const agrees = members.every((each) => {
     const id = ours.get(each.id);
@@ -139,34 +150,35 @@ async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreeme
  * wiped directory must then report the loss of its disk (S6), not a wrong address. Returns if there is no such worse error.
  */
 async function askWhoeverIsThere(deps: BootstrapDeps, member: Member): Promise<void> {
-  const { storage, owner } = deps;
-  const outcome = await deps.transport.handshake(member, handshakeInfo(storage, ANYBODY));
-  if (outcome.kind === 'answered') mustNotRunWithout(storage.identity, outcome.info, member, owner);
-  if (outcome.kind === 'refused') throw refusalToStart(outcome.refusal, member, outcome.message, owner);
+  const outcome = await deps.transport.handshake(member, handshakeInfo(deps.storage, ANYBODY));
+  if (outcome.kind === 'answered') mustNotRunWithout(deps, outcome.info, member);
+  if (outcome.kind === 'refused') throw refusalToStart(deps, outcome.refusal, member, outcome.message);
 }
 
 /** The cluster already runs: it must know exactly this directory. */
 function mustNotRunWithout(
-  { memberId, directoryId }: Identity,
+  deps: BootstrapDeps,
   { initialized, knownDirectories }: HandshakeInfo,
   member: Member,
-  owner: DirectoryOwner,
 ): void {
   if (!initialized) return;
+  const { memberId, directoryId } = deps.storage.identity;
   const known = knownDirectories.get(memberId);
-  if (known === undefined) throw unknownToCluster(member, owner);
+  if (known === undefined) throw unknownToCluster(member, deps.owner);
   if (known === directoryId) return;
   const message = `it knows this member with data directory ${known}, this one is ${directoryId}`;
-  throw refusalToStart('DIRECTORY_MISMATCH', member, message, owner);
+  throw refusalToStart(deps, 'DIRECTORY_MISMATCH', member, message);
 }
 
 function refusalToStart(
+  { storage, owner }: BootstrapDeps,
   refusal: HandshakeRefusal,
   peer: Member,
   message: string,
-  owner: DirectoryOwner,
 ): FatalError {
   const by = `member ${peer.id} at ${peer.address}`;
+  const kind = storage.membership.restoredFrom === undefined ? undefined : BY_EARLIER_CLUSTER[refusal];
+  if (kind !== undefined) return new FatalError(kind, `${by} refuses this node: ${message}.\n${RESTORE_ALL}`);
   switch (refusal) {
     case 'DIRECTORY_MISMATCH':
       // S6: an empty directory that the cluster knows as a voter is refused, not bootstrapped again.

@@ -15,10 +15,10 @@ const OWN = 'a'.repeat(32);
 const OTHER = 'b'.repeat(32);
 const WRONG: HandshakeOutcome = { kind: 'refused', refusal: 'WRONG_MEMBER', message: 'this is member 4' };
 
-function start(whoIsThere: HandshakeOutcome): Promise<void> {
+function start(whoIsThere: HandshakeOutcome, restoredFrom?: string): Promise<void> {
   const storage = {
     identity: { clusterId: 'logs', memberId: 1, directoryId: OWN },
-    membership: { initialized: false, knownDirectories: new Map([[1, OWN]]) },
+    membership: { initialized: false, knownDirectories: new Map([[1, OWN]]), restoredFrom },
   } as unknown as NodeStorage;
   return bootstrap({
     storage,
@@ -51,6 +51,12 @@ describe('a first start that meets another member than expected', () => {
     await expect(start(answered({ knownDirectories: known }))).rejects.toMatchObject({
       kind: 'MEMBER_WIPED',
     });
+  });
+
+  it('is told to restore the others too, if it was restored while they still run', async () => {
+    await expect(start(answered({ knownDirectories: new Map([[1, OTHER]]) }), OTHER)).rejects.toThrow(
+      'restore the others too',
+    );
   });
 
   it('learns that it was removed, if the other member reports that', async () => {
