@@ -5,13 +5,16 @@
  */
 import { readClusterUid } from '../catalog/cluster/identity.js';
 import { DecodeError } from '../shared/binary.js';
-import { clearBackup } from '../shared/destruction-gate.js';
+import { type Clearance, clearBackup } from '../shared/destruction-gate.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
 import { decodeBackup } from './backup-file.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
+
+/** In one round. A place that retains its objects refuses every removal, and each costs a read. */
+const REFUSALS_MAX = 4;
 
 export interface PruneDeps {
   readonly place: BackupPlace;
@@ -40,10 +43,11 @@ export class BackupPruner {
 
   /** `names`: the scheduled backups under this cluster's name, oldest first. */
   async prune(names: readonly string[], signal: AbortSignal): Promise<void> {
-    const { place, keepCount, clusterUid, isPaused } = this.#deps;
+    const { keepCount, clusterUid, isPaused } = this.#deps;
     this.#foreign = new Map([...this.#foreign].filter(([name]) => names.includes(name)));
     const own = names.filter((name) => !this.#foreign.has(name));
     const kept = new Map<string, Contents>();
+    let refusals = 0;
     for (const [at, name] of own.slice(0, Math.max(0, own.length - keepCount)).entries()) {
       const read = await this.#read(name, signal);
       if (read === undefined) continue;
@@ -57,8 +61,8 @@ export class BackupPruner {
       });
       signal.throwIfAborted();
       if (clearance === 'paused') break;
-      if (typeof clearance !== 'string') await place.remove(clearance);
-      else kept.set(name, read);
+      if (typeof clearance === 'string') kept.set(name, read);
+      else if (!(await this.#remove(clearance, signal)) && ++refusals === REFUSALS_MAX) break;
     }
     // Without a uid of its own, the cluster must ask again later.
     if (kept.size === 0 || clusterUid() === undefined) return;
@@ -69,6 +73,22 @@ export class BackupPruner {
     }
     for (const [name, contents] of kept) this.#foreign.set(name, contents);
     this.#report(names);
+  }
+
+  /** False: the place has refused. The new backup is complete all the same. */
+  async #remove(clearance: Clearance<'prune'>, signal: AbortSignal): Promise<boolean> {
+    const { place, logger } = this.#deps;
+    try {
+      await place.remove(clearance);
+      return true;
+    } catch (error) {
+      if (signal.aborted || isUnrecoverable(error)) throw error;
+      logger.warn(
+        { event: 'backup.kept', place: place.description, name: clearance.scope, cause: errorText(error) },
+        'an old backup cannot be removed',
+      );
+      return false;
+    }
   }
 
   #report(names: readonly string[]): void {

@@ -58,8 +58,8 @@ export interface NodeDeps {
   readonly processAlarms?: () => readonly ProcessAlarm[];
   /** For status: the alarms of what `startService` runs beside the purger. */
   readonly serviceAlarms?: () => readonly AlarmView[];
-  /** False: this leader may yet find that its catalog is outdated. Default: true. */
-  readonly isCatalogChecked?: () => boolean;
+  /** Why this leader cannot rule out lost history. Default: it can. */
+  readonly historyObstacle?: () => string | undefined;
   /** For the alarm of a recovery: what the scheduled backups show. */
   readonly recoveryNote?: () => string | undefined;
   /** For status: why this member cannot read from the object store. */

@@ -20,7 +20,7 @@ export interface PurgeCluster {
   readonly term: Term;
   /** The stream as applied here, and paused if its delete is inherited (P10). Undefined: the stream is forgotten. */
   stream(incarnation: Incarnation): StreamRecord | undefined;
-  /** While {@link inDoubt}, the summary reports purges as paused. */
+  /** While {@link inDoubt}, and with a {@link historyObstacle}, the summary reports purges as paused. */
   summary(): CatalogSummary;
   /** S7: members differ and no majority shows which state is right. This node's catalog may be the wrong one. */
   inDoubt(): boolean;
@@ -57,6 +57,10 @@ export interface PurgeCluster {
    * is proposed for, if that is traced.
    */
   propose(command: Command, span?: Span): Promise<CommandResult>;
-  /** One quorum round trip (ReadIndex) proving that this node led in `term` after the call began (P2). */
+  /** {@link confirmHistory}, and then one quorum round trip (ReadIndex) proving that this node led in `term` after the call began (P2). */
   confirmLeadership(): Promise<void>;
+  /** P10: resolves when the leader has just looked for lost history, or else when purges are paused. */
+  confirmHistory?(): Promise<unknown>;
+  /** Why the leader cannot rule out lost history. Undefined: it can. */
+  historyObstacle?(): string | undefined;
 }

@@ -66,7 +66,7 @@ export interface RecreatedStream {
 
 /**
  * Why no stream is purged: an operator's pause, a restore (P10), differing members (S7), the store, the marker of another
- * cluster (P9), or a leader that has just started.
+ * cluster (P9), or a leader that has just started or cannot rule out lost history.
  */
 export type PurgeStopKind = 'paused' | 'restored' | 'stateInDoubt' | 'storage' | 'foreignMarker' | 'starting';
 
@@ -77,7 +77,7 @@ export interface PurgeStatus {
   /** The reason as text: 'paused', 'storage: ...'. Undefined while running. */
   readonly notReadyReason: string | undefined;
   /** P10: the leader may yet find that its catalog is outdated. Clients see this as a pause of all purges. */
-  readonly isCatalogUnchecked?: true;
+  readonly lacksRecentLook?: true;
   readonly active: readonly ActivePurge[];
   /** At most 1,024, the most recent failures. */
   readonly retryingSweeps: readonly RetryingSweep[];

@@ -199,6 +199,8 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
     return storeStop?.kind === 'foreignMarker'
       ? storeStop
       : { kind: 'restored', because: `${whyOutdated(summary)}; see docs/operating/backup.md` };
+  const obstacle = env.cluster.historyObstacle?.();
+  if (obstacle !== undefined) return storeStop ?? { kind: 'starting', because: obstacle };
   return summary.purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }
 

@@ -88,7 +88,7 @@ export interface StreamFacts {
   readonly target: { readonly prefix: string; readonly incarnation: number | undefined };
   /** From the leader's applied state, or from a linearizable read. Undefined: the catalog has no such stream. */
   readonly stream: GatedStream | undefined;
-  /** Purges of the whole cluster are paused, by an operator or since a restore. */
+  /** All purges are paused: by an operator, since a restore, or while the leader cannot rule out lost history (`history-knowledge.ts`). */
   readonly isClusterPaused: boolean;
   /** False: the prefix has been reassigned, or the bucket or the request belongs to another cluster or tenant. */
   readonly ownsPrefix: boolean;

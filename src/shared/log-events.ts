@@ -49,7 +49,8 @@ export const LOG_EVENTS = {
   'snapshot.installed': 'this node caught up from a snapshot',
   'snapshot.failed': 'a follower could not be given a snapshot; it is sent again',
   'backup.saved': 'a scheduled backup is complete',
-  'backup.kept': "an old backup is not removed: it is another cluster's, is damaged, or cannot be read",
+  'backup.kept':
+    "an old backup is not removed: it is another cluster's, is damaged, or cannot be read or removed",
   'backup.newer':
     'a backup of this cluster is newer than its catalog: the backup is kept, and purges are paused',
   'backup.failed': 'a scheduled backup failed and is repeated',

@@ -151,6 +151,13 @@ export class SimulatedDisk {
     };
   }
 
+  /** Takes the contents that the process on `other` sees now. */
+  copyFrom(other: SimulatedDisk): void {
+    assert(!this.isHeld, 'a disk is overwritten only while the process is down');
+    this.#files.putBack(other.#files.copy());
+    this.#database = other.#database?.copy();
+  }
+
   // ------------------------------------------------------------------------------------ for invariants
 
   /** The value that certainly survives a power failure now. The bytes belong to the disk. */

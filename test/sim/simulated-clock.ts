@@ -18,6 +18,8 @@ export class MachineClock {
   offsetMs = 0;
   /** Additional error of a clock that is wrong by hours or a year. */
   wrongByMs = 0;
+  /** The true time that both clocks have missed, because the machine slept or was a snapshot. */
+  missedMs = 0;
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler;
@@ -29,13 +31,13 @@ export class MachineClock {
   }
 
   set rate(rate: number) {
-    this.#baseMs = this.monotonicMs;
+    this.#baseMs = this.monotonicMs + this.missedMs;
     this.#baseTrueMs = this.#scheduler.nowMs;
     this.#rate = rate;
   }
 
   get monotonicMs(): number {
-    return this.#baseMs + (this.#scheduler.nowMs - this.#baseTrueMs) * this.#rate;
+    return this.#baseMs + (this.#scheduler.nowMs - this.#baseTrueMs) * this.#rate - this.missedMs;
   }
 
   get wallMs(): number {
@@ -70,13 +72,20 @@ export class SimulatedClock implements Clock {
 
   setTimer(delayMs: number, callback: () => void): Timer {
     let cancelled = false;
-    const shortestMs = delayMs > 0 ? TIMER_MS_MIN : 0;
-    const event = this.#scheduler.after(Math.max(shortestMs, delayMs / this.#machine.rate), () => {
-      this.#scope.enter(() => {
-        // The timer may have been cancelled while the process was paused.
-        if (!cancelled) callback();
+    const machine = this.#machine;
+    const dueMs = machine.monotonicMs + delayMs;
+    const arm = (waitMs: number): Timer => {
+      const { missedMs } = machine;
+      return this.#scheduler.after(Math.max(waitMs > 0 ? TIMER_MS_MIN : 0, waitMs / machine.rate), () => {
+        this.#scope.enter(() => {
+          // The timer may have been cancelled while the process was paused.
+          if (cancelled) return;
+          if (machine.missedMs === missedMs) callback();
+          else event = arm(dueMs - machine.monotonicMs);
+        });
       });
-    });
+    };
+    let event = arm(delayMs);
     return {
       cancel: () => {
         cancelled = true;

@@ -94,10 +94,11 @@ Revisions continue after ${revision}. Writers wait until step 4, and earlier del
    If an address has changed, update the endpoints of all clients. If 'sexton status' names a newer backup, restore that one instead.
 3. Adopt the streams that were created after the last change. This command shows them:
      sexton adopt --all
+   Then repeat the deletes since the last change, before the writers can fill those streams.
+   If the old nodes kept access logs, those list the changes; also read the rotated files, such as access.log.1.
 4. Admit the writers. This ends the outage, and destroys nothing:
      sexton purge resume --all
-5. Repeat the undeletes, holds, pauses, deletes and changes of the policy since the last change.
-   If the old nodes kept access logs, those list them; also read the rotated files, such as access.log.1.
+5. Repeat the undeletes, holds, pauses and changes of the policy since the last change.
 6. Read which deletes the end of the recovery releases. Then repeat the command with --yes:
      sexton purge finish-recovery
 `;

@@ -51,7 +51,7 @@ export const finishRecoveryCommand = clientCommand({
 
 function answerText(answer: RecoveryAnswer): string {
   if (!answer.outdated && !answer.finished) return 'no recovery is open; nothing was changed\n';
-  return `Why the recovery began: ${printable(answer.cause)}.\n${inheritedText(answer)}\n${outcomeText(answer)}`;
+  return `Why the recovery began: ${printable(answer.cause)}.\n${inheritedText(answer)}${pausedText(answer)}\n${outcomeText(answer)}`;
 }
 
 function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
@@ -61,6 +61,21 @@ function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
     `The end of the recovery releases ${counted(inheritedCount, 'earlier delete', 'earlier deletes')}:\n` +
     renderFields(inherited.map((stream) => [printable(qualifiedName(stream)), fateOf(stream)])) +
     (more > 0 ? `and ${count(more)} more; 'sexton purge list --limit 100000' has them\n` : '')
+  );
+}
+
+function pausedText({ paused = [], pausedCount = 0 }: RecoveryAnswer): string {
+  if (pausedCount === 0) return '';
+  const more = pausedCount - paused.length;
+  return (
+    `It does not release ${counted(pausedCount, 'later delete', 'later deletes')}. Undelete each, or run 'sexton purge resume NAME':\n` +
+    renderFields(
+      paused.map((stream) => [
+        printable(qualifiedName(stream)),
+        `${stream.prefix}, paused: ${printable(stream.purge?.pause?.reason ?? '')}`,
+      ]),
+    ) +
+    (more > 0 ? `and ${count(more)} more\n` : '')
   );
 }
 

@@ -24,14 +24,9 @@ export function recoveryAlarms(
   return [{ kind, memberId: undefined, message, raisedMs: undefined }];
 }
 
-/** A leader that has not looked for evidence yet must neither say that all is well, nor let the helper empty a folder. */
-export function whileChecking(view: LeaderView, backupNote: string | undefined): LeaderView {
+/** A leader that cannot rule out lost history must neither say that all is well, nor let the helper empty a folder. */
+export function whileChecking(view: LeaderView, notReadyReason: string): LeaderView {
   const kind = 'PURGES_STOPPED';
-  const notReadyReason =
-    'the new leader is still comparing its catalog with the bucket and the backups' +
-    (backupNote === undefined
-      ? ''
-      : `; ${backupNote}. No backup is saved meanwhile. If this lasts, repair that place. Do not replace or empty it before you have read docs/operating/backup.md#unreadable-backups, because it may have the only record of a hold or an undelete`);
   const { purgesPaused, pausedByRestore } = view.summary;
   const pause = purgesPaused && !pausedByRestore ? 'all purges are paused, and ' : '';
   const alarm = {
@@ -42,7 +37,7 @@ export function whileChecking(view: LeaderView, backupNote: string | undefined):
   } as const;
   return {
     ...view,
-    purge: { ...view.purge, notReadyReason, isCatalogUnchecked: true },
+    purge: { ...view.purge, notReadyReason, lacksRecentLook: true },
     alarms: [...view.alarms.filter((each) => each.kind !== kind), alarm],
   };
 }

@@ -160,8 +160,8 @@ function toAlarm({ kind, memberId, message, raisedMs }: AlarmView): Alarm__Outpu
 /** Paused purges and differing members are not problems of the store. */
 function toObjectStore({ objectStore, purge }: LeaderView): ObjectStoreStatus__Output {
   const { stopKind, store } = purge;
-  const notReadyReason =
-    purge.isCatalogUnchecked === true ? 'the leader has not probed it yet' : purge.notReadyReason;
+  const unprobed = store === undefined ? 'the leader has not probed it yet' : undefined;
+  const notReadyReason = purge.lacksRecentLook === true ? unprobed : purge.notReadyReason;
   const isStoreProblem = stopKind === 'storage' || stopKind === 'foreignMarker' || stopKind === 'starting';
   const problem =
     isStoreProblem && notReadyReason !== undefined ? notReadyReason.replace(/^storage: /, '') : '';

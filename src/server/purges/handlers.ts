@@ -4,8 +4,10 @@ import type { StreamRecord } from '../../catalog/types.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../../node/api/purges-api.js';
+import type { PurgeStatus } from '../../purge/purge-status.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
+import { ALLOWED } from '../../shared/history-knowledge.js';
 import { visiblePurgeSummary } from '../cluster/visible-status.js';
 import { toTimestamp } from '../convert/time.js';
 import type { Caller, CallScope } from '../grpc/call-scope.js';
@@ -15,6 +17,7 @@ import { withRole } from '../guards/handlers.js';
 import { toStream } from '../streams/messages.js';
 import { isVisibleKey } from '../streams/visible-streams.js';
 import { answerWith, write } from '../streams/write.js';
+import type { HistoryCheck } from '../process/history-check.js';
 import type { CurrentScans } from '../usage/handlers.js';
 import { toAmount } from '../usage/messages.js';
 import {
@@ -32,10 +35,15 @@ import {
   waitingSessions,
 } from './messages.js';
 
+/** The helper trusts an answer for twice as long. */
+const LOOK_WAIT_MS_MAX = 5_000;
+
 export interface PurgeHandlersDeps extends Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> {
   readonly leader: LeaderRouter;
   readonly clock: Clock;
   readonly scans?: CurrentScans | undefined;
+  /** Undefined: ListPurges does not wait for a look. */
+  readonly history?: HistoryCheck | undefined;
 }
 
 export function purgeHandlers(
@@ -69,10 +77,12 @@ export function purgeHandlers(
 
 /** Undefined when this node does not lead. */
 export async function listPurges(
-  { purges, sessions, cluster, clock, scans }: Omit<PurgeHandlersDeps, 'leader'>,
+  { purges, sessions, cluster, clock, scans, history }: Omit<PurgeHandlersDeps, 'leader'>,
   list: ListPurgesCall,
   caller: Caller,
 ): Promise<ResponseOf<'ListPurges'> | undefined> {
+  // P10: a helper asks this right before it makes a node forget a stream, and obeys `clusterPaused`.
+  const knowledge = (await history?.refresh(LOOK_WAIT_MS_MAX, caller.signal)) ?? 'recent';
   // This confirms leadership with a majority. The reads below are therefore linearizable without another
   // round trip.
   const view = await cluster.leaderView();
@@ -99,6 +109,7 @@ export async function listPurges(
     caller,
   );
   const { next, revision } = page;
+  const purge = ALLOWED[knowledge].destroy ? view.purge : withoutRecentLook(view.purge);
   return {
     purges: page.streams.map((record) => ({
       ...toPurge(record, live),
@@ -110,11 +121,17 @@ export async function listPurges(
         : list.nextToken({ revision, stage: PURGE_LIST_STAGE[next.list], after: next.after }),
     summary: visiblePurgeSummary(
       caller.principal.streams,
-      toPurgeSummary({ ...view, summary: page.summary }),
+      toPurgeSummary({ ...view, summary: page.summary, purge }),
     ),
     revision,
     storeLoad: toStoreLoad(view.purge),
   };
+}
+
+function withoutRecentLook(purge: PurgeStatus): PurgeStatus {
+  const notReadyReason =
+    purge.notReadyReason ?? 'the leader waits for the bucket or the place of the backups';
+  return { ...purge, notReadyReason, lacksRecentLook: true };
 }
 
 /** Reads what this node has applied. A principal with limits sees nothing of other streams, not even in a page token. */

@@ -311,7 +311,7 @@ export function toPurgeSummary({
     blocked: summary.purges.BLOCKED + blockedChecks,
     draining: summary.purges.DRAINING,
     paused: summary.pausedStreams,
-    clusterPaused: summary.purgesPaused || purges.isCatalogUnchecked === true,
+    clusterPaused: summary.purgesPaused || purges.lacksRecentLook === true,
     pauseReason: summary.purgesPaused ? pauseReason(summary) : 'PAUSE_REASON_UNSPECIFIED',
     clusterPause: toPause(summary.pause),
     oldestPendingAge: toPositiveDuration(purges.oldestPendingAgeMs),

@@ -2,7 +2,7 @@
 import { audit } from '../../audit/audit.js';
 import { internalNote } from '../../audit/judgement.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
-import { isInherited, NOT_RESUMED, type Recovery } from '../../catalog/cluster/recovery.js';
+import { isInherited, NOT_RESUMED } from '../../catalog/cluster/recovery.js';
 import { describeName } from '../../catalog/refusals.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { RecoveryObjection__Output as Objection } from '../../generated/sexton/v1/RecoveryObjection.js';
@@ -54,6 +54,8 @@ async function finishRecovery(
     inherited: [],
     inheritedCount: 0,
     cause: recovery.cause ?? '',
+    paused: [],
+    pausedCount: 0,
   };
   if (!answer.outdated) return answer;
 
@@ -67,7 +69,11 @@ async function finishRecovery(
   for (const { name = UNREAD_BACKUPS, message } of doubts) object({ name, message });
   for (const memberId of await absentMembers({ cluster, leader }, call)) object(memberObjection(memberId));
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
-  for await (const stream of inheritedDeletes(audits, recovery, call.signal)) {
+  for await (const stream of pendingDeletes(audits, call.signal)) {
+    if (!isInherited(stream, recovery)) {
+      if (stream.purge.paused && answer.pausedCount++ < LISTED_MAX) answer.paused.push(toStream(stream));
+      continue;
+    }
     if (answer.inheritedCount++ < LISTED_MAX) answer.inherited.push(toStream(stream));
     if (stream.purge.discardNewWrites && stream.hold === undefined) object(discardObjection(stream));
   }
@@ -127,13 +133,9 @@ async function findUnknownStreams(
   }
 }
 
-async function* inheritedDeletes(
-  { deps }: AuditRunner,
-  recovery: Recovery,
-  signal: AbortSignal,
-): AsyncGenerator<StreamRecord> {
+async function* pendingDeletes({ deps }: AuditRunner, signal: AbortSignal): AsyncGenerator<StreamRecord> {
   for await (const streams of deps.catalog.activeStreams(signal, { states: ['DELETED', 'PURGING'] }))
-    yield* streams.filter((stream) => isInherited(stream, recovery));
+    yield* streams;
 }
 
 /** That decision switches off the last look, and may be about other objects than those that are there now. */

@@ -58,6 +58,8 @@ interface Account {
   pause: 'none' | 'ordered' | 'restore';
   pauseNote?: Pause | undefined;
   featureLevel?: number;
+  /** From the resume of a restored cluster to the finish: the incarnations from before the resume. */
+  refillable?: readonly number[];
   /** Points of no return without approval while there was a budget. No run lasts an hour. */
   passed: number;
   nowMs: number;
@@ -87,7 +89,7 @@ export class Ledger {
 
   /** The account of a cluster that is restored from a backup of this moment. */
   restored(): Ledger {
-    return new Ledger({ ...structuredClone(this.#account), pause: 'restore' });
+    return new Ledger({ ...structuredClone(this.#account), pause: 'restore', refillable: [] });
   }
 
   /** Called for every committed command, before {@link changed}. */
@@ -131,8 +133,11 @@ export class Ledger {
       return hasRight(command.by, 'admin', undefined) ? undefined : `${command.by} has no right to it`;
     }
     if (command.kind === 'raiseFeatureLevel') account.featureLevel = command.level;
+    if (command.kind === 'finishRecovery') account.refillable = [];
     if (command.kind !== 'setPurgePaused') return undefined;
     const endsRestore = account.pause === 'restore' && !command.paused;
+    if (endsRestore && (account.featureLevel ?? 0) >= levelOf('finishRecovery'))
+      account.refillable = [...account.incarnations.keys()];
     const role = endsRestore && account.policy !== undefined ? 'admin' : 'operator';
     // The end of a restore leaves a person's pause, and such a pause does not end the restore.
     if (!endsRestore || (account.featureLevel ?? 0) < levelOf('outdatedCatalog'))
@@ -154,12 +159,16 @@ export class Ledger {
     { state, revision }: StreamRecord,
     trueMs: number,
   ): string | undefined {
-    const { nowMs } = this.#account;
+    const { nowMs, refillable = [], featureLevel = 0 } = this.#account;
     const { order, heldSinceMs } = incarnation;
     switch (command.kind) {
       case 'adoptStream':
         return command.state === 'DELETED' ? this.#order(incarnation, command, revision, trueMs) : undefined;
       case 'markDeleted':
+        if (refillable.includes(incarnation.incarnation) && featureLevel >= levelOf('pausedInRecovery')) {
+          const reason = 'it was deleted during a recovery, and may have data from after the resume';
+          Object.assign(incarnation, { isPaused: true, pauseNote: { reason, timeMs: nowMs } });
+        }
         return this.#order(incarnation, command, revision, trueMs);
       case 'undelete':
         Object.assign(incarnation, {

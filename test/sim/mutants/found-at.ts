@@ -185,7 +185,6 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'lost-entries-only-pause': 12,
   'overtaken-backup-ignored': 62,
   'unreadable-backups-count-as-compared': 21,
-  'backup-saved-before-the-check': 6,
   'session-outlives-a-rollback': 17,
   'all-is-well-before-the-check': 59,
   'follower-answers-before-the-check': 6,

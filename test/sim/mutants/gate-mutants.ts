@@ -80,7 +80,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     200,
     {
       file: 'src/backup/schedule.ts',
-      find: 'backupsUntil(atMs, clusterId,',
+      find: 'backupsUntil(saved.atMs, clusterId,',
       replace: 'backupsUntil(Infinity, clusterId,',
     },
   ),

@@ -7,6 +7,9 @@ function mutant(name: string, about: string, withinSeeds: number, ...edits: Edit
 
 const RECOVERY = 'src/catalog/cluster/recovery.ts';
 const WRITERS = 'src/server/recovery/writers.ts';
+const WITNESSES = 'src/backup/witnesses.ts';
+const HISTORY = 'src/server/process/history-check.ts';
+const MARKER = 'src/server/process/marker-evidence.ts';
 const FINISH = 'src/server/recovery/finish.ts';
 
 export const OUTDATED_MUTANTS: readonly Mutant[] = [
@@ -20,11 +23,81 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'A rollback stays hidden once the catalog has passed the revision of the backup.',
     300,
     {
-      file: 'src/backup/newer-backups.ts',
-      find: 'lacksRecord(catalog(), record)',
-      replace: 'false',
+      file: WITNESSES,
+      find: 'lead > 0 || ',
+      replace: '',
     },
   ),
+  mutant('second-rollback-ignored', 'The witness of a backup that was reported once no longer counts.', 200, {
+    file: WITNESSES,
+    find: '(each) => isAhead(',
+    replace: '(each) => !names.includes(each.backup + KEEP_SUFFIX) && isAhead(',
+  }),
+  mutant(
+    'reported-witness-stays-ahead',
+    'Each new leader begins the recovery again.',
+    200,
+    {
+      file: WITNESSES,
+      find: '(newer.length > 0 || generation === undefined)',
+      replace: 'generation === undefined',
+    },
+    {
+      file: WITNESSES,
+      find: 'this.#raise(before + 1)',
+      replace: 'this.#raise(this.#newer.size > 0 ? 0 : before + 1)',
+    },
+  ),
+  mutant(
+    'old-look-serves-for-ever',
+    'A leader that wakes up from a snapshot destroys without another look.',
+    200,
+    {
+      file: HISTORY,
+      find: 'nowMs - success.endMs <= RECENT_MS',
+      replace: 'true',
+    },
+  ),
+  mutant('clock-jump-ignored', 'A look from before a snapshot counts although the clock has jumped.', 200, {
+    file: HISTORY,
+    find: 'Math.abs(clock.wallMs() - nowMs - success.aheadMs) > CLOCK_JUMP_MS',
+    replace: 'false',
+  }),
+  mutant('successor-ignored', 'A replaced cluster that boots again serves its writers.', 200, {
+    file: MARKER,
+    find: '!hasOurName || marker.earlierOwners.some((owner) => owner.clusterUid === uid)',
+    replace: 'hasOurName && marker.earlierOwners.some((owner) => owner.clusterUid === uid)',
+  }),
+  mutant(
+    'reinstall-leaves-the-old-uid',
+    'The old disks return after a reinstall under the same name, and find their own marker.',
+    300,
+    {
+      file: MARKER,
+      find: 'if (hasOurName && uid !== undefined) await claim(',
+      replace: 'if (false) await claim(',
+    },
+  ),
+  mutant(
+    'bucket-taken-back-unnoticed',
+    'An old catalog takes the bucket back before its look has read the marker.',
+    300,
+    {
+      file: 'src/purge/store/ownership-marker.ts',
+      find: 'await this.#deps.identity?.foundSuccessor(marker.clusterId);',
+      replace: ';',
+    },
+    {
+      file: MARKER,
+      find: '  const marker = await readOwnerMarker(store, signal);',
+      replace: '  await delay(deps.clock, 2_000);\n  const marker = await readOwnerMarker(store, signal);',
+    },
+  ),
+  mutant('repeated-delete-is-not-paused', 'A delete after the resume purges what was uploaded since.', 100, {
+    file: RECOVERY,
+    find: "phase !== 'unfinished' || incarnation > inheritedUpTo",
+    replace: 'true',
+  }),
   mutant(
     'session-outlives-a-rollback',
     'A writer keeps its session, and with it its view of the lost history.',
@@ -40,37 +113,30 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'Work begins although the place of the backups is down.',
     200,
     {
-      file: 'src/backup/leader-backups.ts',
-      find: 'return bucketId === undefined || pausedByRestore;',
-      replace: 'return true;',
+      file: HISTORY,
+      find: 'if (cause === undefined) term.success',
+      replace: 'term.success',
     },
   ),
-  mutant(
-    'backup-saved-before-the-check',
-    'A rolled-back catalog hides an unreadable backup behind its own.',
-    300,
-    {
-      file: 'src/backup/schedule.ts',
-      find: 'await this.#deps.newer.check(signal);',
-      replace: 'await this.#deps.newer.check(signal).catch(() => undefined);',
-    },
-  ),
+  mutant('purger-does-not-wait-for-a-look', 'The gate relies on the look of the last minute.', 200, {
+    file: HISTORY,
+    find: 'this.refresh(Infinity, leading)',
+    replace: 'Promise.resolve()',
+  }),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {
     file: 'src/node/status/cluster-calls.ts',
-    find: 'this.#deps.isCatalogChecked?.() === false &&',
-    replace: 'false &&',
+    find: 'this.#deps.historyObstacle?.();',
+    replace: 'undefined;',
   }),
   mutant(
     'helper-deletes-before-the-check',
-    'The helper makes a standalone node delete a stream while the leader looks for a newer backup.',
+    'The helper makes a standalone node delete a stream without a recent look of the leader.',
     500,
     {
-      file: 'src/node/status/recovery-alarms.ts',
-      find: 'isCatalogUnchecked: true',
-      replace: 'isCatalogUnchecked: false',
+      file: 'src/server/purges/handlers.ts',
+      find: 'await history?.refresh(LOOK_WAIT_MS_MAX, caller.signal)',
+      replace: 'undefined',
     },
-    // The simulated helper would give up its call during this wait.
-    { file: 'src/node/status/cluster-calls.ts', find: 'waitedMs < CHECK_WAIT_MS', replace: 'false' },
   ),
   mutant(
     'follower-answers-before-the-check',
@@ -78,8 +144,8 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     200,
     {
       file: WRITERS,
-      find: 'backups.areCompared() ||',
-      replace: 'backups.areCompared() || !leader.isLeader ||',
+      find: 'if (mayAnswer)',
+      replace: 'if (mayAnswer || !leader.isLeader)',
     },
   ),
   mutant('resume-without-the-gap', 'The resume does not mark the earlier deletes as inherited.', 30, {

@@ -6,6 +6,8 @@ import { failure } from '../object-store-wire.js';
 
 export class BackupShelf {
   isDown = false;
+  /** How many listings it has answered. */
+  listings = 0;
   readonly unreadable = new Set<string>();
   readonly #latencyMs: number;
   #files = new Map<string, Buffer>();
@@ -35,7 +37,11 @@ export class BackupShelf {
     const { unreadable } = this;
     return {
       description: 'simulated backups',
-      list: async () => [...(await reach()).keys()],
+      list: async () => {
+        const files = await reach();
+        this.listings++;
+        return [...files.keys()];
+      },
       save: async (name, content) => {
         const bytes = await concat(content);
         (await reach()).set(name, bytes);

@@ -79,7 +79,8 @@ export class RecoveryOperator {
       const record = records.get(stream.prefix);
       if (record === undefined) continue;
       // Since the resume, the writers have stored the files of the next incarnation here.
-      if (this.#hasResumed && record.state === 'ACTIVE' && this.#hasSuccessor(stream)) stream.wish = 'live';
+      if (this.#hasResumed && record.state === 'ACTIVE' && this.#hasSuccessor(stream))
+        await this.#owners.deleteByMistake(stream);
       await this.#repeat(stream, record);
     }
   }

@@ -3,13 +3,32 @@ import { Prng } from '../prng.js';
 import { FATES, PARSEABLE_FATES, type Fate } from './fates.js';
 
 /** How the catalog goes back in time. */
-export type Cause = 'restore' | 'stale survivor' | 'rollback' | 'lost entries' | 'new catalog';
+export type Cause =
+  | 'restore'
+  | 'stale survivor'
+  | 'rollback'
+  | 'lost entries'
+  | 'new catalog'
+  /** The cluster that the first incident has replaced runs again. */
+  | 'predecessor';
+
+/** What a rollback goes back to. */
+export type Snapshot =
+  | 'disks'
+  /** The operator first tries an earlier snapshot, and sees the alarm. */
+  | 'disks, second try'
+  /** The leader wakes up as the leader, and its wall clock is set. */
+  | 'memory'
+  /** The same, but for a while no clock shows that time has passed. */
+  | 'memory and clocks';
 
 export interface RecoveryPlan {
   readonly members: 1 | 3;
   readonly cause: Cause;
   /** Happens before the first recovery is finished. */
   readonly secondCause: Cause | undefined;
+  /** Of the first incident, if that is a rollback. */
+  readonly snapshot: Snapshot;
   /** One stream for each. */
   readonly fates: readonly Fate[];
   /** Of the stream of a standalone Parseable. Undefined: the world has no Parseable. */
@@ -50,10 +69,13 @@ export function recoveryPlanOf(seed: number): RecoveryPlan {
     : undefined;
   // After two incidents, only a person could say which incarnation of a name has data worth keeping.
   const fates = FATES.filter(({ name }) => secondCause === undefined || name !== 'created-again');
+  const returning = random.fork('returning');
+  const isReplaced = cause !== 'rollback' && cause !== 'lost entries';
   return {
     members,
     cause,
-    secondCause,
+    secondCause: secondCause && isReplaced && returning.chance(0.4) ? 'predecessor' : secondCause,
+    snapshot: returning.pick(['disks', 'disks', 'disks, second try', 'memory', 'memory and clocks']),
     fates: random.shuffle(fates).slice(0, random.between(2, 6)),
     parseableFate: random.chance(0.2) ? random.pick(PARSEABLE_FATES) : undefined,
     isHasty: random.chance(0.8),

@@ -19,12 +19,14 @@ import { Incidents } from './incidents.js';
 import { RecoveryOperator } from './operator.js';
 import { isRecoveryAlarm, RecoveryOracle } from './oracle.js';
 import { GRACE_MS, Owners, type OwnedStream } from './owners.js';
-import { recoveryPlanOf, type Cause, type RecoveryPlan } from './plan.js';
+import { recoveryPlanOf, type Cause, type RecoveryPlan, type Snapshot } from './plan.js';
 import { WRITER_FORMS } from './writer-forms.js';
 import { Writers } from './writers.js';
 
 /** Requests of the dead members reach the store within this time. */
 const OUTAGE_MS_MIN = 1_000;
+/** After a smaller jump of its clock, a leader does not measure the store's clock again, and its last look may block a purge. */
+const MEMORY_OUTAGE_MS_MIN = 31_000;
 /** Long enough for a purge or a sweep that is due to remove something. */
 const LINGER_MS = 15_000;
 /** Longer than the time limit of one check of the backups. */
@@ -67,11 +69,16 @@ export class RecoveryWorld {
   }
 
   async #story(): Promise<void> {
-    const { cause, secondCause } = this.#plan;
+    const { cause, secondCause, snapshot } = this.#plan;
     const owners = this.#owners;
+    const isRollback = cause === 'rollback';
+    if (isRollback && snapshot === 'disks, second try') {
+      await this.#stage.until(() => this.#shelf.backups.size > 0, 'the first backup');
+      this.#incidents.takeEarliestSnapshot();
+    }
     const fated = await this.#beginFates();
     const dueMs = this.#stage.scheduler.nowMs + GRACE_MS;
-    await this.#incident(cause, async () => {
+    await this.#incident(cause, isRollback ? snapshot : 'disks', async () => {
       for (const [stream, { lost }] of fated) await lost?.(owners, stream);
     });
     if (secondCause !== undefined) await this.#secondIncident(secondCause);
@@ -99,10 +106,10 @@ export class RecoveryWorld {
   }
 
   /** The catalog loses what `change` does, and the create of one stream. */
-  async #incident(cause: Cause, change: () => Promise<void>): Promise<void> {
+  async #incident(cause: Cause, snapshot: Snapshot, change: () => Promise<void>): Promise<void> {
     const stage = this.#stage;
     const { streams } = this.#owners;
-    const goBack = await this.#incidents.prepare(cause);
+    const goBack = await this.#incidents.prepare(cause, snapshot);
     stage.note('the following changes will be lost');
     await change();
     await this.#owners.create(`created-${streams.length}`);
@@ -115,19 +122,24 @@ export class RecoveryWorld {
     );
 
     stage.note(`incident: ${cause}`);
-    this.#count(cause);
+    this.#count(cause === 'rollback' ? `rollback to ${snapshot}` : cause);
     for (const each of stage.members) each.crash('power');
     // Real clients begin anew when they meet another cluster, and so does the helper when it meets an older catalog.
     const isQuick = stage.random.chance(0.4);
     if (cause !== 'rollback' || !isQuick) this.#writers.kill();
     this.#site?.helper.kill();
-    await stage.wait(isQuick ? OUTAGE_MS_MIN : GRACE_MS);
+    const quickMs = snapshot.startsWith('memory') ? MEMORY_OUTAGE_MS_MIN : OUTAGE_MS_MIN;
+    await stage.wait(isQuick ? quickMs : GRACE_MS);
     this.#oracle.outdated();
     stage.bucket.faults.lockedPrefixes.clear();
-    const hidesBackups = cause === 'rollback' && this.#plan.hidesBackups;
+    if (snapshot === 'disks, second try')
+      await this.#incidents.tryEarliestSnapshot(() => this.#operator.noticeAlarm());
+    // While no clock shows the gap, only the place does, and the status relies on the look of the last minute.
+    const isUnseen = snapshot === 'memory and clocks';
+    const hidesBackups = cause === 'rollback' && this.#plan.hidesBackups && !isUnseen;
     if (hidesBackups) this.#breakShelf();
     await goBack();
-    this.#oracle.evidenceShown();
+    if (!isUnseen) this.#oracle.evidenceShown();
     for (const { name, wish } of streams) if (wish === 'live' && name !== NAME) this.#writers.hand(name);
     this.#writers.start();
     this.#site?.helper.start();
@@ -135,6 +147,11 @@ export class RecoveryWorld {
     if (hidesBackups) await this.#repairShelf();
     await this.#disturb();
     await this.#operator.noticeAlarm();
+    if (isUnseen) {
+      this.#oracle.evidenceShown();
+      this.#incidents.setClocks();
+    }
+    if (cause === 'predecessor') this.#incidents.takeBucketBack();
     for (const { state } of (await this.#owners.records()).values()) this.#count(`inherited ${state}`);
   }
 
@@ -160,10 +177,12 @@ export class RecoveryWorld {
     const owners = this.#owners;
     const { random } = this.#stage;
     this.#count('second incident');
-    if (random.chance(0.6)) await this.#operator.resume();
+    // A successor with the same name takes the bucket only with its resume.
+    if (random.chance(0.6) || cause === 'predecessor') await this.#operator.resume();
+    if (cause === 'predecessor') await this.#stage.wait(LINGER_MS);
     const stream = await owners.create('undeleted-meanwhile');
     await owners.delete(stream, GRACE_MS / 2);
-    await this.#incident(cause, async () => {
+    await this.#incident(cause, 'disks', async () => {
       await owners.undelete(stream);
       if (random.chance(0.5)) await this.#operator.resume();
     });

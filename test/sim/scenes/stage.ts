@@ -185,6 +185,18 @@ export class Stage {
     this.members = this.#newMembers(clusterId, takeOverBucketFrom, random);
   }
 
+  /** Starts new machines with copies of these machines' disks, at their addresses. */
+  startCopiesOf(
+    machines: readonly Machine[],
+    takeOverBucketFrom = machines[0]!.deps.takeOverBucketFrom,
+  ): void {
+    this.replaceMembers(machines[0]!.deps.settings.clusterId, takeOverBucketFrom);
+    for (const [at, copy] of this.members.entries()) {
+      copy.disk.copyFrom(machines[at]!.disk);
+      copy.start();
+    }
+  }
+
   /** Waits for a leader whose services run. */
   async leader(): Promise<Machine> {
     const find = () => this.members.find(({ node }) => node?.engine?.leadership.isServing === true);

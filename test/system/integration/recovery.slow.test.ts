@@ -26,6 +26,7 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
     .poll(() => client.leaderStatus())
     .toMatchObject({ featureLevel: NEWEST_LEVEL, purges: { stopMessage: '' } });
   await client.pausePurges('cluster');
+  await client.createStream({ name: 'refilled' });
   const dead = await fill((await client.createStream({ name: 'dead' })).prefix);
   await client.deleteStream({ name: 'dead', gracePeriodMs: 0 });
   await cluster.stop();
@@ -60,8 +61,11 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   expect(names).toEqual([expect.stringContaining('.recent.backup'), lost, 'photos/2024/']);
 
   await client.adoptStream({ name: 'lost', prefix: lost, as: 'ACTIVE', execute: true });
+  await client.deleteStream({ name: 'refilled', gracePeriodMs: 0 });
   const finish = ['purge', 'finish-recovery', `--ignore=${names[0]}`, '--ignore=photos/2024/'];
-  expect((await sexton(...finish)).stdout).toMatch(/dead .*DUE AT ONCE/);
+  expect((await sexton(...finish)).stdout).toMatch(
+    /dead .*DUE AT ONCE[^]*refilled .*deleted during a recovery/,
+  );
   expect((await client.leaderStatus()).alarms.map(({ kind }) => kind)).toContain('RECOVERY_UNFINISHED');
   expect(existsSync(join(directory, 'bucket', dead))).toBe(true);
   expect((await sexton(...finish, '--yes')).stdout).toContain('The recovery is finished.');

@@ -9,6 +9,7 @@ import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { VirtualClock } from '../../support/clocks.js';
 import { create, pause, RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
+import { nodeOptions } from '../storage/node-fixture.js';
 import { type BackupFixture, backupFixture } from './support.js';
 
 const beginning = (bucketId: string): Command[] => [
@@ -32,16 +33,19 @@ async function save(...backups: Command[][]) {
   for (const [at, commands] of backups.entries()) await fixture.backup(nameAt(at), commands);
 }
 
-async function compare(commands: Command[], { isRestored = true, isReadable = true } = {}) {
+async function compare(commands: Command[], { isRestored = true, unreadable = '', marker = {} } = {}) {
   const catalog = new TestCatalog();
   for (const command of commands) catalog.apply(command);
   if (isRestored) catalog.store.write(writesAfterRestore(catalog.store, 1e12));
   const place = await openBackupPlace(fixture.path, {}, '--backup-to');
-  if (!isReadable)
-    place.read = () => {
-      throw new Error('access denied');
-    };
-  return compareWithBackups(place, catalog.store, new VirtualClock(), new AbortController().signal);
+  const read = place.read.bind(place);
+  place.read = (name) => {
+    if (name === `${unreadable}.backup`) throw new Error('access denied');
+    return read(name);
+  };
+  const store = { getObject: () => Promise.resolve(Buffer.from(JSON.stringify(marker))) };
+  const compared = { catalog: catalog.store, store, clock: new VirtualClock() };
+  return compareWithBackups(place, compared, new AbortController().signal);
 }
 
 it('names the last healthy backup, although outdated catalogs and another bucket have overtaken it', async () => {
@@ -83,8 +87,26 @@ it('after a rollback, names the marked backup for as long as it exists', async (
 
 it('does not take an unreadable backup for an older one', async () => {
   await save(OLD);
-  expect(await compare(OLD, { isReadable: false })).toEqual({
+  expect(await compare(OLD, { unreadable: nameAt(0) })).toMatchObject({
     name: undefined,
     message: expect.stringContaining('access denied'),
   });
+});
+
+it('lets no old backup that cannot be read hide a newer one', async () => {
+  await save(OLD, NEWER);
+  expect(await compare(OLD, { unreadable: nameAt(0) })).toMatchObject({
+    name: `${nameAt(1)}.backup`,
+    further: [],
+  });
+});
+
+it('skips the backup of a cluster that the marker shows never to have owned this bucket', async () => {
+  await save(NEWER);
+  const since = (time: string, earlier = 'production') => ({
+    marker: { cluster_id: 'restored', earlier_owners: [{ cluster_id: earlier, claimed_time: time }] },
+  });
+  expect(await compare(OLD, since('2020-01-01T00:00:00Z'))).toBeUndefined();
+  expect(await compare(OLD, since('2020-01-01T00:00:00Z', nodeOptions('').clusterId))).toBeDefined();
+  expect(await compare(OLD, since('2030-01-01T00:00:00Z'))).toBeDefined();
 });

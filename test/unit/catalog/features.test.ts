@@ -20,6 +20,7 @@ it.each([
   [{ kind: 'releaseHold', reason: 'case 19' }, 37],
   [{ kind: 'correctDeleteTime' }, 38],
   [{ kind: 'finishRecovery' }, 42],
+  [{ kind: 'raiseGeneration' }, 43],
 ])('refuses %j below level %i', (command, level) => {
   const refusal = { reason: 'FEATURE_NOT_ENABLED', metadata: { feature_level: String(level) } };
   expect(at(level - 1, command)).toMatchObject({ ok: false, refusal });

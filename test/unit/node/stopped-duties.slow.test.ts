@@ -19,6 +19,7 @@ import type { StoreRequest } from '../../support/memory-bucket.js';
 import { MemoryObjectStore, storeError } from '../../support/memory-object-store.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import { PurgeWorld } from '../purge/purge-world.js';
+import { TestCatalog } from '../catalog/support/memory-catalog.js';
 
 let nodes: NodeCluster;
 let world = new PurgeWorld();
@@ -193,11 +194,14 @@ it('backups are overdue while their place cannot be written', async () => {
   const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };
   const leader = Object.assign(world.lead().leader, {
     reader: () => ({ get: () => undefined }),
-    revisionsCompared: () => undefined,
+    store: world.store.as('leader'),
   });
   const { done } = backups.whileLeading(node, leader, ending.signal);
-  // No time passes: the first failure raises the alarm.
-  await vi.waitFor(() => expect(backups?.alarms()).toHaveLength(1), 10_000);
+  // The listing is repeated once after a second, and then the first failure raises the alarm.
+  await vi.waitFor(async () => {
+    await world.clock.advance(100);
+    expect(backups?.alarms()).toHaveLength(1);
+  }, 10_000);
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
   await rm(location);
   await until(/^$/);
@@ -208,6 +212,8 @@ it('backups are overdue while their place cannot be written', async () => {
 it.each(['list', 'read'])('a term ends although a %s of the backups hangs', async (hanging) => {
   const { cluster } = nodes.node(1);
   await nodes.until(() => cluster.clusterUid());
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'assignClusterUid', clusterUid: 'a'.repeat(32) });
   let hangs = 0;
   const hang = () =>
     new Promise<never>(() => {
@@ -225,8 +231,8 @@ it.each(['list', 'read'])('a term ends although a %s of the backups hangs', asyn
   };
   const backupMetrics = { saved: () => undefined, failed: () => undefined };
   const leader = Object.assign(world.lead().leader, {
-    reader: () => ({ get: () => undefined }),
-    revisionsCompared: () => undefined,
+    reader: () => catalog.store,
+    store: world.store.as('leader'),
   });
   const { done } = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom).whileLeading(
     { cluster, clock: world.clock, logger: silentLogger, backupMetrics },

@@ -17,7 +17,7 @@ import {
   stopAndSave,
   stopEmpty,
 } from './recovery-steps.js';
-import { LOSE_DISK, onEach, REVERT_TO_SNAPSHOT, type Stage, takeSnapshots } from './stage.js';
+import { LOSE_DISK, onEach, revertTo, type Stage, takeSnapshots } from './stage.js';
 
 /** Ends during the recovery, so that an outdated catalog finds the purge due. */
 const SHORT_GRACE = '25s';
@@ -57,7 +57,7 @@ async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<vo
 }
 
 async function stepsThreeToSix(stage: Stage, rescued: Change): Promise<void> {
-  await adoptLost(stage.cluster);
+  await adoptLost(stage);
   await admitWriters(stage.cluster);
   await repeatLost(stage, rescued.name);
   await finish(stage.cluster);
@@ -139,15 +139,20 @@ async function restoreNamedBackup(stage: Stage, rescued: Change, oldName?: strin
   await stepsThreeToSix(stage, rescued);
 }
 
+/** The operator first tries a snapshot that is too old. The second rollback must be noticed like the first. */
 async function rollBackAllDisks(stage: Stage): Promise<Change> {
   const { cluster } = stage;
+  await takeSnapshots(cluster.machines, '/earlier-snapshot');
   const mistake = await deleteByMistake(stage, SHORT_GRACE);
   await takeSnapshots(cluster.machines);
   const rescued = await rescue(stage, mistake);
   await awaitBackupOf(cluster, rescued);
-  await onEach(cluster.machines, REVERT_TO_SNAPSHOT);
-  await onEach(cluster.machines, 'systemctl start sexton');
-  await cluster.ready(...cluster.machines);
+  for (const snapshot of ['/earlier-snapshot', '/snapshot']) {
+    await onEach(cluster.machines, revertTo(snapshot));
+    await onEach(cluster.machines, 'systemctl start sexton');
+    await cluster.ready(...cluster.machines);
+    await backupInAlarm(cluster);
+  }
   return rescued;
 }
 
@@ -158,13 +163,12 @@ export async function rollbackAndRestore(stage: Stage): Promise<void> {
 export async function rollbackAndContinue(stage: Stage): Promise<void> {
   const { cluster, workload } = stage;
   const { name } = await rollBackAllDisks(stage);
-  await backupInAlarm(cluster);
-  await adoptLost(cluster);
+  assert.match(await adoptLost(stage), new RegExp(`Undelete.*"${name}"`));
   await admitWriters(cluster);
   // Once a later delete is purged, only the unfinished recovery protects the rescued stream.
   const later = await workload.create('idle');
   await workload.deleteForGood(later);
   await workload.awaitPurges([later]);
-  assert.match(await repeatLost(stage, name), new RegExp(`Undelete.*"${name}"`));
+  await repeatLost(stage, name);
   await finish(cluster, await refusedFinish(cluster));
 }

@@ -10,7 +10,7 @@ const step = (number: number): string => section('docs/operating/backup.md', `${
 const CHOOSE = blocks(step(1), 'stop', 'fetch', 'distribute');
 const FETCH = lines(CHOOSE.fetch, 'list', 'copy', 'verify');
 const { restore: RESTORE } = blocks(step(2), 'restore');
-const { adopt: ADOPT } = blocks(step(3), 'adopt');
+const { adopt: ADOPT, logs: READ_LOGS } = blocks(step(3), 'adopt', 'logs');
 const { resume: RESUME } = blocks(step(4), 'resume');
 const LOST = blocks(step(5), 'look', 'repeat');
 const REPEAT = lines(LOST.repeat, 'undelete', 'hold', 'pause', 'policy');
@@ -78,11 +78,15 @@ export async function restoreChosen(
   await cluster.ready(...cluster.machines);
 }
 
-/** Step 3. Every folder in this bucket is the operator's. */
-export async function adoptLost({ desk }: Cluster): Promise<void> {
+/** Step 3. Every folder in this bucket is the operator's. Returns the changes in the access logs. */
+export async function adoptLost({ cluster, workload }: Stage): Promise<string> {
+  const { desk } = cluster;
   const output = await desk.run(`exec 2>&1\n${ADOPT}`);
   for (const command of new Set(output.match(/sexton adopt [^-\s].*--prefix \S+/g)))
     await desk.run(`${command} --yes`);
+  for (const { name } of await cluster.activeStreams())
+    if (workload.deleted.has(name)) await workload.deleteForGood(name);
+  return desk.run(onHosts(READ_LOGS, cluster));
 }
 
 /** Step 4. */
@@ -91,16 +95,14 @@ export async function admitWriters({ desk }: Cluster): Promise<void> {
   assert.match(await desk.run('sexton status'), /RECOVERY_UNFINISHED/);
 }
 
-/** Step 5. `rescued` was undeleted and held before the accident. Returns what the page's commands have shown. */
-export async function repeatLost({ cluster, workload }: Stage, rescued: string): Promise<string> {
+/** Step 5. `rescued` was undeleted and held before the accident. */
+export async function repeatLost({ cluster }: Stage, rescued: string): Promise<void> {
   const { desk } = cluster;
-  const shown = await desk.run(onHosts(LOST.look, cluster));
+  await desk.run(LOST.look);
   const active = await cluster.activeStreams();
   const stream = active.find(({ name }) => name === rescued);
   if (stream === undefined) await desk.run(adapt(REPEAT.undelete, { web: rescued }));
   if (stream?.hold === undefined) await desk.run(adapt(REPEAT.hold, { api: rescued }));
-  for (const { name } of active) if (workload.deleted.has(name)) await workload.deleteForGood(name);
-  return shown;
 }
 
 /** Step 6. */

@@ -50,8 +50,21 @@ it('refuses every step of an inherited delete until the finish, however often it
   for (const step of steps) expect(catalog.apply(step).ok).toBe(true);
 });
 
-it('purges a stream that was deleted again after the resume', () => {
+it('pauses a delete after the resume until a person confirms it, unless the stream is new', () => {
   const catalog = TestCatalog.guarded();
+  catalog.streamIn('ACTIVE');
+  const finish = resumeOutdated(catalog);
+  expect(catalog.streamIn('PURGING', 'new').state).toBe('PURGING');
+  const { incarnation } = catalog.stream(markDeleted('app'));
+  catalog.apply(finish);
+  expect(catalog.refusal(beginDrain(incarnation)).message).toContain('purges are paused');
+  catalog.apply(pause('app', false));
+  expect(catalog.purging(incarnation).state).toBe('PURGING');
+});
+
+it('purges a stream that was deleted again after the resume below level 43', () => {
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'raiseFeatureLevel', level: 42, programVersion: '1.0.0' });
   catalog.streamIn('DELETED');
   resumeOutdated(catalog);
   catalog.apply(undelete('app'));

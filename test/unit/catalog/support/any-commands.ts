@@ -134,6 +134,7 @@ export function anyCommands(): fc.Arbitrary<Command> {
       troubled: fc.array(count),
     }),
     fc.record({ kind: fc.constant('finishRecovery' as const), inheritedUpTo: count }),
+    fc.record({ kind: fc.constant('raiseGeneration' as const), generation: count }),
     fc.record({ kind: fc.constant('forgetStream' as const), incarnation: count }),
     fc.record({ kind: fc.constant('retryPurge' as const), ...target, discardNewWrites: fc.boolean() }),
     fc.record({

@@ -299,6 +299,7 @@ function aim(command: Command, model: ModelCatalog, pick: number): Command {
   if (
     command.kind === 'recordAbsences' ||
     command.kind === 'finishRecovery' ||
+    command.kind === 'raiseGeneration' ||
     command.kind === 'bindBucket' ||
     command.kind === 'assignClusterUid' ||
     command.kind === 'raiseFeatureLevel' ||

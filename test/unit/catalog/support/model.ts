@@ -122,8 +122,9 @@ export class ModelCatalog {
       return { changed, incarnation: undefined };
     }
     if (command.kind === 'recordAbsences') return { changed: true, incarnation: undefined };
-    // The model's catalog is never outdated.
-    if (command.kind === 'finishRecovery') return { changed: false, incarnation: undefined };
+    // The model's catalog is never outdated, and has no backups.
+    if (command.kind === 'finishRecovery' || command.kind === 'raiseGeneration')
+      return { changed: false, incarnation: undefined };
     if (command.kind === 'bindBucket') {
       const changed = command.replaces === this.#bucket && command.bucketId !== this.#bucket;
       if (changed) this.#bucket = command.bucketId;

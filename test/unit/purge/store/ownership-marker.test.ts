@@ -303,6 +303,11 @@ describe('the bucket that a cluster has marked (P9)', () => {
     },
   );
 
+  const NO_OTHER_REPORTS = {
+    foundSuccessor: () => Promise.reject(new Error('not bound')),
+    ownsBucket: () => undefined,
+  };
+
   it.each([
     ['the same catalog, whose leader died before the binding', ['a', 'a'], false, 0],
     ['a new catalog', ['a', 'b'], true, 1],
@@ -318,6 +323,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
         uid: () => Promise.resolve(own),
         hadStreams,
         foundEarlierCatalog: () => Promise.resolve(found++),
+        ...NO_OTHER_REPORTS,
       };
       const ownership = new BucketOwnership({
         store,
@@ -351,6 +357,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
         uid: () => Promise.resolve('a'),
         hadStreams,
         foundEarlierCatalog: () => Promise.resolve(owners.push(markerOf(world))),
+        ...NO_OTHER_REPORTS,
       },
       ...unbound(),
       takeOverFrom,
@@ -364,7 +371,11 @@ describe('the bucket that a cluster has marked (P9)', () => {
     mark(world, markerText(world).replace('test-cluster', 'former'));
     world.lead({}, { takeOverBucketFrom: 'former' });
     await world.until(stream, 'PURGED');
-    expect(markerOf(world)).toMatchObject({ cluster_id: 'test-cluster', bucket_id: id });
+    expect(markerOf(world)).toMatchObject({
+      cluster_id: 'test-cluster',
+      bucket_id: id,
+      earlier_owners: [{ cluster_id: 'former' }],
+    });
     await world.assertClean();
   });
 });
