@@ -154,6 +154,8 @@ export class ObservedPurge {
     preparedAt: number,
     call: CallOptions,
   ): ReturnType<PreparedDelete['send']> {
+    // As for a proposal: a process that is resumed and killed in one event still runs its pending steps.
+    if (!this.#scope.isAlive) return prepared.send(call);
     const keys = prepared.targets.map(({ key }: DeleteTarget) => key);
     const confirmed = this.#confirmations.find(({ began }) => began > preparedAt);
     this.#checks.deleteSent({
