@@ -28,7 +28,9 @@ export interface KeeperDeps extends ReconnectorDeps {
   readonly everyMs: number;
   /** Returns the content of the next frame. Called right before the frame is sent. */
   readonly frame: () => Omit<KeepAliveRequest, 'sequence'>;
-  /** `sentMs`: when the answered frame was sent, by the monotonic clock. May call `nudge` again. */
+  /** See `leaseClock`. */
+  readonly leaseNowMs: () => number;
+  /** `sentMs`: when the answered frame was sent, by {@link leaseNowMs}. May call `nudge` again. */
   readonly onAnswer: (answer: KeepAliveResponse__Output, sentMs: number) => void;
   /** A node refused the session permanently. Return true to stop, or false to try other nodes. */
   readonly onRefused: (error: SextonError) => boolean;
@@ -49,6 +51,7 @@ export class LeaseKeeper {
   #link: Link | undefined;
   #timer: Timer | undefined;
   #lastFrameMs = -Infinity;
+  #lastFrameLeaseMs = -Infinity;
   /** When the last answered frame was sent, and the timeouts since then. */
   #renewedMs: number;
   #timeouts = 0;
@@ -99,6 +102,7 @@ export class LeaseKeeper {
     link.sequence += 1;
     link.sentMs = clock.monotonicMs();
     this.#lastFrameMs = link.sentMs;
+    this.#lastFrameLeaseMs = this.#deps.leaseNowMs();
     this.#timer = clock.setTimer(this.#patienceMs(link.sentMs), () => {
       this.#timeouts += 1;
       this.#failed(link, new TransportError('timeout', link.endpoint, 'no answer to the keep-alive in time'));
@@ -136,10 +140,11 @@ export class LeaseKeeper {
     link.sentMs = undefined;
     this.#renewedMs = sentMs;
     this.#timeouts = 0;
+    const sentLeaseMs = this.#lastFrameLeaseMs;
     this.#reconnector.reset(link.endpoint);
     this.#deps.routing.onAnswered(link.endpoint);
     this.#sendAt(link, sentMs + this.#deps.everyMs);
-    this.#deps.onAnswer(answer, sentMs);
+    this.#deps.onAnswer(answer, sentLeaseMs);
   }
 
   /** Tries the next endpoint at once. After all endpoints have failed, waits before the next round. */
