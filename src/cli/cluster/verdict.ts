@@ -71,7 +71,7 @@ export function verdictLine(
 export function noLeaderLine({ reason, message }: SextonError, paint: Paint = plain): string {
   const text =
     reason === 'NO_LEADER'
-      ? 'the cluster has no leader: start the nodes that do not answer, and check the network between them'
+      ? 'the cluster has no leader: start the nodes that do not answer, and check their load and the network between them'
       : reason === 'UNREACHABLE'
         ? 'no node answers: start the nodes, or correct --endpoints'
         : message;

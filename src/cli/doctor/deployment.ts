@@ -84,7 +84,7 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
     return [
       error(
         `no leader answers: ${leader.message}`,
-        'start the nodes that do not answer, and check the network between them',
+        'start the nodes that do not answer, and check their load and the network between them',
         STATUS,
       ),
     ];

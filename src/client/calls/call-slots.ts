@@ -29,6 +29,8 @@ export class CallSlots {
       this.#free--;
       return undefined;
     }
+    const waitMs = timeoutMs * WAIT_SHARE;
+    const untilMs = this.#clock.monotonicMs() + waitMs;
     return new Promise((resolve, reject) => {
       let isWaiting = true;
       const end = (settle: () => void): boolean => {
@@ -39,9 +41,14 @@ export class CallSlots {
         settle();
         return true;
       };
-      const timer = this.#clock.setTimer(timeoutMs * WAIT_SHARE, () => end(() => reject(notSent())));
+      const refuse = (): void => void end(() => reject(notSent()));
+      const timer = this.#clock.setTimer(waitMs, refuse);
       const forget = onAbort(signal, () => end(() => reject(signal.reason as Error)));
-      this.#waiting.push(() => end(resolve));
+      this.#waiting.push(() => {
+        // In a busy process, a slot can come back before the timer has run.
+        if (this.#clock.monotonicMs() >= untilMs) refuse();
+        return end(resolve);
+      });
     });
   }
 

@@ -31,13 +31,15 @@ export type UnaryCallerDeps = CallRunnerDeps &
 export class UnaryCaller {
   readonly #deps: UnaryCallerDeps;
   readonly #runner: CallRunner;
-  readonly #slots: CallSlots;
+  /** Writes, and reads by their route. Apart, because each kind can be answered while the one before it is stuck. */
+  readonly #slots: Readonly<Record<'write' | Route, CallSlots>>;
   readonly #discovery: LeaderDiscovery;
 
   constructor(deps: UnaryCallerDeps) {
     this.#deps = deps;
     this.#runner = new CallRunner(deps);
-    this.#slots = new CallSlots(deps.clock);
+    const slots = (): CallSlots => new CallSlots(deps.clock);
+    this.#slots = { write: slots(), leader: slots(), any: slots() };
     this.#discovery = new LeaderDiscovery(deps);
   }
 
@@ -95,7 +97,7 @@ export class UnaryCaller {
       if (span === undefined) return transport.unary(endpoint, method, request, settings);
       return span.attempt(endpoint, settings, (traced) => transport.unary(endpoint, method, request, traced));
     };
-    const slots = BURST_METHODS.has(method) ? this.#slots : undefined;
+    const slots = BURST_METHODS.has(method) ? this.#slots[kind.write ? 'write' : kind.route] : undefined;
     const answer = await this.#runner.run({ ...kind, slots, attempt }, options);
     if (kind.route === 'leader') this.#discovery.afterAnswer(answeredBy);
     return answer;

@@ -180,7 +180,8 @@ export class GrpcConnections {
         }
         const lane = this.#admission.lanes[laneOf(headers)];
         const timeoutMs = timeoutMsOf(headers);
-        const isRefused = lane.refuses(caller.getPeer(), timeoutMs);
+        // A forwarded call has had its turn at the other member, which limits their number and can tell their callers apart.
+        const isRefused = !isMembers && lane.refuses(caller.getPeer(), timeoutMs);
         // The settings of a member's connection must stay, because it carries the calls of many clients.
         if (!hasMemberSettings) this.#flood.arrived(session, isRefused);
         if (isRefused) {

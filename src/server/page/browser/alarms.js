@@ -22,7 +22,7 @@ export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
       kind: 'NO_LEADER',
       severity: 'critical',
       title: 'This node gets no answer from a leader.',
-      advice: 'start the nodes that do not answer, and check the network between them',
+      advice: 'start the nodes that do not answer, and check their load and the network between them',
       memberId: 0,
       message: leaderProblem,
       raiseTimeMs: leaderProblemTimeMs,

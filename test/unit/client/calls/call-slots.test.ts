@@ -1,6 +1,6 @@
 /** A client's own burst waits in the client, in order, and does not delay its urgent calls. The test controls the time. */
 import { expect, it } from 'vitest';
-import { CALLS_AT_ONCE_MAX } from '../../../../src/client/calls/call-slots.js';
+import { CALLS_AT_ONCE_MAX, CallSlots } from '../../../../src/client/calls/call-slots.js';
 import { SextonClient, SextonError } from '../../../../src/client/index.js';
 import type { ClientTransport, TrySettings } from '../../../../src/client/transport/transport.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -56,4 +56,26 @@ it('refuses a call that it has not sent near the end of its timeout, and loses n
   await clock.advance(0);
   expect(later()).toMatchObject([{ name: 'next' }]);
   client.close();
+});
+
+it('sends reads while all writes are stuck, and local reads while the others are stuck too', async () => {
+  const { clock, client, sent, reasonOf } = busyClient();
+  for (let nth = 0; nth <= CALLS_AT_ONCE_MAX; nth++) void reasonOf(client.getStream({ name: 'read' }));
+  void reasonOf(client.getStream({ name: 'local' }, { consistency: 'local' }));
+  await clock.advance(0);
+  expect(sent.filter(({ name }) => name === 'read')).toHaveLength(CALLS_AT_ONCE_MAX);
+  expect(sent.at(-1)).toMatchObject({ name: 'local' });
+  client.close();
+});
+
+it('gives no slot to a call whose time is up, even if its timer is late', async () => {
+  const clock = new VirtualClock();
+  const slots = new CallSlots(clock, 1);
+  const { signal } = new AbortController();
+  expect(slots.take(1_000, signal)).toBeUndefined();
+  clock.setTimer(900, () => slots.giveBack());
+  const late = slots.take(1_000, signal);
+  clock.advanceSync(900);
+  await expect(late).rejects.toMatchObject({ reason: 'TOO_MANY_REQUESTS' });
+  expect(slots.take(1_000, signal)).toBeUndefined();
 });

@@ -1,6 +1,8 @@
 /** Overload over real gRPC: what a refused caller sees, and what still gets through. The test controls the lanes' time. */
+import { Metadata } from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SextonClient, SextonError } from '../../../../src/client/index.js';
+import { FORWARDED_KEY } from '../../../../src/server/admission/call-access.js';
 import { CallAdmission } from '../../../../src/server/admission/call-admission.js';
 import { shortenTimeout, timeoutMsOf } from '../../../../src/server/grpc/unbegun-calls.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -88,6 +90,18 @@ describe('an overloaded node', () => {
       () => expect(grpc.requests.map(({ method }) => method)).toContain('StreamService/MultiplexCalls'),
       20_000,
     );
+  });
+
+  it('lets a call that a member has forwarded wait, where it refuses a client at once', async () => {
+    const { grpc, admission } = await overloaded();
+    const { cluster } = grpc;
+    vi.spyOn(admission.lanes.status, 'refuses').mockReturnValue(true);
+    const direct = unary(cluster, cluster.GetLeaderStatus.bind(cluster), {});
+    expect((await failure(direct)).reason).toBe('TOO_MANY_REQUESTS');
+    const metadata = new Metadata();
+    metadata.set(FORWARDED_KEY, '2');
+    const error = await new Promise((resolve) => cluster.GetLeaderStatus({}, metadata, resolve));
+    expect(error).toBeNull();
   });
 
   it('subtracts the wait from the time that the handler has', async () => {
