@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import { isatty } from 'node:tty';
 import { setFlagsFromString } from 'node:v8';
-import { HOUR_MS } from '../shared/time-units.js';
+import { HOUR_MS, SECOND_MS } from '../shared/time-units.js';
 import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
@@ -39,6 +39,10 @@ clearInterval(keepAlive);
 process.exitCode = status;
 // Handles that are still open must not keep a stopped node alive.
 if (process.argv[2] === 'serve') process.exit(status);
+// Nor a command that has written its output. gRPC can leave a socket open after a failed TLS handshake.
+setInterval(() => {
+  if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
+}, SECOND_MS).unref();
 
 /** Resolves with the answer; '' also if the input ends. Rejects with the reason of `signal`. */
 async function ask(question: string, signal: AbortSignal): Promise<string> {

@@ -369,7 +369,7 @@ export class ParseableNode {
       const { doubt } = this.#settings.credentials;
       const cause = status === 401 && doubt !== undefined ? `, and ${doubt}` : '';
       throw new NodeProblem(
-        `refuses the credentials (${status})${cause}; give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run'`,
+        `refuses the credentials (${status})${cause}; give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run', unless it has a --credentials-file`,
         { fault: 'REFUSES_HELPER' },
       );
     }

@@ -69,7 +69,7 @@ export const ALARMS = {
     severity: 'critical',
     title: "A member's disk is nearly full.",
     advice: (member) => `free space or inodes on the disk of ${member}, or it will stop`,
-    next: 'df -h DATA_DIR',
+    next: 'df -h DATA_DIR; df -i DATA_DIR',
     mayNameStreams: false,
   },
   CERTIFICATE_INVALID: {

@@ -20,11 +20,15 @@
  * That happens in the listing that would have proved the prefix empty, and that listing then shows the file.
  *
  * The `moved/` folder is removed first. From then on a process that wakes up cannot move anything into it.
+ *
+ * A purge must work on a full disk, because it frees the space. A batch that cannot make its folder borrows a spare one, and overwrites
+ * its record. That releases no space, which another writer could take.
  */
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, rename, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { Semaphore } from '../../shared/semaphore.js';
 import { isStoreError, ObjectStoreError } from '../object-store.js';
 import { errnoOf, ignoreAbsent, isAbsent, isDiskFull } from './errors.js';
 import { removeEmptyDirectory } from './home.js';
@@ -36,12 +40,12 @@ const FOLDER_SUFFIX = '.deletes';
  * upgrade. They look pairs up by position, and therefore never use that one. An etag is never a number.
  */
 const RECORD_FORMAT = 1;
-/**
- * Files that hold disk space and inodes for the folder of one batch, with their sizes. A purge must work on a full disk, because it
- * frees the space.
- */
+/** With this suffix, older versions take it for the folder of a dead process, which they know how to remove. */
+const SPARE = `reserve${FOLDER_SUFFIX}`;
+const RECORD_BYTES = 256 * 1024;
+/** Space and inodes for one folder, for file systems that need new space to overwrite a file. With their sizes. */
 const RESERVE: ReadonlyMap<string, number> = new Map([
-  ['reserve', 256 * 1024],
+  ['reserve', RECORD_BYTES],
   ...Array.from({ length: 3 }, (_, index) => [`reserve-${index}`, 0] as const),
 ]);
 
@@ -74,12 +78,14 @@ export class ConditionalDeletes {
   readonly #deps: Deps;
   /** Folders of the batches that run in this process. */
   readonly #running = new Set<string>();
+  /** There is one spare folder. The purger limits the number of batches. */
+  readonly #onFullDisk = new Semaphore({ atOnceMax: 1, waitingMax: Infinity });
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  /** Calls `run` with a function that deletes entries of `batch`. */
+  /** Calls `run` with a function that deletes entries of `batch`. No delete may be running when `run` has ended. */
   async runBatch<T>(
     batch: readonly ConditionalDelete[],
     run: (deleteIfMatch: DeleteIfMatch) => Promise<T>,
@@ -87,41 +93,70 @@ export class ConditionalDeletes {
     const name = `${randomUUID()}${FOLDER_SUFFIX}`;
     const folder = join(this.#deps.temporary, name);
     const indexes = new Map(batch.map((entry, index) => [entry, index]));
-    this.#running.add(name);
-    let isReserveUsed = false;
-    try {
-      await this.#makeFolder(folder, batch).catch(async (error: unknown) => {
-        if (!isDiskFull(error)) throw error;
-        isReserveUsed = true;
-        await this.#releaseReserve();
-        await this.#makeFolder(folder, batch);
-      });
-      return await run((entry, mustBeFresh) =>
+    const pairs = batch.map(({ path, etag }) => [relative(this.#deps.root, path), etag]);
+    const record = JSON.stringify([...pairs, ['format', RECORD_FORMAT]]);
+    const deleteAll = (): Promise<T> =>
+      run((entry, mustBeFresh) =>
         this.#delete(entry, join(folder, 'moved', String(indexes.get(entry))), mustBeFresh),
       );
+    this.#running.add(name);
+    try {
+      if (await fits(this.#makeFolder(folder, record))) return await deleteAll();
+      await removeFolder(folder);
+      return await this.#onFullDisk.run('deletes', () => this.#runInSpare(folder, record, deleteAll));
     } finally {
       this.#running.delete(name);
       await removeFolder(folder);
-      if (isReserveUsed) await this.keepReserve();
     }
   }
 
-  async #makeFolder(folder: string, batch: readonly ConditionalDelete[]): Promise<void> {
-    const { root, temporary, durable } = this.#deps;
+  async #runInSpare<T>(folder: string, record: string, deleteAll: () => Promise<T>): Promise<T> {
+    const { temporary, durable } = this.#deps;
+    // JSON allows the spaces, which cover an earlier record.
+    const padded = Buffer.alloc(Math.max(RECORD_BYTES, Buffer.byteLength(record)), ' ');
+    padded.write(record);
+    const borrow = async (): Promise<void> => {
+      await rename(join(temporary, SPARE), folder);
+      await writeFile(join(folder, 'record'), padded, { flag: 'r+', flush: durable });
+    };
+    const isBorrowed = await fits(borrow()).catch(ignoreAbsent);
+    try {
+      if (isBorrowed !== true) {
+        await this.#releaseReserve();
+        await this.#makeFolder(folder, record);
+      }
+      return await deleteAll();
+    } finally {
+      // A longer record would not be covered by the next one.
+      if (isBorrowed === true && padded.length === RECORD_BYTES) await this.#keepAsSpare(folder);
+      await removeFolder(folder);
+      await this.keepReserve();
+    }
+  }
+
+  /** Leaves the folder where it is if it still holds a file, or if there is a spare one. */
+  async #keepAsSpare(folder: string): Promise<void> {
+    if ((await readdir(join(folder, 'moved')).catch(ignoreAbsent))?.length !== 0) return;
+    await rename(folder, join(this.#deps.temporary, SPARE)).catch((error: unknown) => {
+      if (!isNotEmpty(error) && !isDiskFull(error)) ignoreAbsent(error);
+    });
+  }
+
+  async #makeFolder(folder: string, record: string): Promise<void> {
+    const { temporary, durable } = this.#deps;
     // A recursive mkdir reports a full disk as ENOENT.
     for (const directory of [temporary, folder, join(folder, 'moved')])
       await mkdir(directory).catch((error: unknown) => {
         if (errnoOf(error) !== 'EEXIST') throw error;
       });
-    const record = batch.map(({ path, etag }) => [relative(root, path), etag]);
-    await writeFile(join(folder, 'record'), JSON.stringify([...record, ['format', RECORD_FORMAT]]), {
-      flush: durable,
-    });
+    await writeFile(join(folder, 'record'), record, { flush: durable });
   }
 
   /** Reserves what the disk has room for. The next probe tries again. */
   async keepReserve(): Promise<void> {
     const present = await namesIn(this.#deps.temporary);
+    // Another folder may be the borrowed spare, or an attempt that could not be removed.
+    if (!present.some((name) => name.endsWith(FOLDER_SUFFIX))) await this.#makeSpare();
     for (const [name, sizeBytes] of RESERVE) {
       if (present.includes(name)) continue;
       const file = join(this.#deps.temporary, name);
@@ -132,6 +167,17 @@ export class ConditionalDeletes {
         await unlink(file).catch(ignoreAbsent);
         if (!isDiskFull(error)) throw error;
       }
+    }
+  }
+
+  /** Under another name first, so that nobody borrows a record that is still being written. */
+  async #makeSpare(): Promise<void> {
+    const folder = join(this.#deps.temporary, `${randomUUID()}${FOLDER_SUFFIX}`);
+    try {
+      const isMade = await fits(this.#makeFolder(folder, '[]'.padEnd(RECORD_BYTES))).catch(ignoreAbsent);
+      if (isMade === true) await this.#keepAsSpare(folder);
+    } finally {
+      await removeFolder(folder);
     }
   }
 
@@ -176,14 +222,17 @@ export class ConditionalDeletes {
     const { temporary } = this.#deps;
     const names = await namesIn(temporary);
     for (const name of names) await this.removeStale(name);
-    if (names.length > 0) await this.#releaseReserve();
+    if (names.length > 0) {
+      await this.#releaseReserve();
+      await removeFolder(join(temporary, SPARE));
+    }
     await removeEmptyDirectory(temporary);
   }
 
   /** Completes a delete in the temporary directory that is so old that its process is considered dead. */
   async removeStale(name: string): Promise<void> {
     const path = join(this.#deps.temporary, name);
-    if (RESERVE.has(name)) return;
+    if (RESERVE.has(name) || name === SPARE) return;
     if (!name.endsWith(FOLDER_SUFFIX)) return unlink(path).catch(ignoreAbsent);
     await this.#finishFolder(path);
     await removeFolder(path);
@@ -277,6 +326,21 @@ function changed({ path }: ConditionalDelete): ObjectStoreError {
   return new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', `${path} has changed`);
 }
 
+/** False: the disk is too full for the work. */
+async function fits(work: Promise<void>): Promise<boolean> {
+  try {
+    await work;
+    return true;
+  } catch (error) {
+    if (isDiskFull(error)) return false;
+    throw error;
+  }
+}
+
+function isNotEmpty(error: unknown): boolean {
+  return ['ENOTEMPTY', 'EEXIST'].includes(errnoOf(error));
+}
+
 async function exists(path: string): Promise<boolean> {
   return (await lstat(path).catch(ignoreAbsent)) !== undefined;
 }
@@ -290,7 +354,7 @@ async function removeFolder(folder: string): Promise<void> {
   try {
     await rmdir(join(folder, 'moved'));
   } catch (error) {
-    if (errnoOf(error) === 'ENOTEMPTY' || errnoOf(error) === 'EEXIST') return;
+    if (isNotEmpty(error)) return;
     ignoreAbsent(error);
   }
   await unlink(join(folder, 'record')).catch(ignoreAbsent);

@@ -1,6 +1,7 @@
-/** A follower does not use the object store. Without this watch, its revoked key would be noticed only when it has to lead. */
+/** A follower does not use the object store. Without this watch, its revoked key or wrong bucket would be noticed only when it has to lead. */
 import type { ObjectStore } from '../../objectstore/object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../../objectstore/reserved-keys.js';
+import { markerMismatch } from '../../purge/store/ownership-marker.js';
 import { type Clock, sleep } from '../../shared/clock.js';
 import { Duty } from '../../shared/duty.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
@@ -10,38 +11,62 @@ import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 const READ_EVERY_MS = MINUTE_MS;
 /** After an outage of the whole store, a follower should not be blamed for long. */
 const RETRY_MS = 10 * SECOND_MS;
+/** Until the first success. A new or restored cluster binds its bucket in its first seconds. */
+const FIRST_RETRY_MS = 2 * SECOND_MS;
 /** The leader reads the marker every minute too. If the whole store fails, its alarm therefore comes first. */
 const ALARM_AFTER_MS = 90 * SECOND_MS;
 
-export class StoreWatch {
-  readonly #clock: Clock;
-  readonly #duty: Duty;
+export interface StoreWatchDeps {
+  readonly clock: Clock;
+  readonly clusterId: string;
+  /** The bucket's id in this member's catalog. Undefined: there is none yet, and nothing to compare. */
+  readonly boundId: () => string | undefined;
+}
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#duty = new Duty(clock, ALARM_AFTER_MS);
+export class StoreWatch {
+  readonly #deps: StoreWatchDeps;
+  readonly #duty: Duty;
+  #hasFoundMarker = false;
+
+  constructor(deps: StoreWatchDeps) {
+    this.#deps = deps;
+    this.#duty = new Duty(deps.clock, ALARM_AFTER_MS);
   }
 
+  /** Settings that have never worked get no patience, so that an operator who restarts one member after another stops at the first. */
   get problem(): string | undefined {
-    return this.#duty.problem;
+    return this.#duty.problem ?? (this.#hasFoundMarker ? undefined : this.#duty.failure);
   }
 
   /** Runs until the signal fires. Throws only bugs and fatal errors. */
   async run(store: Pick<ObjectStore, 'getObject'>, logger: Logger, signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await sleep(this.#clock, this.problem === undefined ? READ_EVERY_MS : RETRY_MS, signal);
-      if (signal.aborted) return;
+    while (!signal.aborted) {
+      const boundId = this.#deps.boundId();
       try {
-        await this.#duty.attempt(async () => {
-          if ((await store.getObject(OWNERSHIP_MARKER_KEY, { signal })) === undefined)
-            throw new Error(
-              `${OWNERSHIP_MARKER_KEY} is missing there; check its --object-store and its mounts`,
-            );
-        });
+        if (boundId !== undefined) await this.#duty.attempt(() => this.#findMarker(store, boundId, signal));
       } catch (error) {
         if (isUnrecoverable(error)) throw error;
         logger.debug({ err: error }, 'could not read from the object store, will retry');
       }
+      await sleep(this.#deps.clock, this.#waitMs, signal);
     }
+  }
+
+  get #waitMs(): number {
+    if (!this.#hasFoundMarker) return FIRST_RETRY_MS;
+    return this.#duty.failure === undefined ? READ_EVERY_MS : RETRY_MS;
+  }
+
+  async #findMarker(
+    store: Pick<ObjectStore, 'getObject'>,
+    boundId: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const bytes = await store.getObject(OWNERSHIP_MARKER_KEY, { signal });
+    const mismatch =
+      bytes === undefined ? 'is missing there' : markerMismatch(bytes, this.#deps.clusterId, boundId);
+    if (mismatch !== undefined)
+      throw new Error(`${OWNERSHIP_MARKER_KEY} ${mismatch}; check its --object-store and its mounts`);
+    this.#hasFoundMarker = true;
   }
 }

@@ -10,6 +10,7 @@ import {
   scheduledBackups,
 } from '../../../src/backup/leader-backups.js';
 import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
+import { readOwnerMarker } from '../../../src/objectstore/owner-marker.js';
 import { StoreWatch } from '../../../src/server/process/store-watch.js';
 import { IDLE_PURGES } from '../../../src/purge/purge-status.js';
 import { silentLogger } from '../../../src/shared/logger.js';
@@ -250,13 +251,16 @@ it('a follower is named while it cannot read the bucket, unless the leader canno
   const refused = { error: storeError('BAD_CREDENTIALS') };
   let store = world.store;
   world.lead();
-  world.onRequest = (_, caller) => (caller === 'follower' ? refused : undefined);
-  storeWatch = new StoreWatch(clock);
+  await clock.advance(1_000);
+  const marker = await readOwnerMarker(store.as('leader'), ending.signal);
+  storeWatch = new StoreWatch({ clock, clusterId: marker!.clusterId, boundId: () => marker!.bucketId });
   const done = storeWatch.run(
     { getObject: (...args) => store.as('follower').getObject(...args) },
     silentLogger,
     ending.signal,
   );
+  await clock.advance(1_000);
+  world.onRequest = (_, caller) => (caller === 'follower' ? refused : undefined);
   expect([await alarmsAfter(2), storeWatch.problem]).toEqual(['', undefined]);
   await until(/^MEMBER_WITHOUT_STORE: member 2 .*BAD_CREDENTIALS.*$/);
   world.onRequest = () => refused;
@@ -266,6 +270,26 @@ it('a follower is named while it cannot read the bucket, unless the leader canno
   await until(/^MEMBER_WITHOUT_STORE: member 2 .* is missing.*$/);
   store = world.store;
   await until(/^$/);
+  ending.abort(new Error('the node stops'));
+  await done;
+});
+
+it.each([
+  ['a key that is refused', undefined, /BAD_CREDENTIALS/],
+  ["another cluster's bucket", { cluster_id: 'other', bucket_id: 'b1' }, /names the cluster "other"/],
+  ['another bucket of the same name', { cluster_id: 'ours', bucket_id: 'b2' }, /id of another bucket/],
+])('a member that starts with %s says so at once', async (_, marker, expected) => {
+  const watch = new StoreWatch({ clock: world.clock, clusterId: 'ours', boundId: () => 'b1' });
+  const getObject = () =>
+    marker === undefined
+      ? Promise.reject(storeError('BAD_CREDENTIALS'))
+      : Promise.resolve(Buffer.from(JSON.stringify(marker)));
+  const done = watch.run({ getObject }, silentLogger, ending.signal);
+  await world.clock.advance(0);
+  expect(watch.problem).toMatch(expected);
+  marker = { cluster_id: 'ours', bucket_id: 'b1' };
+  await world.clock.advance(2_000);
+  expect(watch.problem).toBeUndefined();
   ending.abort(new Error('the node stops'));
   await done;
 });

@@ -35,7 +35,7 @@ vi.mock('node:fs/promises', async (importActual) => {
       name,
       async (...args: unknown[]) => {
         const process = world.running?.getStore();
-        await process?.beforeCall(name, args[0]);
+        await process?.beforeCall(name, args[0], args[2]);
         return call(...args);
       },
     ];
@@ -65,7 +65,7 @@ class Process {
     this.#meanwhile = meanwhile;
   }
 
-  async beforeCall(name: string, _path?: unknown): Promise<void> {
+  async beforeCall(name: string, _path?: unknown, _options?: unknown): Promise<void> {
     const at = this.calls.push(name) - 1;
     if (at === this.#stopsBefore) await running.run(new Process(), async () => this.#meanwhile());
     if (at >= this.#diesBefore) {
@@ -164,6 +164,27 @@ it('deletes on a condition on a full disk, in the reserved space', async () => {
   expect(outcomes).toEqual([{ kind: 'deleted' }]);
   expect(await listed(openStore())).toEqual([]);
   expect(reserves.every(existsSync)).toBe(true);
+});
+
+it('deletes several batches on a disk whose free space another writer takes at once', async () => {
+  await preparedDelete();
+  const store = openStore();
+  for (const key of ['app/a', 'app/b']) await store.putObject(key, Buffer.from('old'), {}, call);
+  const { items } = await store.listObjects({ prefix: 'app/' }, call);
+  const batches = await Promise.all(
+    items.map(({ key, etag }) => store.prepareDelete([{ key, ifMatch: etag! }], call)),
+  );
+  const process = new Process();
+  const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
+  process.beforeCall = (name, _path, options) => {
+    const needsSpace =
+      name === 'mkdir' || (name === 'writeFile' && (options as { flag?: string }).flag !== 'r+');
+    return needsSpace ? Promise.reject(error) : Promise.resolve();
+  };
+  let outcomes: unknown;
+  await process.run(async () => (outcomes = await Promise.all(batches.map((batch) => batch.send(call)))));
+  expect(outcomes).toEqual(Array.from({ length: 3 }, () => [{ kind: 'deleted' }]));
+  expect(await listed(openStore())).toEqual([]);
 });
 
 it('passes the probe on a full disk, and says that it is full', async () => {
