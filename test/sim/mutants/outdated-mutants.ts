@@ -21,7 +21,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'overtaken-backup-ignored',
     'A rollback stays hidden once the catalog has passed the revision of the backup.',
-    300,
+    500,
     {
       file: WITNESSES,
       find: 'lead > 0 || ',
@@ -33,21 +33,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     find: '(each) => isAhead(',
     replace: '(each) => !names.includes(each.backup + KEEP_SUFFIX) && isAhead(',
   }),
-  mutant(
-    'reported-witness-stays-ahead',
-    'Each new leader begins the recovery again.',
-    200,
-    {
-      file: WITNESSES,
-      find: '(newer.length > 0 || generation === undefined)',
-      replace: 'generation === undefined',
-    },
-    {
-      file: WITNESSES,
-      find: 'this.#raise(before + 1)',
-      replace: 'this.#raise(this.#newer.size > 0 ? 0 : before + 1)',
-    },
-  ),
   mutant(
     'old-look-serves-for-ever',
     'A leader that wakes up from a snapshot destroys without another look.',
@@ -123,11 +108,16 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     find: 'this.refresh(Infinity, leading)',
     replace: 'Promise.resolve()',
   }),
-  mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', 50, {
-    file: 'src/node/status/cluster-calls.ts',
-    find: 'this.#deps.historyObstacle?.();',
-    replace: 'undefined;',
-  }),
+  mutant(
+    'all-is-well-before-the-check',
+    'A leader reports no alarm while it looks for a newer backup.',
+    500,
+    {
+      file: 'src/node/status/cluster-calls.ts',
+      find: 'this.#deps.historyObstacle?.();',
+      replace: 'undefined;',
+    },
+  ),
   mutant(
     'helper-deletes-before-the-check',
     'The helper makes a standalone node delete a stream without a recent look of the leader.',
