@@ -45,11 +45,13 @@ export class StoreTime {
     const receivedMs = this.#clock.monotonicMs();
     this.#seen = { dateMs, receivedMs };
     const roundTripMs = receivedMs - sentMs;
-    if (roundTripMs > (this.#offset?.roundTripMs ?? Infinity) * 2) return;
-    this.#offset = {
-      aheadMs: dateMs + DATE_LAG_HALF_MS + roundTripMs / 2 - receivedMs,
-      roundTripMs,
-    };
+    const aheadMs = dateMs + DATE_LAG_HALF_MS + roundTripMs / 2 - receivedMs;
+    const known = this.#offset;
+    // A slow response is less exact. It counts only if it rules the estimate out, as after a sleep of this machine.
+    const isSlow = known !== undefined && roundTripMs > known.roundTripMs * 2;
+    if (isSlow && Math.abs(aheadMs - known.aheadMs) <= this.errorMs + DATE_LAG_HALF_MS + roundTripMs / 2)
+      return;
+    this.#offset = { aheadMs, roundTripMs };
   }
 
   /** A response has arrived, with or without a date. Before that, {@link nowMs} is only our own clock. */

@@ -101,3 +101,14 @@ describe('the time of the store', () => {
     expect(alarmsOf(time)).toHaveLength(1);
   });
 });
+
+it('a slow response corrects the offset after the machine has slept', () => {
+  const clock = new VirtualClock();
+  const time = new StoreTime(clock);
+  const answer = (roundTripMs: number): void =>
+    time.answered(new Date(clock.wallMs()).toUTCString(), clock.monotonicMs() - roundTripMs);
+  answer(2);
+  clock.wallOffsetMs = 120_000;
+  answer(50);
+  expect(Math.abs(time.offsetMs!)).toBeLessThanOrEqual(time.errorMs);
+});
