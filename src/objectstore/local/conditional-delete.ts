@@ -176,8 +176,10 @@ export class ConditionalDeletes {
     try {
       const isMade = await fits(this.#makeFolder(folder, '[]'.padEnd(RECORD_BYTES))).catch(ignoreAbsent);
       if (isMade === true) await this.#keepAsSpare(folder);
-    } finally {
       await removeFolder(folder);
+    } catch (error) {
+      // The probe tests the permissions itself, and says which one is missing.
+      if (errnoOf(error) !== 'EACCES') throw error;
     }
   }
 

@@ -252,7 +252,10 @@ it('a follower is named while it cannot read the bucket, unless the leader canno
   let store = world.store;
   world.lead();
   await clock.advance(1_000);
-  const marker = await readOwnerMarker(store.as('leader'), ending.signal);
+  const [marker] = await Promise.all([
+    readOwnerMarker(store.as('leader'), ending.signal),
+    clock.advance(1_000),
+  ]);
   storeWatch = new StoreWatch({ clock, clusterId: marker!.clusterId, boundId: () => marker!.bucketId });
   const done = storeWatch.run(
     { getObject: (...args) => store.as('follower').getObject(...args) },
