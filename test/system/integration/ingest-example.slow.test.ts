@@ -206,7 +206,7 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
 
 it.each([
   ['lost', /marker of an earlier cluster/],
-  ['rolled back', /the backup .* has revision/],
+  ['rolled back', /the backup .* has changes that the catalog lacks/],
 ])('keeps its files when the disk of the only member is %s', async (fate, evidence) => {
   const backups = await mkdtemp(join(tmpdir(), 'sexton-backups-'));
   onTestFinished(() => rm(backups, { recursive: true, force: true }));
@@ -229,8 +229,8 @@ it.each([
   cluster.start();
   for (const name of ['a', 'b', 'c']) await client.createStream({ name });
   const { prefix } = await client.createStream({ name: 'orders' });
-  await sexton('backup', 'save', join(backups, 'integration-20200101T000000Z.backup'));
-  await cluster.kill();
+  // An orderly stop saves a backup.
+  await cluster.stop();
   await rm(options.dataDirectory, { recursive: true });
   if (fate === 'rolled back') await rename(snapshot, options.dataDirectory);
   await example.add('orders', '2', 'during');

@@ -99,12 +99,14 @@ describe('a purge on S3', () => {
     const { cluster, client } = (running = await clusterOn(s3.storeUrl('logs'), s3.environment, 1));
     await s3.stop();
     cluster.start();
-    await client.createStream({ name: 'web' });
+    // An empty catalog cannot know yet whether the bucket belongs to an earlier one.
+    await expect(client.createStream({ name: 'web' })).rejects.toMatchObject({ reason: 'STORAGE_NOT_READY' });
     const { objectStore } = await client.leaderStatus();
     expect(objectStore.ready).toBe(false);
     await expect.poll(() => running?.log(1)).toMatch(/failed its probe/);
     endpoint = await S3Endpoint.start({ port });
     endpoint.createBucket('logs');
+    await expect.poll(() => client.createStream({ name: 'web' })).toBeDefined();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
     for (let state = ''; state !== 'PURGED';) {
       state = (await client.getStream({ name: 'web' })).stream.state;
