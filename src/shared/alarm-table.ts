@@ -303,7 +303,7 @@ export const ALARMS = {
   MEMBER_WITHOUT_STORE: {
     severity: 'warning',
     title: 'A member cannot use the object store.',
-    advice: (member) => `check the credentials of ${member} for the object store, and its network`,
+    advice: (member) => `check the --object-store of ${member}, its credentials and its network`,
     next: 'sexton status',
     mayNameStreams: false,
   },

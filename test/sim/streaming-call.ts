@@ -152,6 +152,10 @@ class ServerCall extends EventEmitter {
     this.#side.header();
   }
 
+  getPeer(): string {
+    return 'a client';
+  }
+
   getDeadline(): number {
     return Infinity;
   }

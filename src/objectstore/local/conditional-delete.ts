@@ -74,6 +74,23 @@ export function etagOf(stats: Stats): string {
   return `"${stats.ino.toString(16)}-${stats.size.toString(16)}-${Math.round(stats.mtimeMs * 1000).toString(16)}"`;
 }
 
+/** Splits the positions of `entries` so that the record of each part fits into the spare folder. Undefined entries need no record. */
+export function partsOf(entries: readonly (ConditionalDelete | undefined)[]): readonly (readonly number[])[] {
+  const parts: number[][] = [];
+  let freeBytes = -1;
+  for (const [index, entry] of entries.entries()) {
+    // With its names and the whole path, an entry is longer than its pair in a record, and leaves room for the format.
+    const sizeBytes = entry === undefined ? 0 : Buffer.byteLength(JSON.stringify(entry));
+    if (sizeBytes > freeBytes) {
+      parts.push([]);
+      freeBytes = RECORD_BYTES;
+    }
+    parts.at(-1)?.push(index);
+    freeBytes -= sizeBytes;
+  }
+  return parts;
+}
+
 export class ConditionalDeletes {
   readonly #deps: Deps;
   /** Folders of the batches that run in this process. */
@@ -113,13 +130,15 @@ export class ConditionalDeletes {
   async #runInSpare<T>(folder: string, record: string, deleteAll: () => Promise<T>): Promise<T> {
     const { temporary, durable } = this.#deps;
     // JSON allows the spaces, which cover an earlier record.
-    const padded = Buffer.alloc(Math.max(RECORD_BYTES, Buffer.byteLength(record)), ' ');
+    const padded = Buffer.alloc(RECORD_BYTES, ' ');
     padded.write(record);
     const borrow = async (): Promise<void> => {
+      await this.#reclaimSpare();
       await rename(join(temporary, SPARE), folder);
       await writeFile(join(folder, 'record'), padded, { flag: 'r+', flush: durable });
     };
-    const isBorrowed = await fits(borrow()).catch(ignoreAbsent);
+    const isBorrowed =
+      Buffer.byteLength(record) <= RECORD_BYTES && (await fits(borrow()).catch(ignoreAbsent));
     try {
       if (isBorrowed !== true) {
         await this.#releaseReserve();
@@ -127,10 +146,28 @@ export class ConditionalDeletes {
       }
       return await deleteAll();
     } finally {
-      // A longer record would not be covered by the next one.
-      if (isBorrowed === true && padded.length === RECORD_BYTES) await this.#keepAsSpare(folder);
+      if (isBorrowed === true) await this.#keepAsSpare(folder);
       await removeFolder(folder);
       await this.keepReserve();
+    }
+  }
+
+  /**
+   * Takes the spare back from a process that has died with it. If that process still runs, it loses its folder like one that was stopped
+   * for too long. The new name keeps it from moving further files there.
+   */
+  async #reclaimSpare(): Promise<void> {
+    const { temporary } = this.#deps;
+    const names = await namesIn(temporary);
+    if (names.includes(SPARE)) return;
+    for (const name of names.filter((each) => each.endsWith(FOLDER_SUFFIX) && !this.#running.has(each))) {
+      const record = await lstat(join(temporary, name, 'record')).catch(ignoreAbsent);
+      if (record?.size !== RECORD_BYTES) continue;
+      const own = join(temporary, `${randomUUID()}${FOLDER_SUFFIX}`);
+      await rename(join(temporary, name), own);
+      await this.#finishFolder(own);
+      await this.#keepAsSpare(own);
+      return;
     }
   }
 

@@ -39,7 +39,7 @@ import {
 import { onlyOnce } from '../prepared-delete.js';
 import { checkListings, HARD_NAME, isStaleScratch, probeEitherWay, scratchWriteFailed } from '../probe.js';
 import { OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved-keys.js';
-import { type ConditionalDelete, type DeleteIfMatch } from './conditional-delete.js';
+import { type ConditionalDelete, type DeleteIfMatch, partsOf } from './conditional-delete.js';
 import { errnoOf, isDiskFull, localError } from './errors.js';
 import type { LocalFiles } from './files.js';
 import { isOfParseable, removeEmptyTree } from './home.js';
@@ -252,8 +252,9 @@ export class LocalStore implements ObjectStore {
     const conditions = targets.map(({ ifMatch }, index): ConditionalDelete | undefined =>
       ifMatch === undefined ? undefined : { path: paths[index] as string, etag: ifMatch },
     );
-    const deleteAll = (deleteIfMatch: DeleteIfMatch | undefined): Promise<DeleteOutcome[]> =>
-      mapParallel(targets, FILE_CALLS, async (target, index): Promise<DeleteOutcome> => {
+    const deleteAll = (part: readonly number[], deleteIfMatch?: DeleteIfMatch): Promise<DeleteOutcome[]> =>
+      mapParallel(part, FILE_CALLS, async (index): Promise<DeleteOutcome> => {
+        const target = targets[index] as DeleteTarget;
         call.signal.throwIfAborted();
         mustBeFresh();
         const path = paths[index] as string;
@@ -270,10 +271,17 @@ export class LocalStore implements ObjectStore {
           throw error;
         }
       });
-    const conditional = conditions.filter((condition) => condition !== undefined);
-    const outcomes = await (conditional.length === 0
-      ? deleteAll(undefined)
-      : files.deletesIn(await files.home()).runBatch(conditional, deleteAll));
+    const outcomes: DeleteOutcome[] = [];
+    for (const part of partsOf(conditions)) {
+      const conditional = part.flatMap((index) => conditions[index] ?? []);
+      const deleted =
+        conditional.length === 0
+          ? deleteAll(part)
+          : files
+              .deletesIn(await files.home())
+              .runBatch(conditional, (deleteIfMatch) => deleteAll(part, deleteIfMatch));
+      outcomes.push(...(await deleted));
+    }
     await mapParallel(parents, FILE_CALLS, async (parent) => {
       if (await exists.get(parent)?.catch(() => false)) await files.removeEmptied(parent);
     });

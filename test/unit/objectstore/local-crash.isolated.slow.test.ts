@@ -13,6 +13,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -166,13 +167,17 @@ it('deletes on a condition on a full disk, in the reserved space', async () => {
   expect(reserves.every(existsSync)).toBe(true);
 });
 
-it('deletes several batches on a disk whose free space another writer takes at once', async () => {
+it('deletes beside a writer that takes all free space, with long names and after a death', async () => {
   await preparedDelete();
   const store = openStore();
-  for (const key of ['app/a', 'app/b']) await store.putObject(key, Buffer.from('old'), {}, call);
+  const folder = join(root, 'app', 'd'.repeat(200), 'e'.repeat(200));
+  mkdirSync(folder, { recursive: true });
+  for (let nth = 0; nth < 899; nth++) writeFileSync(join(folder, `${'f'.repeat(200)}${nth}`), '');
+  renameSync(join(root, '%~~tmp', 'reserve.deletes'), join(root, '%~~tmp', 'dead.deletes'));
   const { items } = await store.listObjects({ prefix: 'app/' }, call);
+  const targets = items.map(({ key, etag }) => ({ key, ifMatch: etag! }));
   const batches = await Promise.all(
-    items.map(({ key, etag }) => store.prepareDelete([{ key, ifMatch: etag! }], call)),
+    [0, 450].map((at) => store.prepareDelete(targets.slice(at, at + 450), call)),
   );
   const process = new Process();
   const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
@@ -183,7 +188,7 @@ it('deletes several batches on a disk whose free space another writer takes at o
   };
   let outcomes: unknown;
   await process.run(async () => (outcomes = await Promise.all(batches.map((batch) => batch.send(call)))));
-  expect(outcomes).toEqual(Array.from({ length: 3 }, () => [{ kind: 'deleted' }]));
+  expect(outcomes).toEqual([450, 450].map((length) => Array.from({ length }, () => ({ kind: 'deleted' }))));
   expect(await listed(openStore())).toEqual([]);
 });
 
