@@ -13,7 +13,7 @@ const LANES = {
   /** What follows the catalog, saves data, or changes the members. */
   control: { callsPerTurn: 32, inProgressMin: 64, inProgressMax: 2_048 },
   /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
-  status: { callsPerTurn: 4, inProgressMin: 4, inProgressMax: 32 },
+  status: { callsPerTurn: 16, inProgressMin: 16, inProgressMax: 32 },
   /** Reads and changes of one stream. */
   ordinary: { callsPerTurn: 128, inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
