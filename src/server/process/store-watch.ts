@@ -19,7 +19,7 @@ const ALARM_AFTER_MS = 90 * SECOND_MS;
 export interface StoreWatchDeps {
   readonly clock: Clock;
   readonly clusterId: string;
-  /** The bucket's id in this member's catalog. Undefined: there is none yet, and nothing to compare. */
+  /** The bucket's id in this member's catalog. It is undefined until the cluster has bound a bucket. */
   readonly boundId: () => string | undefined;
 }
 

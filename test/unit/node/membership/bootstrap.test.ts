@@ -53,7 +53,7 @@ describe('a first start that meets another member than expected', () => {
     });
   });
 
-  it('is told to restore the others too, if it was restored while they still run', async () => {
+  it('advises restoring the other members if it was restored while they still run', async () => {
     await expect(start(answered({ knownDirectories: new Map([[1, OTHER]]) }), OTHER)).rejects.toThrow(
       'restore the others too',
     );
