@@ -109,7 +109,7 @@ async function writeByRole(process: WriterProcess): Promise<never> {
   const { endpoints, random, uploader, spool } = process;
   for (;;) {
     await tryOneFile(process, async (file) => {
-      const client = clientOf({ ...process, endpoints: [random.pick(endpoints)] });
+      const client = clientOf({ ...process, endpoints: random.shuffle(endpoints) });
       const answer = await client.getStream({ name: file.streamName }).catch((error: unknown) => {
         if (error instanceof SextonError && error.reason === 'STREAM_NOT_FOUND') return undefined;
         throw error;
