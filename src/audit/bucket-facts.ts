@@ -3,7 +3,7 @@
  * nodes that deployment has registered.
  *
  * Parseable's deployment file can contain password hashes, and only one field of it is kept. The entries of the node
- * registry contain a login each, and only the names of these objects are read.
+ * registry contain a login each, and an audit reads only their names.
  */
 import type { DeploymentFormat } from '../bucket-layout/bucket-layout.js';
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';

@@ -27,6 +27,8 @@ export interface AuditCatalog {
    * included. `filter` chooses other streams than all ACTIVE ones.
    */
   activeStreams(signal: AbortSignal, filter?: StreamFilter): AsyncIterable<readonly StreamRecord[]>;
+  /** The URLs of the nodes that an operator has released. Unlike the other answers, it may lag a moment. Default: none. */
+  readonly releasedNodeUrls?: () => readonly string[];
 }
 
 export interface StreamFilter {

@@ -97,12 +97,14 @@ export interface DeploymentFormat {
   readonly databaseMarkerKey: string;
   /** Reads only the key of an entry, because the object may contain a credential. */
   registeredNode(key: string): { readonly nodeId: string; readonly ingests: boolean } | undefined;
+  /** Reads an entry, and keeps nothing but the node's URL, without a final slash. Undefined: it has none. */
+  urlOfNode(bytes: Uint8Array): string | undefined;
   /** Below it, the system marks the prefixes that it is deleting itself. */
   readonly deletionsFolder: string;
   /** The same text for every spelling of a stream's prefix, there or in the bucket. Undefined: no stream has it. */
   deletionId(prefix: string): string | undefined;
   /** A stream that the system creates for itself. */
   isInternalStream(name: string): boolean;
-  /** The internal stream with frequent values of every field of every stream. */
+  /** The internal stream with values of every field of every stream. */
   readonly fieldStatsStream: string;
 }

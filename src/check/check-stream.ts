@@ -89,7 +89,7 @@ export async function checkStream(
   };
 }
 
-/** Looks only for RETENTION_ON_HOLD, with a few requests. Throws the signal's reason. */
+/** Reads only the retention policy, and looks only for RETENTION_ON_HOLD, with a few requests. Throws the signal's reason. */
 export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Promise<StreamCheck> {
   const context = contextOf(deps, stream);
   const { report } = context;
@@ -103,9 +103,17 @@ export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Pr
     const found = { policy: { file, retention: read.retention } };
     return judgePolicy({ ...context, format }, found, undefined, stream.hold !== undefined);
   });
+  const hasMetadata = await report.attempt(async () => {
+    if (format === undefined || policy !== undefined) return format !== undefined;
+    for await (const page of deps.lister.objects(stream.prefix + format.snapshots.keysPrefix))
+      if (page.some(({ current }) => current)) return true;
+    return false;
+  });
   return {
     ...emptyResult(stream, report.incomplete),
     scope: 'RETENTION_ONLY',
+    ...(hasMetadata !== undefined && { hasMetadata }),
+    ...(policy !== undefined && { retentionDays: policy.days }),
     findings: report.findings(format, { ...stream, retentionDays: policy?.days, oldestEntryDay: undefined }),
   };
 }
@@ -151,6 +159,7 @@ export function contextOf(
     readAhead,
     prefix,
     owner: { tenant, name, prefix },
+    releasedNodeUrls: deps.catalog.releasedNodeUrls,
     share: deps.share ?? new Share(new CheckBudget(IN_PROCESS_PARSER), signal, false),
     limits,
     report: new Report(limits.sampleMax, previous),

@@ -2,8 +2,7 @@
  * Compares the snapshots and manifests of one stream with its listing while that streams by. The snapshots come first. After
  * them, only one day is in memory at a time.
  */
-import type { Listed, Lister } from '../audit/lister.js';
-import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
+import type { Listed } from '../audit/lister.js';
 import type { Day } from '../bucket-layout/live-format.js';
 import { HOUR_MS } from '../shared/time-units.js';
 import { leadsOutside } from './compare-day.js';
@@ -13,6 +12,7 @@ import type { CheckMemo, Seen } from './findings.js';
 import { Inventory, type Excuses } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
+import { presentNodes } from './present-nodes.js';
 import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS, type Policies } from './retention.js';
 import { Schemas } from './schemas.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
@@ -30,7 +30,7 @@ export interface ComparisonOptions extends Pick<CheckDeps, 'onHiddenFiles'> {
 }
 
 export interface DanglingEntry extends Entry {
-  /** The node of its snapshot is no longer registered. */
+  /** The node of its snapshot is released, or no longer registered. */
   readonly isNodeGone: boolean;
 }
 
@@ -269,7 +269,7 @@ export class Comparison {
     }
     const entries = await unchangedEntries(context, unmatched.flat());
     const hasOwner = entries.some(({ snapshot }) => snapshot.nodeId !== undefined);
-    const nodes = hasOwner ? await registeredNodes(context.lister) : undefined;
+    const nodes = hasOwner ? await presentNodes(context) : undefined;
     this.dangling = entries.map((entry) => {
       const { nodeId } = entry.snapshot;
       return { ...entry, isNodeGone: nodeId !== undefined && nodes?.has(nodeId) === false };
@@ -291,19 +291,4 @@ export class Comparison {
 
 function withoutManifest(entries: readonly Entry[], listing: DayListing): Entry[] {
   return listing.isTooLarge ? [] : entries.filter(({ id }) => !listing.manifests.has(id));
-}
-
-/** The ids of all registered nodes. Undefined: the bucket has no deployment. Throws ListingFailed. */
-async function registeredNodes(lister: Lister): Promise<ReadonlySet<string> | undefined> {
-  const { deployment } = WRITER_LAYOUT;
-  const nodes = new Set<string>();
-  let hasDeployment = false;
-  for await (const page of lister.objects(deployment.registryFolder)) {
-    for (const { key, current } of page) {
-      const node = current ? deployment.registeredNode(key) : undefined;
-      if (node !== undefined) nodes.add(node.nodeId);
-      hasDeployment ||= current && key === deployment.key;
-    }
-  }
-  return hasDeployment ? nodes : undefined;
 }

@@ -83,6 +83,9 @@ export interface StreamCheck extends Coverage {
    * RETENTION_ONLY: only the policy was read.
    */
   readonly scope: 'COMPARED' | 'USAGE_ONLY' | 'GONE' | 'RETENTION_ONLY';
+  /** Both only with RETENTION_ONLY. */
+  readonly hasMetadata?: boolean;
+  readonly retentionDays?: number;
   readonly findings: readonly CheckFinding[];
   /** What an operator may acknowledge: one for each kind and day of damage, at most {@link DAMAGE_IDS_MAX}. */
   readonly damageIds: readonly string[];

@@ -19,6 +19,7 @@ export interface CheckContext {
   readonly share: Share;
   readonly limits: CheckLimits;
   readonly report: Report;
+  readonly releasedNodeUrls?: (() => readonly string[]) | undefined;
   readonly storeNowMs: () => number;
   /** The upload of an object that is older than this was completely recorded before the check began. */
   readonly settledMs: number;

@@ -35,7 +35,7 @@ export const CHECK_LIMITS: CheckLimits = {
 
 export interface CheckDeps {
   readonly lister: Lister;
-  readonly catalog: Pick<AuditCatalog, 'lookUp' | 'current'>;
+  readonly catalog: Pick<AuditCatalog, 'lookUp' | 'current' | 'releasedNodeUrls'>;
   /** The time by the store's clock. */
   readonly storeNowMs: () => number;
   /** The signal of the lister. */

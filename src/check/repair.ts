@@ -79,7 +79,7 @@ export async function repair(
 function refusalsFor(ofGoneNodes: readonly DanglingEntry[]): RepairStep[] {
   return grouped(ofGoneNodes, ({ snapshot }) => snapshot.key).flatMap(([key, ofNode]) =>
     grouped(ofNode, ({ day }) => day).map(([day, { length: entries }]) => {
-      const reason = `the node of ${key} is no longer registered, so you must edit that snapshot by hand`;
+      const reason = `the node of ${key} is released or no longer registered, so you must edit that snapshot by hand`;
       return { day, entries, key, outcome: 'REFUSED', reason };
     }),
   );

@@ -20,7 +20,9 @@ export function shellWord(text: string): string {
 }
 
 /** A line that an operator can run. Words in capital letters stand for values. A sentence of advice does not have this type. */
-export type NextCommand = `${'sexton' | 'df' | 'ls' | 'openssl' | 'timedatectl'} ${string}` | VendorCommand;
+export type NextCommand =
+  | `${'sexton' | 'curl' | 'df' | 'ls' | 'openssl' | 'timedatectl'} ${string}`
+  | VendorCommand;
 
 const STREAMS = 'sexton stream list --all';
 export const PURGES = 'sexton purge list';

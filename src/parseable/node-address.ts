@@ -30,6 +30,11 @@ export function parseNodeUrl(text: string, field: string): string {
   return node;
 }
 
+/** `listed`: any text from Parseable's list of nodes. `url`: from {@link parseNodeUrl}. */
+export function isSameNodeUrl(listed: string, url: string): boolean {
+  return URL.canParse(listed) && new URL(listed).href.replace(/\/+$/, '') === url;
+}
+
 /** A server listens on such an address, but it names no machine. */
 export function isWildcardUrl(url: string): boolean {
   return ['0.0.0.0', '[::]'].includes(new URL(url).hostname);

@@ -17,6 +17,11 @@ export function isStreamNotFound({ status, body }: Answer, name: string): boolea
   );
 }
 
+/** Whether a query node says that its hot tier does not have the stream. Version 2.9.5 gives this answer the status 500. */
+export function isHotTierNotFound({ status, body }: Answer, name: string): boolean {
+  return status >= 400 && body.trim() === `Hot tier not found for stream ${name}`;
+}
+
 /**
  * No call reports whether a deployment has tenants, but this header on `GET /api/v1/about` shows it. A Parseable
  * without tenants refuses the header with 400. One with tenants ignores it, and takes the tenant from the credentials.

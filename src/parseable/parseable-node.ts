@@ -9,7 +9,9 @@
  *                                             below the stream's prefix in the bucket: see forget-permission.ts
  *   GET    /api/v1/logstream                  a query node or a standalone node lists the streams in the bucket
  *   GET    /api/v1/logstream/NAME/info        200: the node holds the stream, or has loaded it from the bucket
+ *   GET    /api/v1/logstream/NAME/hottier     200: a query node has the stream in its hot tier. It loads the stream first
  *   GET    /api/v1/cluster/info               a query node lists all nodes
+ *   DELETE /api/v1/cluster/ADDRESS            a query node removes a node that it cannot reach from that list
  *
  * - An answer counts only from a node that has just identified itself, with these credentials, as a Parseable node of
  *   the right kind. A 404 counts only with Parseable's own text.
@@ -25,6 +27,7 @@ import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from '.
 import {
   hasTenants,
   IMPOSSIBLE_NAME,
+  isHotTierNotFound,
   isObject,
   isStreamNotFound,
   isTestedVersion,
@@ -148,9 +151,7 @@ const EXCERPT_CHARS_MAX = 500;
  */
 const CANNOT_DELETE_ADVICE =
   "If the stream's folder still exists on a local disk, do not restart Parseable: give all of that folder to Parseable's user with chown -R, and the purge continues. " +
-  'Otherwise the folder is gone, or has a locked object or a snapshot. ' +
-  'Restart Parseable then, so that it forgets a stream without metadata. ' +
-  "If the error remains, remove the snapshots and locks in the stream's folder .stream/";
+  'Otherwise see docs/parseable/alarms.md#a-node-that-cannot-forget-a-stream';
 
 export class ParseableNode {
   readonly url: string;
@@ -292,6 +293,17 @@ export class ParseableNode {
     throw new StreamProblem(`answered ${this.#said(answer)} when asked for its info`);
   }
 
+  /** True only if a query node says so. The request makes it load the stream from the bucket, and write its metadata. */
+  async lacksHotTier({ tenant, name }: StreamKey, signal: AbortSignal): Promise<boolean> {
+    if (!this.servesTenant(tenant)) throw new StreamProblem(this.#otherTenant());
+    const path = `/api/v1/logstream/${encodeURIComponent(name)}/hottier`;
+    const answer = await this.#call('GET', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
+    if (isHotTierNotFound(answer, name)) return true;
+    // A node that cannot load the stream does not look at its disk.
+    if (answer.status === 200 || isStreamNotFound(answer, name)) return false;
+    throw new StreamProblem(`answered ${this.#said(answer)} when asked for its hot tier`);
+  }
+
   /** The names of the streams that have metadata in the bucket. Ingest nodes cannot list them. */
   async listStreams(tenant: string, signal: AbortSignal): Promise<readonly string[]> {
     if (!this.servesTenant(tenant)) throw new NodeProblem(this.#otherTenant());
@@ -310,6 +322,14 @@ export class ParseableNode {
       const { domain_name: address, node_type: type, reachable } = isObject(row) ? row : {};
       return { address: textOf(address), type: textOf(type), isReachable: reachable === true };
     });
+  }
+
+  /** `address`: exactly as {@link listNodes} gives it. A node that starts again adds itself to the list. */
+  async unregister(address: string, signal: AbortSignal): Promise<void> {
+    const path = `/api/v1/cluster/${encodeURIComponent(address)}`;
+    // oxlint-disable-next-line sexton/destruction-fence -- it removes no data of any stream.
+    const answer = await this.#call('DELETE', path, {}, ANSWER_BYTES_MAX, signal);
+    if (answer.status !== 200) throw new NodeProblem(`answered ${this.#said(answer)} to the removal`);
   }
 
   close(): void {

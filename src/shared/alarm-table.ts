@@ -265,7 +265,8 @@ export const ALARMS = {
   INGEST_NODE_DOWN: {
     severity: 'warning',
     title: 'There is a problem with a Parseable node.',
-    advice: () => 'correct what the alarm says about the node; the alarm then ends by itself',
+    advice: () =>
+      'correct what the alarm says about the node; if Parseable does not start, see docs/parseable/alarms.md#parseable-does-not-start',
     next: SESSIONS,
     mayNameStreams: true,
   },

@@ -38,6 +38,10 @@ const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
     const match = REGISTERED_NODE.exec(key);
     return match === null ? undefined : { nodeId: match[2] ?? '', ingests: match[1] === 'ingestor' };
   },
+  urlOfNode(bytes) {
+    const address = parseObject(bytes)?.['domain_name'];
+    return typeof address === 'string' && URL.canParse(address) ? new URL(address).origin : undefined;
+  },
   deletionsFolder: '.tombstones/',
   deletionId(prefix) {
     const segments = prefix.slice(0, -1).split('/');

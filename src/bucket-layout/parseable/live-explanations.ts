@@ -157,10 +157,11 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
-    effect: `Queries on pstats still return frequent values of this purged stream, from ${count(objects, 'file')}.`,
-    cause: 'Parseable copies such values into pstats, and keeps them when a stream is deleted.',
+    effect: `Queries on pstats still return values of this purged stream, from ${count(objects, 'file')}.`,
+    cause:
+      'Parseable copies up to 50 values of each field of each file into pstats, and keeps them when a stream is deleted.',
     remedy:
-      'Set a retention policy on pstats, or P_COLLECT_DATASET_STATS=false for the future. Do not delete the files: that breaks queries on pstats.',
+      "Give pstats a retention, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the files: that breaks queries on pstats.",
   }),
 };
 
@@ -196,7 +197,7 @@ function danglingRemedy(facts: FindingFacts): string {
     waiting > 0 &&
       `A repair is waiting for ${share(waiting)}: the next retention run removes them, at local midnight or when the query or standalone node starts. Every ingest node must be up then.`,
     goneNode > 0 &&
-      `No retention run removes ${share(goneNode)}, because their node is no longer registered. ${repair} prints the edit that does.`,
+      `No retention run removes ${share(goneNode)}, because their node is released or no longer registered. ${repair} prints the edit that does.`,
     waiting + goneNode < facts.objects &&
       `If retention has deleted the day, run ${repair}. If its data is lost for good, ${EDIT_SNAPSHOT} the entry.`,
   );

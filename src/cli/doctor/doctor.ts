@@ -17,8 +17,8 @@ import { examineBucket, judgeBucket } from './bucket.js';
 import { hasNoCluster, judgeDeployment } from './deployment.js';
 import type { TlsPaths } from './examine.js';
 import { type Finding, notice, ok, type Severity, warning, worstFirst } from './finding.js';
-import { examineOldPrograms } from './old-programs.js';
 import { examinePolicy } from './policy.js';
+import { examineSessions } from './sessions.js';
 
 const STATUS_OF: Readonly<Record<Severity, number>> = {
   ok: EXIT_STATUS.OK,
@@ -124,7 +124,7 @@ async function examine(
     findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
     findings.push(await examinePolicy(client));
-    if (look.leader.openSessions > 0) findings.push(...(await examineOldPrograms(client)));
+    if (look.leader.openSessions > 0) findings.push(...(await examineSessions(client, io.interrupt)));
     const retrying = retryingText(look.leader.purges);
     if (retrying !== undefined)
       findings.push(

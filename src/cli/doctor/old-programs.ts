@@ -1,33 +1,16 @@
 /** Finds helpers and gateways of Parseable that are too old for holds. They delete by themselves, so the cluster cannot stop them. */
-import type { Session, SextonClient } from '../../client/index.js';
-import { SextonError } from '../../shared/errors.js';
+import type { Session } from '../../client/index.js';
 import { holderOf } from '../../shared/session-holders.js';
-import { DOCTOR } from '../error-advice.js';
-import { type Finding, notChecked, warning } from './finding.js';
+import { type Finding, warning } from './finding.js';
 
 const NAMED_MAX = 5;
-const SESSIONS_MAX = 20_000;
 
 const PROGRAMS = [
   { name: 'helper', command: 'sexton parseable sync' },
   { name: 'gateway', command: 'sexton parseable gateway' },
 ] as const;
 
-export async function examineOldPrograms(client: SextonClient): Promise<Finding[]> {
-  const sessions: Session[] = [];
-  try {
-    for await (const session of client.sessions.list()) {
-      if (sessions.push(session) === SESSIONS_MAX) break;
-    }
-  } catch (error) {
-    if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
-    const message = `the versions of helpers and gateways were not checked: ${error.message}`;
-    return [notChecked(error, message, 'repeat the check', DOCTOR)];
-  }
-  return judgeOldPrograms(sessions);
-}
-
-function judgeOldPrograms(sessions: readonly Session[]): Finding[] {
+export function judgeOldPrograms(sessions: readonly Session[]): Finding[] {
   const old = sessions
     .filter(({ state, libraryLevel }) => state === 'OPEN' && libraryLevel === 0)
     // The sessions of the first release's helper do not cover earlier drains, so only the node id shows what it is.

@@ -22,6 +22,7 @@ import { by, counted, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument, jsonLine } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 import { hasStoredPause } from '../purges/stored-pause.js';
+import { statisticsNote } from './statistics-note.js';
 
 const NAMES_MAX = 100;
 const PAGE_SIZE = 1_000;
@@ -94,18 +95,27 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   const plans: Plan[] = [];
   for (const name of new Set(names)) plans.push(await planFor(client, selectedStream(name, flags)));
   const changes = plans.filter(({ endsGrace }) => endsGrace);
+  const statistics = await statisticsNote(
+    client,
+    plans.map(({ after }) => after),
+    io.interrupt,
+  );
 
   if (flags.validateOnly) {
     for (const plan of plans)
       print(plan.after, flags.output === 'json' ? '' : await previewText(client, plan));
-    io.stderr(`${changes.length > 0 ? CAUTION : ''}nothing was changed\n`);
+    io.stderr(`${changes.length > 0 ? CAUTION : ''}${statistics}nothing was changed\n`);
     return EXIT_STATUS.OK;
   }
   if (!flags.yes && changes.length > 0) {
     for (const plan of changes) io.stderr(`${await previewText(client, plan)}\n`);
-    const refused = await confirmMany(io, CAUTION, `Purge ${counted(changes.length, 'stream')} now?`);
+    const refused = await confirmMany(
+      io,
+      CAUTION + statistics,
+      `Purge ${counted(changes.length, 'stream')} now?`,
+    );
     if (refused !== undefined) return refused;
-  }
+  } else io.stderr(statistics);
   for (const { after } of changes) {
     // The etag names the delete that was shown, and no later one.
     await client.guards.endGracePeriod(asListed(after), writeOptions(flags));

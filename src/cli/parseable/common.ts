@@ -14,6 +14,11 @@ export const CA_FILE = flag(
   'PEM file with certificates to trust for https, in addition to those of Node',
 );
 
+export const CREDENTIALS_FILE = flag(
+  '--credentials-file <path>',
+  'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
+);
+
 export const SAME_STORE = nodesFlag(
   '--same-store <pairs>',
   "PARSEABLE=SEXTON: two locations that are one store, such as a container's path and the host's; 'sexton status' shows the pair",

@@ -6,7 +6,15 @@ import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-
 import { localCommand } from '../command.js';
 import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { CA_FILE, logger, nodesFlag, readCertificates, SAME_STORE, withStatus } from './common.js';
+import {
+  CA_FILE,
+  CREDENTIALS_FILE,
+  logger,
+  nodesFlag,
+  readCertificates,
+  SAME_STORE,
+  withStatus,
+} from './common.js';
 import { ParseableCredentials } from './credentials.js';
 import { syncView } from './sync-status.js';
 
@@ -57,10 +65,7 @@ export const SYNC_FLAGS = [
     '--tenant <name>',
     "in a deployment with tenants: the tenant of the credentials, '' for the default one; no other tenant's stream is touched",
   ),
-  flag(
-    '--credentials-file <path>',
-    'file with lines P_USERNAME=... and P_PASSWORD=...; default: the environment',
-  ),
+  CREDENTIALS_FILE,
   SAME_STORE,
   CA_FILE,
   durationFlag(

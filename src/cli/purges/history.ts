@@ -1,5 +1,6 @@
 /** `sexton purge history`: the receipts of finished purges. */
 import type { PurgeReceipt, SextonClient } from '../../client/index.js';
+import { remainderText } from '../../shared/remainder-texts.js';
 import { CLIENT_FLAGS_WITH_CSV, clientHelp, withClient } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { timeFlag } from '../flags/common.js';
@@ -10,7 +11,7 @@ import { NAME_PREFIX, parseStreamName, TENANT } from '../streams/selection.js';
 import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
 import { bytes, count, qualifiedName, time } from '../terminal/format.js';
 import { pagesUpTo, printPages } from '../terminal/print.js';
-import type { Column } from '../terminal/table.js';
+import { type Column, renderFields } from '../terminal/table.js';
 
 const PAGE_RECEIPTS = 1_000;
 
@@ -40,10 +41,17 @@ export const historyCommand = localCommand({
   help: clientHelp(HELP),
   run: (io, flags, name: string | undefined) => {
     const { output } = flags;
-    return withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, (client) => {
+    return withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, async (client) => {
       const receipts = pages(name, flags, client);
       if (output === 'csv') return printCsv(io, receipts);
-      return printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row: receiptRow });
+      const codes = new Set<string>();
+      const row = (receipt: PurgeReceipt): string[] => {
+        for (const code of receipt.mayRemain) codes.add(code);
+        return receiptRow(receipt);
+      };
+      await printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row });
+      if (codes.size > 0)
+        io.stderr(`\n${renderFields([...codes].map((code) => [code, remainderText(code)]))}`);
     });
   },
 });

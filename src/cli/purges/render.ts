@@ -49,7 +49,8 @@ export function purgeHeader({ summary, storeLoad }: Pick<PurgePage, 'summary' | 
 export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[] {
   const { stream, objectsPerSecond } = purge;
   const { purge: status } = stream;
-  const nextMs = status?.phase === 'WAITING' ? stream.purgeAfterMs : status?.nextAttemptTimeMs;
+  const nextMs =
+    status?.phase === 'WAITING' ? stream.purgeAfterMs : (purge.waitEndTimeMs ?? status?.nextAttemptTimeMs);
   return [
     qualifiedName(stream),
     String(stream.incarnation),
@@ -65,13 +66,16 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
 
 /** One purge, with its whole reason: a table would cut it. */
 export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number): string {
-  const { stream } = purge;
+  const { stream, waitEndTimeMs: endMs = 0 } = purge;
   const nextMs = stream.purge?.nextAttemptTimeMs;
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
     ['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)],
     ['phase', phaseText(stream)],
     ...obstacles(purge, summary, nowMs).map((text) => ['why', text] as const),
+    ...(endMs > nowMs
+      ? [['wait ends', `about ${time(endMs)}, in ${formatDuration(endMs - nowMs)}`] as const]
+      : []),
     ...(nextMs === undefined ? [] : [['next try', time(nextMs)] as const]),
     ['objects', sizeText(purge)],
   ]);

@@ -14,7 +14,7 @@ import { counted, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
-import { purgedBeforeNote } from './newer-stream.js';
+import { hasDefaultPrefix, purgedBeforeNote } from './newer-stream.js';
 import { printChange } from './other-incarnations.js';
 import { requireOneOrMany, selectedStream, ETAG, incarnationFlag } from './selection.js';
 
@@ -85,7 +85,14 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
   else printAnswer(io, flags, null, () => `there is no stream '${printable(name)}'\n`);
+  if (deleted !== undefined && !validateOnly) await tellWhatStays(io, deleted);
   return EXIT_STATUS.OK;
+}
+
+async function tellWhatStays(io: CliIo, stream: Stream): Promise<void> {
+  if (hasDefaultPrefix(stream)) return;
+  const { afterDeleteLines } = await import('../../parseable/field-statistics.js');
+  for (const line of afterDeleteLines(stream)) io.stderr(`${printable(line)}\n`);
 }
 
 async function streamIfAny(client: SextonClient, input: DeleteStreamInput): Promise<Stream | undefined> {
@@ -142,9 +149,13 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
     if (refused !== undefined) return refused;
   }
   // A held stream was not shown, and must stay even if it has been released since.
-  return changeEach(io, flags, streams, 'deleted', async (stream) => {
+  let last: Stream | undefined;
+  const status = await changeEach(io, flags, streams, 'deleted', async (stream) => {
     if (stream.hold !== undefined)
       throw new SextonError('STREAM_HELD', `it has a hold: ${stream.hold.reason}`);
-    return remove(stream, validateOnly);
+    last = await remove(stream, validateOnly);
+    return last;
   });
+  if (last !== undefined && !validateOnly) await tellWhatStays(io, last);
+  return status;
 }

@@ -114,6 +114,8 @@ export interface NodeProblems {
   readonly objection?: string | undefined;
   /** The node is a query node without a hot tier. If it is released, receipts do not mention it. Undefined: not known. */
   readonly keepsNoData?: boolean | undefined;
+  /** The version of the node, for `sexton doctor`. */
+  readonly nodeVersion?: string | undefined;
   /** For the alarm EVENTS_REFUSED: at most 100 deleted streams, each with the time since its last refused event. */
   readonly refusedEvents?: readonly { readonly incarnation: number; readonly agoMs: number }[] | undefined;
 }
@@ -280,6 +282,7 @@ export class SessionLease {
       nodeProblem,
       objection,
       keepsNoData,
+      nodeVersion,
       refusedEvents = [],
     } = this.#options.problems?.() ?? {};
     const problems = {
@@ -287,6 +290,7 @@ export class SessionLease {
       ...(nodeProblem === undefined ? {} : { nodeProblem: shortened(nodeProblem) }),
       ...(objection === undefined ? {} : { objection: shortened(objection) }),
       ...(keepsNoData === undefined ? {} : { keepsNoData }),
+      ...(nodeVersion === undefined ? {} : { nodeVersion: shortened(nodeVersion) }),
       ...(refusedEvents.length === 0 ? {} : { refusedEvents: [...refusedEvents] }),
     };
     const always = {

@@ -57,6 +57,7 @@ export interface SessionReport {
   readonly objection?: string | undefined;
   readonly refusedEvents?: readonly RefusedEvents[] | undefined;
   readonly libraryLevel?: number | undefined;
+  readonly nodeVersion?: string | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */
   readonly by?: string | undefined;
   /** The caller's present limits. SESSION_EXPIRED if they are wider than the session's scope. Undefined: no limits. */
@@ -86,6 +87,7 @@ export interface SessionView {
   readonly takenUpStreams: number;
   /** Undefined: no keep-alive has reached this leader. */
   readonly libraryLevel?: number | undefined;
+  readonly nodeVersion?: string | undefined;
 }
 
 export interface SessionTotals {
@@ -108,6 +110,8 @@ export interface WaitingSessions {
   readonly silentNodeIds: readonly string[];
   /** Nodes that have released the stream and taken it up again, the latest first; at most 20. */
   readonly takenUp: readonly { readonly nodeId: string; readonly lastSeenTimeMs: number }[];
+  /** When a drain should end if nothing fails, by the leader's clock. Absent: nobody can tell. */
+  readonly endTimeMs?: number | undefined;
 }
 
 export interface LeaderSessions {
@@ -146,6 +150,8 @@ export interface SessionsApi {
   asLeader(): LeaderSessions | undefined;
   /** As far as this node has applied. Undefined: it does not run as a member. */
   recovery(): Recovery | undefined;
+  /** As far as this node has applied. */
+  releasedNodeIds(): readonly string[];
 }
 
 /** The order of lists. */

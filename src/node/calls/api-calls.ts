@@ -1,5 +1,6 @@
 /** The calls of a node about streams, purges and sessions. `status/cluster-calls.ts` has those about the cluster. */
 import { readRecovery, type Recovery } from '../../catalog/cluster/recovery.js';
+import { givenUpNodeIds } from '../../catalog/purges/given-up-nodes.js';
 import { type Guards, readGuards } from '../../catalog/guards/state.js';
 import type { CatalogReader, Command } from '../../catalog/types.js';
 import type { CallContext, Consistency, CommandsApi, ProposeOptions, ProposeResult } from '../api/calls.js';
@@ -108,5 +109,10 @@ export class SessionCalls implements SessionsApi {
   recovery(): Recovery | undefined {
     const catalog = this.#catalog();
     return catalog && readRecovery(catalog);
+  }
+
+  releasedNodeIds(): readonly string[] {
+    const catalog = this.#catalog();
+    return catalog === undefined ? [] : givenUpNodeIds(catalog);
   }
 }

@@ -9,9 +9,11 @@
  */
 import type { Incarnation, Revision, SessionId, StreamRecord } from '../../catalog/types.js';
 import type { Clock } from '../../shared/clock.js';
+import { SECOND_MS } from '../../shared/time-units.js';
 import type { WaitingSessions } from '../api/session-api.js';
 import type { NodeAnswers } from './node-watch.js';
 import { type AwaitedSession, NODE_IDS_MAX, type SessionBarrier } from './session-barrier.js';
+import type { SessionLeases } from './session-leases.js';
 
 /** In the order in which the alarm names them. */
 const NEEDS = ['drain', 'confirmation', 'consent'] as const;
@@ -42,6 +44,7 @@ type Waiting = Map<Incarnation, { readonly stream: StreamRecord; readonly sinceM
 export class PurgeWaits {
   readonly #barrier: SessionBarrier;
   readonly #nodes: NodeAnswers;
+  readonly #leases: SessionLeases;
   readonly #clock: Clock;
   readonly #waiting: Readonly<Record<Need, Waiting>> = {
     drain: new Map(),
@@ -49,9 +52,10 @@ export class PurgeWaits {
     consent: new Map(),
   };
 
-  constructor(barrier: SessionBarrier, nodes: NodeAnswers, clock: Clock) {
+  constructor(barrier: SessionBarrier, nodes: NodeAnswers, leases: SessionLeases, clock: Clock) {
     this.#barrier = barrier;
     this.#nodes = nodes;
+    this.#leases = leases;
     this.#clock = clock;
   }
 
@@ -106,7 +110,14 @@ export class PurgeWaits {
 
   /** See `LeaderSessions.waitingFor`. */
   waitingFor(stream: StreamRecord): WaitingSessions {
-    if (needOf(stream) !== 'confirmation') return this.#barrier.waitingFor(stream);
+    if (needOf(stream) !== 'confirmation') {
+      const { ids, ...waiting } = this.#barrier.waitingFor(stream);
+      const leftMs = Math.max(0, ...ids.map((id) => this.#drainLeftMs(id, stream)));
+      const isKnown = leftMs > 0 && leftMs < Infinity && waiting.takenUp.length === 0;
+      // Whole seconds keep the time from changing with every request.
+      const endTimeMs = Math.ceil((this.#clock.wallMs() + leftMs) / SECOND_MS) * SECOND_MS;
+      return isKnown ? { ...waiting, endTimeMs } : waiting;
+    }
     const missing = this.#nodes.unconfirmed(stream);
     const nodeIds = [...new Set(missing.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
     return { count: missing.length, nodeIds, silentNodeIds: [], takenUp: [] };
@@ -123,6 +134,19 @@ export class PurgeWaits {
         sessions: this.#awaited(need, stream),
       })),
     );
+  }
+
+  /** Infinity: the session cannot work at the moment. A writer that works has no fixed time, and reports as soon as it can. */
+  #drainLeftMs(id: SessionId, stream: StreamRecord): number {
+    const record = this.#leases.get(id);
+    if (record === undefined) return 0;
+    const { isStalled, isAbandoned, workingMs } = this.#nodes.conditionOf(record, stream);
+    if (record.state !== 'OPEN' || isAbandoned) return this.#leases.goneInMs(id, this.#clock.monotonicMs());
+    if (isStalled) return Infinity;
+    // Only a session that covers earlier drains stands for a node that knows nothing of sessions.
+    if (record.openedRevision > 0) return 0;
+    const drainingMs = this.#clock.wallMs() - (stream.purge.drainTimeMs ?? 0);
+    return record.uploadDeadlineMs - Math.min(workingMs, drainingMs);
   }
 
   /** True: the need is met. The barrier remembers a drain that is not, and the answers to keep-alives ask the sessions for it. */

@@ -85,7 +85,7 @@ export class SessionBarrier {
     this.#name(id, nodeId, before?.takenUp ?? [], takenUp);
     this.#groups.set(key, group);
     this.#members.set(id, { key, group });
-    group.set(id, { nodeId, isExpired, drainWatermark, takenUp });
+    group.set(id, { id, nodeId, isExpired, drainWatermark, takenUp });
     this.#mayHaveFreed ||= lowest < this.#latestDrain && group.lowestWatermark > lowest;
   }
 
@@ -189,8 +189,8 @@ export class SessionBarrier {
     return count;
   }
 
-  /** The sessions that a purge waits for: they have not drained the stream, or they name it. */
-  waitingFor(stream: StreamRecord): WaitingSessions {
+  /** The sessions that a purge waits for: they have not drained the stream, or they name it. `ids`: those of `nodeIds`. */
+  waitingFor(stream: StreamRecord): WaitingSessions & { readonly ids: readonly SessionId[] } {
     const purge = drainingPurge({ ...stream, drainRevision: stream.drainRevision ?? 0 });
     let count = 0;
     const behind: SessionDrain[] = [];
@@ -216,7 +216,7 @@ export class SessionBarrier {
       .map(({ nodeId, lastSeenTimeMs }) => ({ nodeId, lastSeenTimeMs }))
       .sort((a, b) => b.lastSeenTimeMs - a.lastSeenTimeMs)
       .slice(0, NODE_IDS_MAX);
-    return { count, nodeIds, silentNodeIds, takenUp };
+    return { count, nodeIds, silentNodeIds, takenUp, ids: shown.map(({ id }) => id) };
   }
 
   /** The number of streams that a session names. */

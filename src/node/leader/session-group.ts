@@ -8,6 +8,7 @@ import { countUpTo } from '../../shared/sorted.js';
 import type { TakenUpStream } from '../api/session-api.js';
 
 export interface SessionDrain {
+  readonly id: SessionId;
   readonly nodeId: string;
   /** The lease has ended. The session is kept until the deadline of its last upload. */
   readonly isExpired: boolean;

@@ -9,9 +9,9 @@
  *            deadline. A session that was closed before its lease ended still has such a rest. Committed time alone is not
  *            enough: it follows wall clocks, and one that jumps ahead would end the wait at once.
  *
- * One exception: if a gateway's session expired before this leader took over, committed time alone ends the wait. Measuring again would
- * add minutes to all purges at each restart. A gateway writes only to Parseable's nodes, and their own sessions guard the store. If clocks
- * jump ahead, a late write therefore counts like one from a client that bypasses the gateway.
+ * One exception: if the session of a gateway or of a Parseable node ended before this leader took over, committed time alone ends the
+ * wait. Measuring again would add minutes to all purges at each restart. If a majority of the clocks also jumps ahead, a late write
+ * counts like one from a client that bypasses the gateway, and is left to the sweeps.
  *
  * The leader waits a little longer than it promised, because the holder's clock may run slower.
  * `takeDue` returns each session once, and again only after `retry`.
@@ -55,7 +55,7 @@ export class SessionLeases {
         ? nowMs + record.ttlMs
         : Math.max(nowMs, leaseOverMs(record, known, nowMs)) + record.uploadDeadlineMs;
     const { nodeKind, settledAfterMs } = record;
-    const isInherited = known === undefined && nodeKind === 'GATEWAY' && settledAfterMs !== undefined;
+    const isInherited = known === undefined && nodeKind !== undefined && settledAfterMs !== undefined;
     const endMs = isInherited ? Math.min(measuredEndMs, nowMs + settledAfterMs - wallMs) : measuredEndMs;
     this.#leases.set(record.id, { record, endMs, isEnding: false });
   }

@@ -86,7 +86,7 @@ export class SessionService implements LeaderSessions {
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
   /** From the last keep-alive, also one that only renewed the lease. */
-  readonly #libraryLevels = new Map<SessionId, number | undefined>();
+  readonly #versions = new Map<SessionId, Pick<SessionReport, 'libraryLevel' | 'nodeVersion'>>();
   /**
    * Quorum round trips that many keep-alives share. A lease may be granted only by a node that leads *after* the request arrived: a
    * deposed leader that does not know it yet would promise time beyond what its successor waits. The same holds for a refusal, which
@@ -109,7 +109,7 @@ export class SessionService implements LeaderSessions {
       },
       onConfirmed: (revisions) => this.#free(this.#waits.confirmedAmong(revisions)),
     });
-    this.#waits = new PurgeWaits(this.#barrier, this.#nodes, clock);
+    this.#waits = new PurgeWaits(this.#barrier, this.#nodes, this.#leases, clock);
   }
 
   get nodes(): NodeAnswers {
@@ -188,7 +188,7 @@ export class SessionService implements LeaderSessions {
         throw mustReopen(sessionId, 'before the catalog was found outdated');
       if (!report.renewOnly) this.#take(held, report);
       this.#nodes.heard(held, report);
-      this.#libraryLevels.set(sessionId, report.libraryLevel);
+      this.#versions.set(sessionId, { libraryLevel: report.libraryLevel, nodeVersion: report.nodeVersion });
       return held;
     });
     await this.#nodes.replaceOthers(record, report);
@@ -253,7 +253,7 @@ export class SessionService implements LeaderSessions {
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
         waitingPurges: this.#barrier.waitingOn(record.id) + (confirmations.get(record.id) ?? 0),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
-        libraryLevel: this.#libraryLevels.get(record.id),
+        ...this.#versions.get(record.id),
       });
     }
     return views.sort((a, b) => compareSessions(a.record, b.record));
@@ -322,7 +322,7 @@ export class SessionService implements LeaderSessions {
       this.#leases.forget(id);
       this.#barrier.delete(id);
       this.#reports.delete(id);
-      this.#libraryLevels.delete(id);
+      this.#versions.delete(id);
       return;
     }
     this.#leases.learn(record, this.#nowMs(), this.#deps.clock.wallMs());

@@ -28,11 +28,8 @@ export class HotTierAlarm {
       folders.length > NAMED_MAX ? " and more, which 'sexton purge history' shows with HOT_TIER" : '';
     const message =
       `a query node may have missed the delete of purged streams, and may keep their data in its hot tier: ${folders.slice(0, NAMED_MAX).join(', ')}${more}. ` +
-      'Sexton has no proof of that delete, because a query node was released, or it or the helper restarted during the purge. ' +
-      'It also has none while a query node lacks P_QUERIER_ENDPOINT, because Parseable lists all such nodes as one: set it on each. ' +
-      'It does not know which streams had a hot tier; for those that never had one, there is nothing to do. ' +
       'If a query node has such a folder in its P_HOT_TIER_DIR, stop the node, remove the folder, and start the node again. ' +
-      `Sexton cannot see that disk, so this alarm ends at ${new Date(newest.purgeTimeMs + DAY_MS).toISOString()}`;
+      `The alarm ends at ${new Date(newest.purgeTimeMs + DAY_MS).toISOString()}; docs/parseable/alarms.md#hot-tiers has its causes`;
     return [{ kind: 'HOT_TIER_REMAINS', memberId: undefined, message, raisedMs: undefined }];
   }
 

@@ -65,7 +65,7 @@ function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   if (nodeIds.length === 0) return text;
   // The command is not filled in for several nodes: the operator must decide about each one.
   const command = releaseCommand(nodeIds.length === 1 ? nodeIds : ['URL']);
-  return `${text}. If a node cannot start, 'sexton check' finds conflicting or corrupt metadata, also in deleted streams, and 'sexton inspect --help' shows how to find folders without metadata. If a node was removed for good, or the helper now has it under another URL, run ${command}`;
+  return `${text}. Start the node, or if it was removed for good or has another URL now, run ${command}`;
 }
 
 function helperText({

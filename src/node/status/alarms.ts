@@ -103,10 +103,9 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
   const endMs = nowMs + 2 * committedAheadMs;
   const end = endMs < CALENDAR_END_MS ? new Date(endMs).toISOString() : 'the end of the calendar';
   const message =
-    `committed time is ${seconds(committedAheadMs)} ahead of the members' clocks: most of them, or the only one, were wrong ` +
-    `when entries were stamped. Once the clocks are right, no grace period ends early. Until ${end} committed time runs at half speed. Expired sessions, ` +
-    'sweeps and the reuse of prefixes therefore take up to twice as long. A stream that is deleted now waits longer too, ' +
-    'until the time that its delete shows. Check time synchronisation';
+    `committed time is ${seconds(committedAheadMs)} ahead of the members' clocks, because most of them, or the only one, were wrong. ` +
+    `Check time synchronisation. Once the clocks are right, no grace period ends early, but purges can take longer until ${end}: ` +
+    'see docs/operating/troubleshooting.md#wrong-clocks';
   return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];
 }
 
@@ -123,7 +122,7 @@ export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): Al
 export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
   if (store?.writeProblem === undefined) return [];
   const lost = store.conditionalDelete ? '' : ', but cannot rely on conditional deletes';
-  const message = `the leader cannot write to the object store. Purges continue${lost}. Scans are not saved. The cause: ${store.writeProblem}`;
+  const message = `the leader cannot write to the object store. Scans are not saved, and purges continue${lost}. The cause: ${store.writeProblem}`;
   return [{ kind: 'STORAGE_NOT_WRITABLE', memberId: undefined, message, raisedMs: undefined }];
 }
 

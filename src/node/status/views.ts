@@ -299,9 +299,9 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     add(
       'CLIENTS_STILL_SENDING',
       undefined,
-      `${clientsStillSending} purges wait because clients still send to deleted streams: stop the clients ` +
+      `${counted(clientsStillSending, 'purge waits', 'purges wait')} because clients still send to deleted streams. Stop the clients ` +
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
-        'This alarm ends one upload deadline after the last event. Several quick restarts of an ingest node can raise it too',
+        'This alarm ends one upload deadline after the last event',
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));

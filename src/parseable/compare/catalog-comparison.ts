@@ -68,8 +68,8 @@ const ASKS_MAX = 10;
 const FOLLOWS_MAX = 10;
 
 const NOT_LISTED_EFFECT =
-  'The node runs, but new streams are not adopted. Check that the node can reach its store. On a local disk, the usual cause is a folder without metadata, such as residue, ' +
-  "which also keeps Parseable from starting; 'sexton inspect' names such folders";
+  'The node runs, but new streams are not adopted. Check that it can reach its store, and on a local disk look for folders without metadata ' +
+  "with 'sexton inspect', because they also keep Parseable from starting";
 
 export class CatalogComparison {
   readonly #settings: ComparisonSettings;

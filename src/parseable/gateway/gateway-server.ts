@@ -16,6 +16,7 @@ import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';
+import { afterDeleteLines } from '../field-statistics.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { Answers } from './answers.js';
 import type { Forwarded } from './attempt.js';
@@ -269,8 +270,9 @@ export class GatewayServer {
       if (outcome.isNew)
         logger.info({ stream: nameOf(stream), incarnation, purgeAfterMs }, 'stream deleted in the catalog');
       await link.reached(revision, OWN_CHANGE_WAIT_MS);
-      // The same text as Parseable's own answer.
-      this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted`);
+      // The first line is Parseable's own answer.
+      const more = afterDeleteLines(outcome.stream).join('\n');
+      this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted${more && `\n${more}\n`}`);
     }
   }
 

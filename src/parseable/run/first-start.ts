@@ -6,6 +6,7 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
+import { readFieldStatistics, retentionCommand, statisticsText } from '../field-statistics.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
 import { NodeProblem, ParseableNode } from '../parseable-node.js';
 import type { Deployment } from './settings.js';
@@ -221,6 +222,28 @@ export async function setPolicyIfNone(
   await client.guards.setPolicy({ ...RECOMMENDED_POLICY, ...configured }, { signal });
   const period = configured ? 'as long as SEXTON_DEFAULT_GRACE_PERIOD says' : '7 days (at least 1)';
   say(`Set the policy: a delete can be undone for ${period}, and at most 20 purges begin in an hour.`);
+}
+
+/** A new Parseable creates `pstats` only with its first upload. */
+export async function tellOfStatistics(
+  client: SextonClient,
+  { url }: Deployment,
+  { say, warn }: Voice,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    const statistics = await readFieldStatistics(client, '', signal);
+    if (statistics.advisedDays === undefined) return;
+    const when = statistics.exists
+      ? ''
+      : ' after its first upload, unless you have set P_COLLECT_DATASET_STATS=false';
+    say(`${statisticsText(statistics)}. To let them expire, run this${when}:`);
+    say(`  ${retentionCommand([url], statistics.advisedDays)}`);
+  } catch (error) {
+    // The gateway must keep running.
+    if (!(error instanceof SextonError) || signal.aborted) throw error;
+    warn(`could not check the retention of pstats (${error.message}); 'sexton doctor' checks it too`);
+  }
 }
 
 /** The variable may have been set after the first start. */

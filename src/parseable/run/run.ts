@@ -30,6 +30,7 @@ import {
   finishTakeOver,
   ownerToContinue,
   setPolicyIfNone,
+  tellOfStatistics,
   warnOfOverriddenDefault,
   type Store,
   type Voice,
@@ -142,6 +143,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     if (isCatalogNew) await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
     begin(keep('helper', clusterId));
+    await tellOfStatistics(client, deployment, hooks, signal);
   }
 
   /** Every later start. Clients depend on the gateway now, so it starts first, whatever keeps the member down. */

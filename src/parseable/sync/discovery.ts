@@ -3,7 +3,7 @@
  * that each node leaves in the bucket. The list is read repeatedly, and again before any emptied stream is confirmed.
  *
  * - With `--discover`, the listed nodes are added. One that is no longer listed is kept until an operator releases it: Parseable omits
- *   a file that it cannot read, and removes any node on request that it cannot reach at that moment.
+ *   a file that it cannot read, and removes any node on request that it cannot reach at that moment. After both, the helper forgets it.
  * - Without it, the operator has named the nodes, perhaps by other addresses. Only their number is compared then, and only if the
  *   helper's login may read the list. A surplus node gets a session, so that purges still wait for it when it is down. That session
  *   ends when the flags have the node: see alias-sessions.ts.
@@ -21,9 +21,8 @@ const AFTER_FAILURE_MS = 5_000;
 /** The list also fails for a moment whenever a node shuts down. */
 const ALARM_AFTER_MS = 30_000;
 const NO_QUERIER_ADVICE =
-  "Start that node ('sexton check' finds streams that prevent its start), or put another query node into --discover, " +
-  "or replace that flag by --ingest-node and --query-node for all nodes, spelt exactly as 'sexton session list' shows them. " +
-  "With 'parseable run', change or remove SEXTON_DISCOVER instead. If the node is gone for good, also give the gateway another one in --query";
+  "Start that node, or put another query node into --discover (for 'parseable run', SEXTON_DISCOVER) and into the gateway's --query. " +
+  'To purge without a query node, see docs/parseable/helper.md#the-helper-must-know-all-nodes';
 const NO_QUERIER_LEFT = `is released, and no other query node answers. ${NO_QUERIER_ADVICE}`;
 /** The operator must remove a file: Parseable's own call refuses to remove a node while anything answers at its address. */
 const ROW_FILES = "the bucket's .parseable/ingestor.*.json or .parseable/querier.*.json";
@@ -38,6 +37,8 @@ export interface DiscoveryDeps {
   /** The known addresses at which the helper finds no working node. */
   readonly unusableUrls: () => readonly string[];
   readonly namedNodes: () => readonly NamedNode[];
+  /** Like {@link namedNodes}, but a released node that answers now does not count as released. */
+  readonly askNamedNodes: (signal: AbortSignal) => Promise<readonly NamedNode[]>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly intervalMs: number;
@@ -125,13 +126,16 @@ export class Discovery {
 
   /** Undefined: the node has given no list. */
   async #list(node: ParseableNode, signal: AbortSignal): Promise<NodeList | undefined> {
-    const { clock, addsNodes, namedNodes, onList } = this.#deps;
+    const { clock, addsNodes, namedNodes, askNamedNodes, onList } = this.#deps;
     let hasAnswered = false;
     try {
       await node.identify(signal);
       hasAnswered = true;
       const rows = await whileAnswering({ node, clock }, signal, (limited) => node.listNodes(limited));
-      const list = new NodeList(rows, node.url, namedNodes());
+      const known = new NodeList(rows, node.url, namedNodes());
+      // The query node may reach a released node that is back before the helper does.
+      const hasExcess = !addsNodes && LISTED_KINDS.some((kind) => known.excess(kind) > 0);
+      const list = hasExcess ? new NodeList(rows, node.url, await askNamedNodes(signal)) : known;
       const problems = addsNodes
         ? [list.problem, this.#take(list.rows), list.hiddenNode && hiddenNodeText(list.hiddenNode)]
         : LISTED_KINDS.map((kind) => this.#compare(list, kind));
@@ -183,7 +187,7 @@ export class Discovery {
   /** Returns a problem if more nodes of this kind are running than the helper has. */
   #compare(list: NodeList, kind: ListedKind): string | undefined {
     const unnamed = list.unnamed(kind);
-    const excess = unnamed.length - list.unlisted(kind).filter(({ isReleased }) => !isReleased).length;
+    const excess = list.excess(kind);
     if (excess === 0) this.#matched.set(kind, new Set(unnamed.map(({ url }) => url)));
     if (excess <= 0) return undefined;
     const added = unnamed.filter(({ url }) => this.#matched.get(kind)?.has(url) !== true);
@@ -205,7 +209,7 @@ export class Discovery {
 function failedListAdvice(suspects: readonly string[]): string {
   const guess = suspects.length === 0 ? '' : `; it may be ${suspects.slice(0, SUSPECTS_MAX).join(' or ')}`;
   return (
-    `Another program, such as a proxy, may answer at the address of a former node. Parseable does not say which address${guess}. ` +
+    `Another program, such as a proxy, may answer at the address of a former node${guess}. ` +
     `In ${ROW_FILES}, find the file whose domain_name is no longer one of your nodes, and remove it`
   );
 }

@@ -91,6 +91,17 @@ export class ForgetPermission {
     return 'again';
   }
 
+  /**
+   * Whether a query node may be made to load a draining stream. That rewrites the stream's metadata, so it must not happen under a hold
+   * or a pause, nor once the purge removes objects. Rejects like {@link whileDraining}.
+   */
+  async mayLoad(tombstone: Tombstone, signal: AbortSignal): Promise<boolean> {
+    const facts = await this.#readCatalog(tombstone, signal);
+    const { state, purge } = facts.stream ?? {};
+    if (state !== 'PURGING' || purge?.beginTimeMs !== undefined || purge?.wasEmptied === true) return false;
+    return this.#passGate(tombstone, facts, 'none') !== 'over';
+  }
+
   /** `revision`: of the `markEmptied` that the node has to confirm. Rejects like {@link whileDraining}. */
   async afterEmptying(tombstone: Tombstone, revision: number, signal: AbortSignal): Promise<LastPermission> {
     if ((await this.#deps.node.entryOf(tombstone, signal)) === undefined) return 'absent';

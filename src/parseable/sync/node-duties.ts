@@ -3,6 +3,7 @@
  * Nothing carries over to the next session, because another helper may have worked on the node in between.
  */
 import type { Clock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
@@ -11,11 +12,12 @@ import { DeleteUnfinished, NodeProblem, type ParseableNode, StreamProblem } from
 import { ConfirmationPlan, type ConfirmRequest } from './confirmation-plan.js';
 import type { ForgetPermission } from './forget-permission.js';
 import { ForgetPlan, type ForgetPlanOptions, type ForgetRequest } from './forget-plan.js';
+import { HotTierQuestions } from './hot-tier-questions.js';
 import type { ReceiptAmender } from './receipt-amender.js';
 
 export interface NodeDutiesDeps {
   readonly node: ParseableNode;
-  readonly permission: Pick<ForgetPermission, 'whileDraining' | 'afterEmptying'>;
+  readonly permission: Pick<ForgetPermission, 'whileDraining' | 'mayLoad' | 'afterEmptying'>;
   readonly amender: Pick<ReceiptAmender, 'recordHotTier' | 'recordFinished'>;
   readonly hasHotTier: () => boolean;
   /** Other query nodes may exist, which get no delete. They are taken to have a hot tier if this one has. */
@@ -29,6 +31,7 @@ export interface NodeDutiesDeps {
 export class NodeDuties {
   readonly drains: ForgetPlan;
   readonly confirmations: ConfirmationPlan;
+  readonly hotTier: HotTierQuestions;
   readonly #deps: NodeDutiesDeps;
   readonly #inHotTier = new WeakSet<Tombstone>();
   #hasSession = false;
@@ -37,6 +40,7 @@ export class NodeDuties {
     this.#deps = deps;
     this.drains = new ForgetPlan(options, deps.random);
     this.confirmations = new ConfirmationPlan(options, deps.random);
+    this.hotTier = new HotTierQuestions(options);
   }
 
   /** See {@link ConfirmationPlan.sessionBegan}. No request is due before. */
@@ -52,13 +56,17 @@ export class NodeDuties {
   }
 
   nextTimeMs(): number {
-    return this.#hasSession ? Math.min(this.drains.nextTimeMs(), this.confirmations.nextTimeMs()) : Infinity;
+    if (!this.#hasSession) return Infinity;
+    return Math.min(this.drains.nextTimeMs(), this.confirmations.nextTimeMs(), this.#nextQuestionMs());
   }
 
   /** Sends the request that has been due the longest. Rejects with NodeProblem or StreamProblem, and has then planned the next try. */
   async sendNext(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const { drains, confirmations } = this;
+    // No purge waits for a question, so it comes last.
+    if (Math.min(drains.nextTimeMs(), confirmations.nextTimeMs()) > clock.monotonicMs())
+      return this.#askAboutHotTier(signal);
     const isDrainFirst = drains.nextTimeMs() <= confirmations.nextTimeMs();
     const drain = isDrainFirst ? drains.due(clock.monotonicMs()) : undefined;
     const confirm = isDrainFirst ? undefined : confirmations.due(clock.monotonicMs());
@@ -132,9 +140,8 @@ export class NodeDuties {
         return;
       }
     }
-    const hasGotDelete = typeof permission === 'object' || request.wasDeleted;
-    if (!hasGotDelete || this.#deps.mayHideQueryNodes?.() === true)
-      await this.#noteHotTier(tombstone, signal);
+    const isClear = typeof permission === 'object' || request.wasDeleted || this.hotTier.isAbsent(tombstone);
+    if (!isClear || this.#deps.mayHideQueryNodes?.() === true) await this.#noteHotTier(tombstone, signal);
     confirmations.answered(
       request,
       permission === 'occupied' ? 'occupied' : 'forgotten',
@@ -142,6 +149,27 @@ export class NodeDuties {
       clock.monotonicMs(),
     );
     this.#deps.onAcknowledged();
+  }
+
+  #nextQuestionMs(): number {
+    return this.#deps.hasHotTier() ? this.hotTier.nextTimeMs() : Infinity;
+  }
+
+  /** A failure costs only a note in the receipt. It must not count as one of the node, which would delay purges. */
+  async #askAboutHotTier(signal: AbortSignal): Promise<void> {
+    const { clock, node, permission, logger } = this.#deps;
+    const tombstone = this.hotTier.due(clock.monotonicMs());
+    if (tombstone === undefined) return;
+    try {
+      if (await permission.mayLoad(tombstone, signal))
+        this.hotTier.answered(tombstone, await node.lacksHotTier(tombstone, signal));
+    } catch (error) {
+      this.hotTier.failed(tombstone, clock.monotonicMs());
+      const isExpected = [NodeProblem, StreamProblem, SextonError].some((kind) => error instanceof kind);
+      if (signal.aborted || !isExpected) throw error;
+      const facts = { node: node.url, prefix: tombstone.prefix, problem: errorText(error) };
+      logger.info(facts, 'the hot tier of a stream is not known yet');
+    }
   }
 
   async #noteHotTier(tombstone: Tombstone, signal: AbortSignal): Promise<void> {

@@ -64,6 +64,11 @@ export class NodeList {
     return this.#unnamedRows(kind).filter((row) => row.isRunning && !this.#hasTwoKinds(row));
   }
 
+  /** How many more nodes run under other addresses than the operator has named and not released. */
+  excess(kind: ListedKind): number {
+    return this.unnamed(kind).length - this.unlisted(kind).filter(({ isReleased }) => !isReleased).length;
+  }
+
   /** Whether {@link unnamed} has exactly one row for each such node. Several nodes can share a local address. */
   isCountable(kind: ListedKind): boolean {
     return this.#unnamedRows(kind).every((row) => !row.isLocal && !this.#hasTwoKinds(row));

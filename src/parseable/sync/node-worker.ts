@@ -44,6 +44,8 @@ const PROBE_EVERY_MS = 5 * MINUTE_MS;
 export interface NodeWorkerDeps extends Omit<NodeDutiesDeps, 'hasHotTier' | 'onAcknowledged'> {
   readonly stale: StaleStreams;
   readonly stores: Pick<StoreCheck, 'difference'>;
+  /** The deployments of the other nodes that use Sexton's store. Undefined: none is known, and some have not answered or failed yet. */
+  readonly ownDeploymentIds: () => readonly string[] | undefined;
   /** Called when the node has answered or a stream may have drained. */
   readonly onChange: () => void;
 }
@@ -76,6 +78,8 @@ export class NodeWorker {
   #lastError: string | undefined;
   /** How the node's store differed from Sexton's when the node last answered. */
   #otherStore: string | undefined;
+  /** That answer may have come from a node of another deployment. */
+  #mayBeForeign = false;
 
   constructor(deps: NodeWorkerDeps, options: ForgetPlanOptions) {
     this.#deps = deps;
@@ -99,7 +103,7 @@ export class NodeWorker {
 
   onStep(step: CatalogStep): void {
     const { node, stale, clock } = this.#deps;
-    const { drains, confirmations } = this.#duties;
+    const { drains, confirmations, hotTier } = this.#duties;
     switch (step.kind) {
       case 'owned':
         drains.release(step.prefix);
@@ -108,7 +112,7 @@ export class NodeWorker {
       case 'draining':
         stale.release(step.tombstone.prefix);
         // A query node uploads nothing, and would load the stream again while its metadata exists.
-        if (node.kind !== 'query') drains.require(step.tombstone, clock.monotonicMs());
+        (node.kind === 'query' ? hotTier : drains).require(step.tombstone, clock.monotonicMs());
         break;
       case 'purging':
         stale.release(step.prefix);
@@ -172,6 +176,22 @@ export class NodeWorker {
     return this.#state === 'UP' ? this.#identity : undefined;
   }
 
+  /** The node's deployment, as long as the node has not been seen with another store. */
+  get deploymentId(): string | undefined {
+    return this.#otherStore === undefined ? this.#identity?.deploymentId : undefined;
+  }
+
+  /** As the node last reported it. */
+  get version(): string | undefined {
+    return this.#identity?.version;
+  }
+
+  /** Ends the pause after a failure, because somebody else has reached the node. */
+  retryNow(): void {
+    this.#restUntilMs = -Infinity;
+    this.#wake.notify();
+  }
+
   /** The node, for requests that do not belong to the plan. */
   get node(): ParseableNode {
     return this.#deps.node;
@@ -219,7 +239,8 @@ export class NodeWorker {
 
   /** Whether the node has answered since `sinceMs` (monotonic). A node with another store counts, or a release would end its objection. */
   hasAnsweredSince(sinceMs: number): boolean {
-    return this.usesOtherStore || (this.#state === 'UP' && this.#identifiedMs > sinceMs);
+    if (this.usesOtherStore) return !this.#mayBeForeign;
+    return this.#state === 'UP' && this.#identifiedMs > sinceMs;
   }
 
   status(): WorkerStatus {
@@ -325,10 +346,9 @@ export class NodeWorker {
   }
 
   async #identify(signal: AbortSignal): Promise<void> {
-    const { clock, node, stores, logger } = this.#deps;
+    const { clock, node, logger } = this.#deps;
     const identity = await node.identify(signal);
-    this.#otherStore = await stores.difference(identity.store, signal);
-    if (this.#otherStore !== undefined) throw new NodeProblem(this.#otherStore, { fault: 'OTHER_STORE' });
+    await this.#checkStore(identity, signal);
     // A login that may only read must not end the alarm.
     if (this.#fault === 'REFUSES_HELPER') await this.#probe(signal);
     const { mode, version, deploymentId } = identity;
@@ -354,6 +374,22 @@ export class NodeWorker {
     this.#identifiedMs = nowMs;
     this.#consentMs = this.#consentNowMs();
     this.#failures = 0;
+  }
+
+  /**
+   * A copy of a store has the id of its deployment. Another store with another id therefore shows that the address has changed hands,
+   * and that the helper's node is away.
+   */
+  async #checkStore({ store, deploymentId }: NodeIdentity, signal: AbortSignal): Promise<void> {
+    const difference = await this.#deps.stores.difference(store, signal);
+    const ownIds = this.#deps.ownDeploymentIds();
+    const isForeign = ownIds !== undefined && ownIds.length > 0 && !ownIds.includes(deploymentId);
+    this.#mayBeForeign = ownIds === undefined;
+    this.#otherStore = isForeign ? undefined : difference;
+    if (difference === undefined) return;
+    if (isForeign)
+      throw new NodeProblem(`a node of another deployment answers at this address, with the store ${store}`);
+    throw new NodeProblem(difference, { fault: 'OTHER_STORE' });
   }
 
   #nodeFailed(error: NodeProblem): void {

@@ -17,7 +17,7 @@ import { stepOf, type CatalogStep } from '../catalog-step.js';
 import { CatalogComparison } from '../compare/catalog-comparison.js';
 import type { ComparisonClient } from '../compare/stream-actions.js';
 import { HttpFailure, type HttpPort } from '../http-call.js';
-import { ParseableNode, type NodeKind } from '../parseable-node.js';
+import { NodeProblem, ParseableNode, type NodeKind } from '../parseable-node.js';
 import { SessionKeeper, type SessionPort, type SessionState } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
 import { AliasSessions, type AliasSessionsDeps, queryUrlsOf } from './alias-sessions.js';
@@ -110,7 +110,10 @@ export class ParseableSync {
     );
     const { discover, ingestNodes, queryNodes, standaloneNodes, comparison } = this.#settings;
     if (comparison !== undefined) {
-      const workers = () => Array.from(this.#members.values(), ({ worker }) => worker);
+      const workers = () =>
+        [...this.#members].flatMap(([url, { worker }]) =>
+          this.#sessionOf(url) === 'RELEASED' ? [] : worker,
+        );
       const catalogError = () => this.#follower.error;
       this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
     }
@@ -140,12 +143,14 @@ export class ParseableSync {
           worker.state === 'DOWN' && origin !== 'surplus' ? url : [],
         ),
       namedNodes: () => this.#namedNodes(),
+      askNamedNodes: (signal) => this.#askNamedNodes(signal),
       clock,
       logger,
       intervalMs: DISCOVERY_INTERVAL_MS,
       onNode: (row) => this.#onListed(row),
       onList: (list) => {
         this.#mayHideQueryNodes = list.mayHideQueryNodes;
+        this.#dropDeparted(list);
         this.#keepEntryIfNeeded(list);
       },
       // A session may end only when those that take its place are open.
@@ -232,6 +237,31 @@ export class ParseableSync {
     return [...named(ingestNodes, 'ingest'), ...named(queryNodes.concat(discover), 'query')];
   }
 
+  #askNamedNodes(signal: AbortSignal): Promise<readonly NamedNode[]> {
+    return Promise.all(
+      this.#namedNodes().map(async (named) => {
+        const worker = this.#members.get(named.url)?.worker;
+        if (!named.isReleased || worker === undefined) return named;
+        try {
+          await worker.node.identify(signal);
+        } catch (error) {
+          if (error instanceof NodeProblem) return named;
+          throw error;
+        }
+        worker.retryNow();
+        return { ...named, isReleased: false };
+      }),
+    );
+  }
+
+  /** Whoever gets the address of a node that has left must not receive the helper's login. */
+  #dropDeparted(list: NodeList): void {
+    for (const [url, { origin }] of this.#members) {
+      const isListedOnly = origin === 'discovered' || origin === 'surplus';
+      if (isListedOnly && this.#sessionOf(url) === 'RELEASED' && !list.has(url)) this.#drop(url);
+    }
+  }
+
   /** False: there is no room for the node. */
   #onListed({ url, kind }: NodeRow): boolean {
     const known = this.#members.get(url);
@@ -296,6 +326,7 @@ export class ParseableSync {
         permission,
         stale: new StaleStreams(common),
         stores: this.#stores,
+        ownDeploymentIds: () => this.#deploymentIdsBeside(url),
         mayHideQueryNodes: () => this.#mayHideQueryNodes,
         onChange: () => keeper.notify(),
       },
@@ -391,6 +422,7 @@ export class ParseableSync {
     return {
       nodeFault: own.nodeFault,
       keepsNoData: member.worker.keepsNoData,
+      nodeVersion: member.worker.version,
       nodeProblem:
         own.nodeProblem ??
         doubt?.nodeProblem ??
@@ -450,6 +482,12 @@ export class ParseableSync {
     const deploymentId = this.#members.get(node.url)?.worker.identity?.deploymentId;
     if (deploymentId === undefined) return undefined;
     return this.#queryWorkers.find(({ identity }) => identity?.deploymentId === deploymentId)?.node;
+  }
+
+  #deploymentIdsBeside(url: string): readonly string[] | undefined {
+    const others = [...this.#members].flatMap(([each, { worker }]) => (each === url ? [] : worker));
+    const ids = others.flatMap(({ deploymentId }) => deploymentId ?? []);
+    return ids.length === 0 && others.some(({ state }) => state === 'UNKNOWN') ? undefined : ids;
   }
 
   #each(act: (member: Member) => void): void {

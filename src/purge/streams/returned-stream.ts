@@ -19,8 +19,8 @@ export async function assertNotReturned(deletion: PrefixDeletion): Promise<void>
   throw new PurgeFailure(
     'STREAM_REBORN',
     `the folder should be empty by now, but ${doubt}. ` +
-      'Somebody may have put the stream back, or the store has kept objects without reporting an error. The stream cannot be undeleted. ' +
-      `Copy what you need to another place, including any folder .stream/, and then purge the folder with \`${discardCommand(stream)}\`. ` +
-      'Copy nothing back before you have created the stream again: see "Recover a purged stream" in docs/operating/backup.md',
+      'Somebody may have put the stream back, and it cannot be undeleted. ' +
+      `Copy what you need to another place, including any folder .stream/, and then purge the folder with \`${discardCommand(stream)}\`; ` +
+      'before you copy anything back, read docs/parseable/alarms.md#a-stream-that-was-put-back',
   );
 }

@@ -20,7 +20,7 @@ const PAGE_RECEIPTS = 1_000;
 const RECEIPTS_READ_MAX = 200_000;
 
 export function nodeCatalog(
-  { streams, purges }: Pick<NodeApi, 'streams' | 'purges'>,
+  { streams, purges, sessions }: Pick<NodeApi, 'streams' | 'purges' | 'sessions'>,
   clock: Clock,
 ): AuditCatalog {
   const read = async <T>(signal: AbortSignal, ask: (context: CallContext) => Promise<T>): Promise<T> => {
@@ -53,6 +53,7 @@ export function nodeCatalog(
       purgedPrefixes.set(signal, prefixes);
       return (await prefixes).has(prefix);
     },
+    releasedNodeUrls: () => sessions.releasedNodeIds(),
     lookUp: (prefix, signal) => read(signal, (context) => streams.lookUpPrefix(prefix, context)),
     current: (tenant, name, signal) =>
       read(signal, async (context) => {

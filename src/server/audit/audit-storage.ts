@@ -44,7 +44,7 @@ export class AuditRunner {
   readonly #running = { audits: 0, adoptions: 0, checks: 0, repairs: 0 };
 
   constructor(
-    { streams, purges, cluster }: Pick<NodeApi, 'streams' | 'purges' | 'cluster'>,
+    { streams, purges, sessions, cluster }: Pick<NodeApi, 'streams' | 'purges' | 'sessions' | 'cluster'>,
     clock: Clock,
     { store, budget = new CheckBudget(IN_PROCESS_PARSER), random, metrics }: StorageAudits,
     defaultGracePeriodMs: number,
@@ -56,7 +56,7 @@ export class AuditRunner {
       budget,
       random,
       clock,
-      catalog: nodeCatalog({ streams, purges }, clock),
+      catalog: nodeCatalog({ streams, purges, sessions }, clock),
       clusterId: cluster.clusterId,
     };
     this.#clock = clock;

@@ -4,6 +4,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { Clock } from '../../shared/clock.js';
+import { remainderText } from '../../shared/remainder-texts.js';
 import type {
   GuardsPart,
   HoldFacts,
@@ -125,5 +126,6 @@ export function toReceiptRow(receipt: PurgeReceipt): ReceiptRow {
     lateObjects: receipt.sweep.objectsFound,
     countsExact: receipt.countsExact,
     mayRemain: receipt.mayRemain,
+    mayRemainTexts: receipt.mayRemain.map(remainderText),
   };
 }

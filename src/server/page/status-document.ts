@@ -109,7 +109,7 @@ export interface PurgeRow extends NamedStream {
     readonly objects: number;
     readonly timeMs: number | null;
   } | null;
-  /** WAITING: the end of the grace period. RETRYING and BLOCKED: the next try. 0 = none. */
+  /** WAITING: the end of the grace period. DRAINING: the end of the wait. RETRYING and BLOCKED: the next try. 0 = none. */
   readonly nextTimeMs: number;
   /** '' = none. */
   readonly blockedReason: string;
@@ -181,6 +181,8 @@ export interface ReceiptRow extends NamedStream {
   /** False: the counts are a lower bound. */
   readonly countsExact: boolean;
   readonly mayRemain: readonly string[];
+  /** One sentence for each note in {@link mayRemain}. */
+  readonly mayRemainTexts: readonly string[];
 }
 
 export interface SessionsPart {

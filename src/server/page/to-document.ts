@@ -94,7 +94,7 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
   const { stream, estimate, waitingNodeIds, silentNodeIds } = purge;
   const status = stream?.purge;
   const phase = withoutPrefix(status?.phase, 'PURGE_PHASE_') as PhaseName;
-  const nextTime = phase === 'WAITING' ? stream?.purgeAfter : status?.nextAttemptTime;
+  const nextTime = phase === 'WAITING' ? stream?.purgeAfter : (purge.waitEndTime ?? status?.nextAttemptTime);
   const basis = BASIS[estimate?.basis as keyof typeof BASIS];
   return {
     tenant: stream?.tenant ?? '',

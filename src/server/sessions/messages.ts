@@ -102,6 +102,7 @@ export function fromKeepAlive(
   const takenUp = renewOnly ? [] : takenUpOf(frame, violations);
   const objection = sentenceOf(frame.objection, 'objection', violations);
   const nodeProblem = sentenceOf(frame.nodeProblem, 'node_problem', violations);
+  const nodeVersion = sentenceOf(frame.nodeVersion ?? '', 'node_version', violations);
   const { forgotten, occupied, refusedEvents } = frame;
   if (refusedEvents.length > REFUSED_STREAMS_MAX)
     violations.add('refused_events', `has more than ${REFUSED_STREAMS_MAX} streams`);
@@ -131,6 +132,7 @@ export function fromKeepAlive(
     objection,
     refusedEvents,
     libraryLevel,
+    nodeVersion,
   };
 }
 
@@ -184,7 +186,10 @@ export function toSession(
   record: SessionRecord,
   clusterUid: string | undefined,
   leaseMs: number | undefined,
-  live?: Pick<SessionView, 'drainedRevision' | 'waitingPurges' | 'takenUpStreams' | 'libraryLevel'>,
+  live?: Pick<
+    SessionView,
+    'drainedRevision' | 'waitingPurges' | 'takenUpStreams' | 'libraryLevel' | 'nodeVersion'
+  >,
 ): Session__Output {
   return {
     sessionId: sessionIdText(record.id, clusterUid),
@@ -200,6 +205,7 @@ export function toSession(
     waitingPurges: Math.min(live?.waitingPurges ?? 0, UINT32_MAX),
     takenUpStreams: live?.takenUpStreams ?? 0,
     ...(live?.libraryLevel === undefined ? {} : { libraryLevel: live.libraryLevel }),
+    ...(live?.nodeVersion === undefined ? {} : { nodeVersion: live.nodeVersion }),
   };
 }
 

@@ -29,7 +29,7 @@ export class LeaderScans {
 
   /** Resolves after the signal has fired. A rejection must end the process. */
   async run(
-    node: Pick<NodeApi, 'streams' | 'purges' | 'cluster'>,
+    node: Pick<NodeApi, 'streams' | 'purges' | 'sessions' | 'cluster'>,
     cluster: ScanCluster,
     signal: AbortSignal,
   ): Promise<void> {

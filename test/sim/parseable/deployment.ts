@@ -99,6 +99,7 @@ export class Deployment {
         host,
         kind,
         deletesInBackground: plan.deletesInBackground,
+        hasHotTier: plan.hasHotTier,
         scheduler,
         random: random.fork(host),
         trace,

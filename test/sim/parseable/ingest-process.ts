@@ -113,7 +113,7 @@ export class IngestProcess implements NodeProcess {
         standalone ? 'Standalone' : 'Distributed (Ingest)',
         this.#deps.store,
         request,
-        deletesInBackground ? 'v3.0.0' : undefined,
+        deletesInBackground ? { version: 'v3.0.0' } : {},
       );
     try {
       if (method === 'POST' && stream !== undefined) return await this.#ingest(stream);

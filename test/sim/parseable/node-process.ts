@@ -53,16 +53,17 @@ export interface NodeProcess {
 
 export const DEPLOYMENT_ID = '01SIMULATEDDEPLOYMENT00000';
 export const LIST_PATH = '/api/v1/logstream';
-const STREAM_PATH = /^\/api\/v1\/logstream\/([^/]+)(?:\/(sync|info))?$/;
+const STREAM_PATH = /^\/api\/v1\/logstream\/([^/]+)(?:\/(sync|info|hottier))?$/;
 
 export function about(
   mode: string,
   store: string,
   { namesTenant }: NodeRequest,
-  version = 'v2.9.5',
+  { version = 'v2.9.5', hasHotTier = false } = {},
 ): NodeAnswer {
   if (namesTenant === true) return { status: 400, body: 'Unexpected header found- x-p-tenant' };
-  return ok(JSON.stringify({ version, mode, deploymentId: DEPLOYMENT_ID, store: { path: store } }));
+  const hotTier = hasHotTier ? 'Enabled' : 'Disabled';
+  return ok(JSON.stringify({ version, mode, hotTier, deploymentId: DEPLOYMENT_ID, store: { path: store } }));
 }
 
 export function ok(body = ''): NodeAnswer {

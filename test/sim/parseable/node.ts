@@ -28,6 +28,8 @@ export interface ParseableNodeDeps {
   readonly kind: ParseableKind;
   /** Applies only to a standalone node. */
   readonly deletesInBackground: boolean;
+  /** Applies only to a query node. */
+  readonly hasHotTier?: boolean;
   readonly scheduler: Scheduler;
   readonly random: Prng;
   readonly trace: Trace;
@@ -211,6 +213,7 @@ export class ParseableNode {
     }
     return new QueryProcess({
       ...deps,
+      hasHotTier: this.#deps.hasHotTier === true,
       registered,
       call: (url, request) => call(url, request, deps.scope),
     });

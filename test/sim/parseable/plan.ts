@@ -29,6 +29,8 @@ export interface ParseablePlan {
   readonly ingestNodes: number;
   /** A single process is of a later version, which answers a delete with 202 and carries it out later. */
   readonly deletesInBackground: boolean;
+  /** The helper asks such a query node about each draining stream, which makes the node load it. */
+  readonly hasHotTier: boolean;
   readonly times: ParseableTimes;
   readonly sessionTtlMs: number;
   readonly eventClients: number;
@@ -53,6 +55,7 @@ export function parseablePlanOf(random: Prng): ParseablePlan {
   const plan = {
     ingestNodes: random.pick([0, 1, 2, 2, 3]),
     deletesInBackground: random.fork('job').chance(0.3),
+    hasHotTier: random.fork('hot tier').chance(0.5),
     times: {
       flushMs,
       uploadMs: Math.ceil(flushMs / 2),

@@ -37,6 +37,8 @@ export interface RegisteredNode {
 }
 
 export interface QueryProcessDeps extends ProcessDeps {
+  /** No stream is in it. */
+  readonly hasHotTier: boolean;
   readonly registered: () => readonly RegisteredNode[];
   /** Resolves with undefined if there is no answer. */
   readonly call: (url: string, request: NodeRequest) => Promise<NodeAnswer | undefined>;
@@ -69,7 +71,7 @@ export class QueryProcess implements NodeProcess {
     const { method, path, stream } = request;
     if (!this.#isServing) return { status: 503, body: 'starting' };
     if (method === 'GET' && path === '/api/v1/about')
-      return about('Distributed (Query)', this.#deps.store, request);
+      return about('Distributed (Query)', this.#deps.store, request, { hasHotTier: this.#deps.hasHotTier });
     if (method === 'GET' && path === '/api/v1/cluster/info') return this.#nodes();
     try {
       if (method === 'POST' && stream !== undefined) return await this.#query(stream);
@@ -79,6 +81,8 @@ export class QueryProcess implements NodeProcess {
         return (await this.#holds(name))
           ? ok(JSON.stringify({ createdAt: this.#memory.get(name) }))
           : notFound(name);
+      if (what === 'GET hottier' && (await this.#holds(name)))
+        return { status: 500, body: `Hot tier not found for stream ${name}` };
       return what === 'DELETE' ? await this.#delete(name, request.lookedMs) : notFound(name);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;

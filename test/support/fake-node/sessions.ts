@@ -1,4 +1,5 @@
 import type { Recovery } from '../../../src/catalog/cluster/recovery.js';
+import { givenUpNodeIds } from '../../../src/catalog/purges/given-up-nodes.js';
 import type { Command, StreamRecord } from '../../../src/catalog/types.js';
 import type { ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
 import type { LeaderSessions, SessionsApi } from '../../../src/node/api/session-api.js';
@@ -27,6 +28,10 @@ export class FakeSessions implements SessionsApi {
 
   recovery(): Recovery {
     return this.recoveryState;
+  }
+
+  releasedNodeIds(): readonly string[] {
+    return givenUpNodeIds(this.#node.catalog);
   }
 
   get clientsStillSending(): number {

@@ -52,6 +52,8 @@ export abstract class ParseableModel {
   clusterInfo: unknown = [];
   clusterInfoStatus = 200;
   hasHotTier = false;
+  /** The streams that have a folder in the hot tier. It outlasts {@link streams}. */
+  readonly inHotTier = new Set<string>();
   /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
   tenant: string | undefined;
   /** By stream: the time of creation that the node reports. Default: long ago. */
@@ -107,6 +109,8 @@ export abstract class ParseableModel {
       return { status: 400, body: 'Unexpected header found- x-p-tenant' };
     const [, name, below = ''] = /^\/api\/v1\/logstream\/([^/]+)(\/.*)?$/.exec(path) ?? [];
     if (name !== undefined) return this.#ofStream(request, decodeURIComponent(name), below);
+    const [, address] = /^\/api\/v1\/cluster\/([^/]+)$/.exec(path) ?? [];
+    if (method === 'DELETE' && address !== undefined) return this.#unregister(decodeURIComponent(address));
     switch (`${method} ${path}`) {
       case 'GET /api/v1/about': {
         const { version, mode, deploymentId } = this;
@@ -149,6 +153,8 @@ export abstract class ParseableModel {
     if (this.mode === 'Distributed (Query)' && this.#isInBucket(stream)) this.streams.add(stream);
     if (!this.streams.has(stream)) return notFound(name);
     if (method === 'POST' && below === '') return this.post(stream, body);
+    if (below === '/hottier' && method === 'GET' && this.hasHotTier && !this.inHotTier.has(stream))
+      return { status: 500, body: `Hot tier not found for stream ${name}` };
     if (below !== '/info') return json({ name, below });
     return json({
       createdAt: this.createdAt.get(stream) ?? '2020-01-01T00:00:00.123456789+00:00',
@@ -162,9 +168,20 @@ export abstract class ParseableModel {
     const stream = this.#streamOf(name);
     if (this.streams.delete(stream)) this.staged.delete(stream);
     else if (this.#isIngest || !this.#isInBucket(stream)) return notFound(name);
+    this.inHotTier.delete(stream);
     if (!this.#isIngest)
       for (const key of this.bucket.keys()) if (key.startsWith(`${stream}/`)) this.bucket.delete(key);
     return { status: 200, body: `log stream ${name} deleted` };
+  }
+
+  /** Removes only the first row of the address. */
+  #unregister(address: string): NodeAnswer {
+    const rows = this.clusterInfo as { domain_name: string; reachable: boolean }[];
+    const row = rows.find(({ domain_name: listed }) => listed === address);
+    if (row === undefined) return { status: 400, body: `node ${address} not found` };
+    if (row.reachable) return { status: 400, body: 'The node is currently live and cannot be removed' };
+    this.clusterInfo = rows.filter((each) => each !== row);
+    return { status: 200, body: `node ${address} removed successfully` };
   }
 
   /** The streams of the tenant that have metadata in the bucket, whatever the node holds in memory. */

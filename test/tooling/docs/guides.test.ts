@@ -30,9 +30,9 @@ function variablesOf(name: string): readonly (string | undefined)[] {
 
 it('give only commands that the program accepts', async () => {
   const text = guides + readText('docs/operating/members.md');
-  // These need no node, and therefore do not fail like the others.
+  // These need no node, or need Parseable, and therefore do not fail like the others.
   const withNodes = text.replace(
-    /^sexton (token create|backup verify|restore|parseable run) .*$|`sexton permissions`/gm,
+    /^sexton (token create|backup verify|restore|parseable run) .*$| --unregister-at \S+|`sexton permissions`/gm,
     '',
   );
   expect(await refusedCommands(withNodes)).toEqual([]);

@@ -3,6 +3,7 @@ import type { RepairResult } from '../../../src/check/findings.js';
 import { repair, type RepairRequest } from '../../../src/check/repair.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { manifestKey, snapshotJson, snapshotKey, type Policy } from '../../sim/live/files.js';
+import { openSession } from '../catalog/support/memory-catalog.js';
 import { signal, Streams } from './streams.js';
 
 /** Today is June 1: a policy of 2 days covers May 29, and a policy of 3 days does not. */
@@ -65,6 +66,24 @@ describe('repair', () => {
 
     streams.put('.parseable/ingestor.a.json', 1);
     expect((await run(streams)).steps).toMatchObject([{ outcome: 'WRITTEN' }]);
+  });
+
+  it('treats a released node as gone, although it is still registered', async () => {
+    const streams = dangling();
+    const nodeId = 'http://ingest-2:8000';
+    streams.put('.parseable/.parseable.json', Buffer.from('{}'));
+    streams.put('.parseable/ingestor.a.json', Buffer.from(JSON.stringify({ domain_name: `${nodeId}/` })));
+    streams.put(
+      snapshotKey('web/', 'a'),
+      snapshotJson([{ manifest: manifestKey('web/', DAY, 'h', 'a'), events: 1 }]),
+    );
+    const outcomeAfterRelease = async (released: string) => {
+      const { index } = streams.world.node.apply(openSession(released, { coversEarlier: true }));
+      streams.world.node.apply({ kind: 'expireSession', sessionId: index });
+      return (await run(streams, { preview: true })).steps.map(({ outcome }) => outcome);
+    };
+    expect(await outcomeAfterRelease('http://ingest-1:8000')).toEqual(['PLANNED']);
+    expect(await outcomeAfterRelease(nodeId)).toEqual(['REFUSED']);
   });
 
   const hold = {

@@ -208,7 +208,7 @@ describe('the leader, of streams that live on', () => {
     expect(view?.clientsStillSending).toBe(1);
     const alarm = view?.alarms.find(({ kind }) => kind === 'CLIENTS_STILL_SENDING');
     expect(alarm?.message).toMatch(
-      /^1 purges wait because clients still send.*--discard-new-writes'\. This alarm ends/,
+      /^1 purge waits because clients still send.*--discard-new-writes'\. This alarm ends/,
     );
   });
 });

@@ -74,11 +74,11 @@ describe('forgetting', () => {
     expect(fake.deletes).toEqual(['/api/v1/logstream/gr%C3%B6%C3%9Fe_1']);
   });
 
-  it('that fails on a standalone node advises a restart', async () => {
+  it('that fails on a standalone node advises against a restart', async () => {
     const fake = await start('Standalone');
     fake.poisoned.add('web');
     await expect(nodeOf(fake, 'standalone').forget(...cleared('web'), never)).rejects.toThrow(
-      /^answered 500: cannot remove web\. .* do not restart Parseable.* Restart Parseable then/,
+      /^answered 500: cannot remove web\. .* do not restart Parseable.*#a-node-that-cannot-forget-a-stream$/,
     );
   });
 

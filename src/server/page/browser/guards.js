@@ -74,7 +74,11 @@ export function receiptSection({ guards, timeMs }) {
 /** @param {readonly ReceiptRow[]} receipts @param {number} nowMs */
 export function receiptTable(receipts, nowMs) {
   if (receipts.length === 0) return h('p', { class: 'empty' }, 'There are none to show.');
-  return table(
+  const meanings = new Map(
+    receipts.flatMap((row) => row.mayRemain.map((code, at) => [code, row.mayRemainTexts[at]])),
+  );
+  const legend = [...meanings].map(([code, text]) => h('p', { class: 'hint' }, `${sentence(code)}: ${text}`));
+  const rows = table(
     'Receipts of purges',
     ['Stream', 'Deleted by', 'Removed', 'May remain', { title: 'Proved empty', class: 'number' }],
     receipts.map((row) => ({
@@ -88,6 +92,7 @@ export function receiptTable(receipts, nowMs) {
       ],
     })),
   );
+  return h('div', {}, rows, ...legend);
 }
 
 /** @param {GuardsPart['policy']} policy */

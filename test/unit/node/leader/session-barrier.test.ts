@@ -134,6 +134,7 @@ describe('a stream that a node has taken up again', () => {
     expect(barrier.readyToBegin(stream(3, 100))).toBe(true);
     expect(barrier.waitingFor(stream(1, 50))).toEqual({
       count: 0,
+      ids: [],
       nodeIds: [],
       silentNodeIds: [],
       takenUp: [{ nodeId: 'a', lastSeenTimeMs: 1_000 }],

@@ -444,9 +444,7 @@ describe('alarms of clocks and disks', () => {
     expect(timeAlarms({ ...time, committedAheadMs: 499 }, 500)).toEqual([]);
     const [ahead] = timeAlarms({ ...time, committedAheadMs: 7_200_000 }, 500);
     expect(ahead?.kind).toBe('COMMITTED_TIME_AHEAD');
-    expect(ahead?.message).toMatch(
-      /7200 s ahead.*Until 2026-01-01T04:00:00.000Z committed time runs at half speed/,
-    );
+    expect(ahead?.message).toMatch(/7200 s ahead.*take longer until 2026-01-01T04:00:00.000Z/);
     expect(timeAlarms({ ...time, committedAheadMs: 2.5e14 }, 500)).toHaveLength(1);
     expect(timeAlarms({ ...time, ownOffsetMs: undefined }, 500)).toMatchObject([{ kind: 'TIME_UNKNOWN' }]);
   });

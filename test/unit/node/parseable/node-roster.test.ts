@@ -22,6 +22,36 @@ const release = (sessionId: number, fields = {}) =>
     world.service.releases.endingOf({ kind: 'closeSession', sessionId, settled: false, ...fields }),
   );
 
+describe('the end of a drain', () => {
+  it('is one upload deadline after its beginning, and unknown while a node is down', async () => {
+    const id = open('INGEST');
+    await world.keepAlive(id, 0);
+    await world.clock.advance(10_000);
+    const stream = world.draining('web');
+    const endsInMs = () => (world.service.waitingFor(stream).endTimeMs ?? Number.NaN) - world.clock.wallMs();
+    await world.clock.advance(10_000);
+    await world.keepAlive(id, 0);
+    expect(endsInMs()).toBeCloseTo(DEADLINE_MS - 10_000, -3.5);
+    await world.keepAlive(id, 0, { nodeDown: true });
+    expect(endsInMs()).toBeNaN();
+    await world.keepAlive(id, 0);
+    expect(endsInMs()).toBeCloseTo(DEADLINE_MS, -3.5);
+  });
+
+  it('is not delayed by a new leader after a release', async () => {
+    const id = open('INGEST');
+    const stream = world.draining('web');
+    release(id);
+    const { endTimeMs = 0 } = world.service.waitingFor(stream);
+    await world.clock.advance(DEADLINE_MS - 1_000);
+    await world.lead();
+    await world.clock.advance(1_000);
+    expect(world.mayProceed(stream)).toBe(false);
+    await world.clock.advance(endTimeMs - world.clock.wallMs() + 1_000);
+    expect([world.stateOf(id), world.mayProceed(stream)]).toEqual(['gone', true]);
+  });
+});
+
 describe('a session of the helper', () => {
   it.each(['INGEST', 'QUERY', 'STANDALONE', undefined] as const)(
     'of the kind %s never expires',

@@ -192,7 +192,7 @@ describe('sexton parseable gateway', () => {
     const url = `http://127.0.0.1:${port}/api/v1/logstream/web`;
     expect(await call(port, 'DELETE', url, { headers: { authorization: EDITOR } })).toMatchObject({
       status: 200,
-      body: 'log stream web deleted',
+      body: expect.stringMatching(/^log stream web deleted\n/),
     });
     expect(await post(port)).toMatchObject({ status: 410 });
     expect(await change(port, 'DELETE')).toMatchObject({ status: 200 });

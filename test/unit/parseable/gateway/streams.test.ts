@@ -64,7 +64,12 @@ describe('DELETE /api/v1/logstream/NAME', () => {
         return Promise.resolve(DELETED);
       },
     });
-    expect(await change(at, 'DELETE')).toMatchObject({ status: 200, body: 'log stream web deleted' });
+    expect(await change(at, 'DELETE')).toMatchObject({
+      status: 200,
+      body: expect.stringMatching(
+        /^log stream web deleted\n.*SQL can read.*sexton purge now web\n.*pstats.*\n$/,
+      ),
+    });
     expect(asked).toEqual([{ tenant: '', name: 'web', incarnation: 7, gracePeriodMs: 3_600_000 }]);
     expect(node.calls()).toEqual([TENANT_PROBE, PROBE]);
     expect(node.streams.has('web')).toBe(true);
@@ -141,7 +146,10 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     const { world: at } = await world();
     for (const state of ['DELETED', 'PURGING'] as const) {
       Object.assign(at.calls, { getStream: () => answerOf({ ...DELETED, state }) });
-      expect(await change(at, 'DELETE')).toMatchObject({ status: 200, body: 'log stream web deleted' });
+      expect(await change(at, 'DELETE')).toMatchObject({
+        status: 200,
+        body: expect.stringMatching(/^log stream web deleted$/m),
+      });
     }
   });
 

@@ -1,8 +1,20 @@
 /** The complete helper: what it adds to receipts. */
 import { describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
+import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { findingOf } from '../../../support/parseable/fixtures.js';
-import { catalog, clock, DEADLINE_MS, MINUTE_MS, node, run, sessions, useSyncWorld } from './sync-world.js';
+import {
+  bucket,
+  catalog,
+  clock,
+  DEADLINE_MS,
+  MINUTE_MS,
+  node,
+  problemsOf,
+  run,
+  sessions,
+  useSyncWorld,
+} from './sync-world.js';
 
 useSyncWorld();
 
@@ -46,6 +58,72 @@ describe('the delete of a standalone node', () => {
       expect((await drain()).deletes).toHaveLength(1);
     },
   );
+});
+
+describe('the question to a query node about its hot tier', () => {
+  async function idleNode() {
+    const fake = await node('Distributed (Query)');
+    fake.hasHotTier = true;
+    bucket.set('web/.stream/.stream.json', '0');
+    run({ queryNodes: [fake.url] });
+    await clock.advance(1_000);
+    return fake;
+  }
+
+  async function notesAfterPurge(fake: FakeParseable) {
+    catalog.beginPurge('web');
+    bucket.clear();
+    const revision = catalog.emptied('web');
+    await clock.advance(2 * MINUTE_MS);
+    expect(sessions.answer(fake.url, revision)).toBe('forgotten');
+    return catalog.amendments.flatMap(({ mayRemain }) => mayRemain);
+  }
+
+  it.each([
+    { isInHotTier: false, restarts: false, notes: [] },
+    { isInHotTier: false, restarts: true, notes: [] },
+    { isInHotTier: true, restarts: false, notes: [] },
+    { isInHotTier: true, restarts: true, notes: ['HOT_TIER'] },
+  ])('leads to a note exactly if the folder stays: %j', async ({ isInHotTier, restarts, notes }) => {
+    const fake = await idleNode();
+    if (isInHotTier) fake.inHotTier.add('web');
+    catalog.drain('web');
+    await clock.advance(DEADLINE_MS);
+    if (restarts) fake.streams.clear();
+    expect(await notesAfterPurge(fake)).toEqual(notes);
+    expect(fake.inHotTier.size).toBe(notes.length);
+  });
+
+  it('is repeated after a failure, and delays no drain', async () => {
+    const fake = await idleNode();
+    catalog.readProblem = new SextonError('NO_LEADER', 'none');
+    const revision = catalog.drain('web');
+    await clock.advance(MINUTE_MS);
+    expect(sessions.holdsUp(fake.url, revision)).toBe(false);
+    expect(problemsOf(fake)).toEqual({});
+    catalog.readProblem = undefined;
+    await clock.advance(MINUTE_MS);
+    expect(await notesAfterPurge(fake)).toEqual([]);
+  });
+
+  it('is not asked during a pause, nor so late that the node could write into the purge', async () => {
+    const fake = await idleNode();
+    catalog.isPaused = true;
+    catalog.drain('web');
+    await clock.advance(DEADLINE_MS / 2);
+    catalog.isPaused = false;
+    await clock.advance(DEADLINE_MS / 2);
+    expect(fake.streams.size).toBe(0);
+    expect(await notesAfterPurge(fake)).toEqual(['HOT_TIER']);
+  });
+
+  it('is not asked once the purge removes objects', async () => {
+    const fake = await idleNode();
+    catalog.drain('web');
+    catalog.beginPurge('web');
+    await clock.advance(MINUTE_MS);
+    expect(fake.streams.size).toBe(0);
+  });
 });
 
 describe('the hot tier of a query node', () => {

@@ -112,8 +112,8 @@ export function statusOf(sync: ParseableSync, fake: FakeParseable): NodeStatus {
 
 export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + DAY_MS } as const;
 
-/** Without `keepsNoData`, which is no problem. */
+/** Without the fields that are no problem. */
 export function problemsOf(fake: FakeParseable) {
   const problems = sessions.holders.get(fake.url)?.problems();
-  return problems && { ...problems, keepsNoData: undefined };
+  return problems && { ...problems, keepsNoData: undefined, nodeVersion: undefined };
 }

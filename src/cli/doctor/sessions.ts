@@ -1,0 +1,23 @@
+/** Checks the programs that hold sessions. */
+import type { Session, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { DOCTOR } from '../error-advice.js';
+import { type Finding, notChecked } from './finding.js';
+import { judgeOldPrograms } from './old-programs.js';
+import { examineParseable } from './parseable.js';
+
+const SESSIONS_MAX = 20_000;
+
+export async function examineSessions(client: SextonClient, signal: AbortSignal): Promise<Finding[]> {
+  const sessions: Session[] = [];
+  try {
+    for await (const session of client.sessions.list()) {
+      if (sessions.push(session) === SESSIONS_MAX) break;
+    }
+  } catch (error) {
+    if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
+    const message = `the versions of helpers and gateways were not checked: ${error.message}`;
+    return [notChecked(error, message, 'repeat the check', DOCTOR)];
+  }
+  return [...judgeOldPrograms(sessions), ...(await examineParseable(client, sessions, signal))];
+}

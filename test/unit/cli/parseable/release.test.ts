@@ -1,0 +1,69 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
+import { USER } from '../../../support/parseable/parseable-model.js';
+import { served } from './served.js';
+
+const NODE = 'http://ingest-2:8000';
+const LOGIN = { P_USERNAME: USER.username, P_PASSWORD: USER.password };
+const row = (url: string, reachable = false) => ({
+  domain_name: `${url}/`,
+  node_type: 'ingestor',
+  reachable,
+});
+
+async function deployment(rows: unknown[]) {
+  const world = await served();
+  const query = await FakeParseable.start('Distributed (Query)');
+  onTestFinished(() => query.stop());
+  query.clusterInfo = rows;
+  const leave = (flags = '', env = LOGIN) =>
+    world.sexton(`parseable release ingest-2:8000 --unregister-at ${query.url}${flags}`, env);
+  return { ...world, query, leave, released: () => world.node.sessions.releasedNodeIds() };
+}
+
+describe('parseable release --unregister-at', () => {
+  it('releases the node, removes each of its rows, and may be repeated', async () => {
+    const { query, openFor, leave, released } = await deployment([
+      row(NODE),
+      row('http://other:1'),
+      row(NODE),
+    ]);
+    await openFor(NODE, 'INGEST');
+    expect(await leave()).toMatchObject({
+      status: 0,
+      stdout: `released ${NODE}, and removed it from Parseable's list\n`,
+    });
+    expect([released(), query.clusterInfo]).toEqual([[NODE], [row('http://other:1')]]);
+    const again = await leave(' -o json');
+    expect([again.status, JSON.parse(again.stdout)]).toEqual([
+      0,
+      { nodeId: NODE, released: [], unregistered: false },
+    ]);
+    expect(again.stderr).toContain('It lists these stopped nodes: http://other:1/');
+  });
+
+  it('changes nothing for a node that runs, or with a wrong login', async () => {
+    const { query, openFor, leave, released } = await deployment([row(NODE, true)]);
+    await openFor(NODE, 'INGEST');
+    expect(await leave()).toMatchObject({
+      status: 4,
+      stderr: expect.stringContaining('stop the node first'),
+    });
+    expect(await leave(' --wait', { ...LOGIN, P_PASSWORD: 'wrong' })).toMatchObject({
+      status: 4,
+      stderr: expect.stringMatching(/is not released: .* refuses the login/),
+    });
+    expect([released(), query.deletes]).toEqual([[], []]);
+  });
+
+  it('leaves a node in the list until the helper has discovered it', async () => {
+    const { query, openFor, leave } = await deployment([row(NODE)]);
+    expect((await leave()).status).toBe(4);
+    expect(query.clusterInfo).toEqual([row(NODE)]);
+    const calls = query.calls().length;
+    const waiting = leave(' --wait');
+    await vi.waitUntil(() => query.calls().length >= calls + 3, 30_000);
+    await openFor(NODE, 'INGEST');
+    expect([(await waiting).status, query.clusterInfo]).toEqual([0, []]);
+  });
+});

@@ -1,0 +1,87 @@
+/** What the commands say about the data that a delete or a purge leaves in Parseable. */
+import { describe, expect, it } from 'vitest';
+import { REMAINDERS } from '../../../../src/catalog/types.js';
+import { ObjectStoreError } from '../../../../src/objectstore/object-store.js';
+import { remainderText } from '../../../../src/shared/remainder-texts.js';
+import { create } from '../../catalog/support/memory-catalog.js';
+import { served } from './served.js';
+
+const SETS_WEEK = `"duration":"7d"}]' 'http://query-1:8000/api/v1/logstream/pstats/retention' 'http://query-2:8000/api/v1/logstream/pstats/retention'`;
+
+async function deployment(pstats: 'absent' | 'for ever' | `${number}d`) {
+  const world = await served();
+  const { node, bucket, openFor, sexton } = world;
+  node.apply(create('web', { prefix: 'web/' }));
+  await sexton('policy set --default-grace-period 7d');
+  await openFor('http://ingest-1:8000', 'INGEST', { nodeVersion: 'v3.1.0' });
+  for (const url of ['http://query-1:8000', 'http://query-2:8000'])
+    await openFor(url, 'QUERY', { nodeVersion: 'v2.9.5' });
+  const snapshot = { manifest_list: [] };
+  if (pstats !== 'absent') bucket.put('pstats/.stream/.ingestor.a.stream.json', JSON.stringify({ snapshot }));
+  if (pstats.endsWith('d'))
+    bucket.put(
+      'pstats/.stream/.stream.json',
+      JSON.stringify({ snapshot, retention: [{ action: 'delete', duration: pstats }] }),
+    );
+  return world;
+}
+
+describe('the statistics in pstats', () => {
+  it.each([
+    { pstats: 'absent', isAdvised: false },
+    { pstats: 'for ever', isAdvised: true },
+    { pstats: '8d', isAdvised: true },
+    { pstats: '7d', isAdvised: false },
+  ] as const)(
+    'get a notice of doctor while they outlast the grace period: %j',
+    async ({ pstats, isAdvised }) => {
+      const { stdout } = await (await deployment(pstats)).sexton('doctor');
+      expect(/^NOTICE .*pstats/m.test(stdout)).toBe(isAdvised);
+      expect(stdout.includes(SETS_WEEK)).toBe(isAdvised);
+    },
+  );
+
+  it.each(['--dry-run', '--yes', '-o table'])(
+    'are named by purge now %s, with both remedies',
+    async (flags) => {
+      const { sexton } = await deployment('for ever');
+      expect((await sexton('stream delete web')).stderr).toMatch(
+        /SQL can read.*sexton purge now web\n.*pstats/,
+      );
+      const { stderr } = await sexton(`purge now web ${flags}`);
+      expect(stderr).toContain(
+        "-X DELETE 'http://query-1:8000/api/v1/logstream/pstats' 'http://query-2:8000",
+      );
+      expect(stderr).toContain(SETS_WEEK);
+    },
+  );
+
+  it('do not stop purge now if the bucket cannot be read', async () => {
+    const { sexton, bucket } = await deployment('for ever');
+    await sexton('stream delete web');
+    bucket.onRequest = () => ({ error: new ObjectStoreError('ACCESS_DENIED', undefined, 'denied') });
+    expect(await sexton('purge now web --yes')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/pstats may keep values.*not checked.*is ended/s),
+    });
+  });
+
+  it("are not mentioned for a stream with Sexton's own prefix", async () => {
+    const { sexton, node } = await deployment('for ever');
+    node.apply(create('own'));
+    expect(
+      (await sexton('stream delete own')).stderr + (await sexton('purge now own --yes')).stderr,
+    ).not.toContain('pstats');
+  });
+});
+
+it('doctor names the nodes with an untested version', async () => {
+  const { stdout } = await (await deployment('absent')).sexton('doctor');
+  expect(stdout.match(/^NOTICE .*tested.*/gm)).toEqual([
+    expect.stringMatching(/not with v3.1.0, which runs on http:..ingest-1:8000$/),
+  ]);
+});
+
+it('every note of a receipt has its own explanation', () => {
+  expect(new Set([...REMAINDERS, 'NEWER'].map(remainderText)).size).toBe(REMAINDERS.length + 1);
+});
