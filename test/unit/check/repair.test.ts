@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RepairResult } from '../../../src/check/findings.js';
 import { repair, type RepairRequest } from '../../../src/check/repair.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { asSessionId } from '../../../src/shared/ids.js';
 import { manifestKey, snapshotJson, snapshotKey, type Policy } from '../../sim/live/files.js';
 import { openSession } from '../catalog/support/memory-catalog.js';
 import { signal, Streams } from './streams.js';
@@ -79,7 +80,7 @@ describe('repair', () => {
     );
     const outcomeAfterRelease = async (released: string) => {
       const { index } = streams.world.node.apply(openSession(released, { coversEarlier: true }));
-      streams.world.node.apply({ kind: 'expireSession', sessionId: index });
+      streams.world.node.apply({ kind: 'expireSession', sessionId: asSessionId(index) });
       return (await run(streams, { preview: true })).steps.map(({ outcome }) => outcome);
     };
     expect(await outcomeAfterRelease('http://ingest-1:8000')).toEqual(['PLANNED']);
