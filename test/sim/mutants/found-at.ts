@@ -118,7 +118,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'journal-copies-side-by-side': 58509,
   'journal-length-not-checked': 90568,
   'chain-not-checked': 3909,
-  'lease-that-is-not-sure': 22558,
+  'lease-that-is-not-sure': 13236,
   'sent-call-taken-as-unsent': 3050,
   'refusal-by-a-deposed-leader': 247,
   'new-writes-discarded-by-an-operator': 3555,
