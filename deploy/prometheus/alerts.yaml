@@ -215,6 +215,17 @@ groups:
             `sexton status` names the file and the cause. Until it is corrected, a token that was withdrawn in it still
             works, and the node may not start again.
 
+      - alert: SextonAccessFilesDiffer
+        expr: max by (job, namespace) (sexton_alarms{kind="access_files_differ"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The members of {{ $labels.job }} admit different callers'
+          description: >-
+            A token that was withdrawn may still work at one member. `sexton status` names the members. Copy the current
+            access file to all of them.
+
       - alert: SextonIssuerUnreachable
         expr: max by (job, namespace, member) (sexton_alarms{kind="issuer_unreachable"}) > 0
         for: 10m

@@ -16,6 +16,7 @@
  *
  * Unknown fields are refused, because a misspelt limit would otherwise limit nothing.
  */
+import { createHash } from 'node:crypto';
 import { tenantViolations } from '../catalog/names.js';
 import { invalidArgument } from '../shared/errors.js';
 import { lineOf, parseJson } from '../shared/json-file.js';
@@ -47,6 +48,19 @@ export interface AccessRules {
 
 const PRINCIPALS_MAX = 10_000;
 const ISSUERS_MAX = 16;
+
+/** Equal for files that give the same callers the same rights, in any order. Rate limits and the places of key sets may differ by member. */
+export function digestOf({ tokens, certificates, subjects }: AccessRules): string {
+  const lineOf = (credential: unknown, { name, role, streams = {} }: NamedPrincipal): string => {
+    const limits = [streams.tenants, streams.namePrefixes, streams.extraPrefixes];
+    return JSON.stringify([credential, name, role, ...limits.map((list) => list?.toSorted())]);
+  };
+  const lines = [
+    ...Array.from(tokens.values(), ({ hash, principal }) => lineOf(hash, principal)),
+    ...Array.from([...certificates, ...subjects], ([key, principal]) => lineOf(key, principal)),
+  ];
+  return createHash('sha256').update(lines.sort().join('\n')).digest('base64url');
+}
 
 export function subjectKey(issuer: string, subject: string): string {
   return JSON.stringify([issuer, subject]);

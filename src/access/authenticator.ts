@@ -7,7 +7,7 @@ import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
-import { type AccessRules, parseAccessRules, subjectKey } from './access-rules.js';
+import { type AccessRules, digestOf, parseAccessRules, subjectKey } from './access-rules.js';
 import { JsonWebTokens } from './json-web-tokens.js';
 import type { Principal } from './roles.js';
 import { matchesToken, tokenId } from './tokens.js';
@@ -30,6 +30,7 @@ export interface AuthenticatorOptions {
 export class Authenticator {
   readonly #file: WatchedFiles;
   #rules!: AccessRules;
+  #digest = '';
   readonly #jwts: JsonWebTokens;
   readonly #listeners = new Set<() => void>();
 
@@ -47,9 +48,15 @@ export class Authenticator {
         this.#jwts.trust(rules.issuers);
         for (const warning of rules.warnings) logger.warn({ path: accessFile }, warning);
         this.#rules = rules;
+        this.#digest = digestOf(rules);
         this.#replaced();
       },
     });
+  }
+
+  /** See {@link digestOf}. */
+  get digest(): string {
+    return this.#digest;
   }
 
   /** Replaced files that are not valid, as sentences. What was withdrawn in them still works. */

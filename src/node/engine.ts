@@ -79,6 +79,8 @@ export interface EngineDeps {
   readonly owner: () => DirectoryOwner;
   /** For status: why this member cannot read from the object store. */
   readonly storeProblem?: () => string | undefined;
+  /** For status: equal on members that admit the same callers. */
+  readonly accessDigest?: () => string;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;
@@ -317,6 +319,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
     storeProblem: deps.storeProblem,
+    accessDigest: deps.accessDigest,
     alarms: () => ownAlarms(memberId, [...lostEntries.alarms, ...digests.alarms], deps.processAlarms?.()),
     defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,

@@ -64,6 +64,8 @@ export interface NodeDeps {
   readonly recoveryNote?: () => string | undefined;
   /** For status: why this member cannot read from the object store. */
   readonly storeProblem?: () => string | undefined;
+  /** For status: equal on members that admit the same callers. */
+  readonly accessDigest?: () => string;
   /** Path of the data directory, for messages. */
   readonly directory: string;
   /** The node has failed and does nothing more: the process should exit with the error's status. */

@@ -190,6 +190,13 @@ export const ALARMS = {
     next: 'sexton doctor',
     mayNameStreams: true,
   },
+  ACCESS_FILES_DIFFER: {
+    severity: 'warning',
+    title: 'The members admit different callers.',
+    advice: () => 'copy the current access file to every member; none needs a restart',
+    next: 'sexton doctor',
+    mayNameStreams: false,
+  },
   ACCESS_LOG_FAILED: {
     severity: 'warning',
     title: 'The access log cannot be written.',

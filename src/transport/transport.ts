@@ -102,6 +102,8 @@ export interface PeerReport {
   readonly defaultGracePeriodMs?: number;
   /** For the status: why the sender cannot read from the object store. */
   readonly storeProblem?: string;
+  /** For the status: equal on members that admit the same callers. */
+  readonly accessDigest?: string;
   /** For the status: the sender's alarms about itself, worst first. Absent: its version does not report them. */
   readonly alarms?: readonly ReportedAlarm[];
 }

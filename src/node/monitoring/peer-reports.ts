@@ -37,6 +37,8 @@ const DEPARTURES_MAX = 8;
 const MEASUREMENTS_MAX = 8;
 /** Measurements with a larger error do not count for the time. Consensus needs far better links anyway. */
 const TIME_ERROR_MS_MAX = 500;
+/** A new access file reaches the members one after the other, and each looks for it every ten seconds. */
+const ACCESS_DIFFERS_AFTER_MS = 30_000;
 
 export interface PeerReportsDeps {
   readonly memberId: MemberId;
@@ -58,6 +60,7 @@ export interface PeerReportsDeps {
   readonly httpAddress?: string | undefined;
   readonly defaultGracePeriodMs?: number | undefined;
   readonly storeProblem?: (() => string | undefined) | undefined;
+  readonly accessDigest?: (() => string) | undefined;
   readonly alarms: () => readonly ReportedAlarm[];
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
@@ -80,6 +83,8 @@ interface Peer {
   isFar: boolean;
   /** It already got one extra report since the last regular one. More could become a storm. */
   isAnswered: boolean;
+  /** Since when its reports have had another access digest than this node. */
+  otherAccessSinceMs?: number | undefined;
 }
 
 export class PeerReports implements ClockReadings {
@@ -127,6 +132,7 @@ export class PeerReports implements ClockReadings {
     // A duplicate contains no new information.
     if (report.sequence === peer.report?.report.sequence) return;
     peer.report = { report, atMs: nowMs };
+    peer.otherAccessSinceMs = this.#hasOtherAccess(report) ? (peer.otherAccessSinceMs ?? nowMs) : undefined;
     this.#measure(from, peer, report, nowMs);
     const knowsUs = report.heard.some(
       ({ member, clock }) => member === this.#deps.memberId && clock !== undefined,
@@ -217,6 +223,19 @@ export class PeerReports implements ClockReadings {
       if (problem !== undefined) problems.set(id, problem);
     }
     return problems;
+  }
+
+  /** The members that have admitted other callers than this node for a while. A silent member has another alarm. */
+  membersWithOtherAccess(): readonly MemberId[] {
+    const sinceMs = this.#deps.clock.monotonicMs() - ACCESS_DIFFERS_AFTER_MS;
+    return [...this.#peers].flatMap(([id, { otherAccessSinceMs = Infinity }]) =>
+      otherAccessSinceMs <= sinceMs && this.#hasOtherAccess(this.#recentReportOf(id)) ? id : [],
+    );
+  }
+
+  #hasOtherAccess(report: PeerReport | undefined): boolean {
+    const own = this.#deps.accessDigest?.();
+    return own !== undefined && (report?.accessDigest ?? own) !== own;
   }
 
   /** The longest default grace period that another member has reported, even one that is silent now. */
@@ -373,6 +392,7 @@ export class PeerReports implements ClockReadings {
       return { member, agoMs: nowMs - heardAtMs, ...(measured === undefined ? {} : { clock: measured }) };
     });
     const storeProblem = this.#deps.storeProblem?.();
+    const accessDigest = this.#deps.accessDigest?.();
     const report: PeerReport = {
       sequence,
       wallMs: Math.round(clock.wallMs()),
@@ -386,6 +406,7 @@ export class PeerReports implements ClockReadings {
       alarms: this.#deps.alarms(),
       ...(httpAddress === undefined ? {} : { httpAddress }),
       ...(storeProblem === undefined ? {} : { storeProblem }),
+      ...(accessDigest === undefined ? {} : { accessDigest }),
       ...(this.#deps.defaultGracePeriodMs === undefined
         ? {}
         : { defaultGracePeriodMs: this.#deps.defaultGracePeriodMs }),

@@ -119,6 +119,17 @@ export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): Al
   }));
 }
 
+export function accessAlarms(differing: readonly MemberId[], leaderId: MemberId): AlarmView[] {
+  return differing.map((memberId) => ({
+    kind: 'ACCESS_FILES_DIFFER',
+    memberId,
+    message:
+      `member ${memberId} admits other callers than the leader, member ${leaderId}, so a withdrawn token may still work at one of them. ` +
+      'Give every member the same access file',
+    raisedMs: undefined,
+  }));
+}
+
 export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
   if (store?.writeProblem === undefined) return [];
   const lost = store.conditionalDelete ? '' : ', but cannot rely on conditional deletes';

@@ -16,6 +16,7 @@ import { atCurrentAddresses } from '../membership/addresses.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
 import { fromReport, ownAlarms } from '../monitoring/own-alarms.js';
 import {
+  accessAlarms,
   guardAlarms,
   clockAlarms,
   followerStoreAlarms,
@@ -156,6 +157,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
           ]),
       ...(sessions?.nodes.alarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
+      ...accessAlarms(engine.reports.membersWithOtherAccess(), options.memberId),
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),

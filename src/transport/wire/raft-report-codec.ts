@@ -21,8 +21,8 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs`, `reportsAlarms` and the lengths of two texts, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 2 + 3 + 3;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs`, `reportsAlarms` and the lengths of three texts, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 2 + 3 + 3 + 3;
 const PROBLEM_CHARACTERS_MAX = 512;
 /** A member has at most one alarm of each kind about itself, and there are fewer such kinds. */
 const ALARMS_MAX = 16;
@@ -35,6 +35,7 @@ export function peerReportBytes(report: PeerReport): number {
   const texts = [
     report.httpAddress ?? '',
     shortened(report.storeProblem),
+    shortened(report.accessDigest),
     ...alarms.map(({ kind, message }) => kind + message),
   ].join('');
   return (
@@ -56,6 +57,7 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     httpAddress: report.httpAddress ?? '',
     defaultGracePeriodMs: report.defaultGracePeriodMs ?? 0,
     storeProblem: shortened(report.storeProblem),
+    accessDigest: shortened(report.accessDigest),
     reportsAlarms: report.alarms !== undefined,
     alarms: bounded(report.alarms),
   };
@@ -90,6 +92,7 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(isHostPort(httpAddress) ? { httpAddress } : {}),
     ...(defaultGracePeriodMs === 0 ? {} : { defaultGracePeriodMs }),
     ...(wire.storeProblem === '' ? {} : { storeProblem: shortened(wire.storeProblem) }),
+    ...(wire.accessDigest === '' ? {} : { accessDigest: shortened(wire.accessDigest) }),
     ...(wire.reportsAlarms ? { alarms: bounded(wire.alarms) } : {}),
   };
 }

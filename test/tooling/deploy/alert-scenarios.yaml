@@ -454,6 +454,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonCallsRefused", severity="warning", job="logs", member="1"}
             value: 1
+  - name: the access files differ
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="access_files_differ", member="2"}
+        values: 1x10
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonAccessFilesDiffer", severity="warning", job="logs"}
+            value: 1
   - name: a member does not catch up
     interval: 1m
     input_series:

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseAccessRules, subjectKey } from '../../../src/access/access-rules.js';
+import { digestOf, parseAccessRules, subjectKey } from '../../../src/access/access-rules.js';
 import { createToken, matchesToken, parseTokenHash, tokenId } from '../../../src/access/tokens.js';
 
 const { token, hash } = createToken();
@@ -12,6 +12,21 @@ const issuer = {
 const parse = (file: unknown) => parseAccessRules(JSON.stringify(file));
 
 describe('the access file', () => {
+  it('has a digest that depends on who may do what, and not on the order', () => {
+    const alice = { name: 'alice', role: 'admin', tokens: [hash] };
+    const bob = { name: 'bob', role: 'reader', certificates: ['bob.example'], tenants: ['a', 'b'] };
+    const digest = (...principals: unknown[]) => digestOf(parse({ principals }));
+    expect(digest({ ...bob, tenants: ['b', 'a'] }, alice)).toBe(digest(alice, bob));
+    const others = [
+      digest(alice, bob),
+      digest(alice),
+      digest({ ...alice, tokens: [createToken().hash] }, bob),
+      digest(alice, { ...bob, role: 'operator' }),
+      digest(alice, { ...bob, tenants: ['a'] }),
+    ];
+    expect(new Set(others).size).toBe(others.length);
+  });
+
   it('names principals with their role, limits and credentials', () => {
     const rules = parse({
       principals: [

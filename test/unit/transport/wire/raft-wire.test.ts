@@ -201,6 +201,7 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         logWriteMs: milliseconds(1),
         appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
         httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
+        accessDigest: fc.constantFrom('everybody', 'a'.repeat(43)),
         storeProblem: fc.constantFrom('access denied', 'ü'.repeat(512)),
         alarms: fc.array(
           fc.record({ kind: fc.constant('INSECURE'), message: fc.constantFrom('no TLS', 'ü'.repeat(512)) }),
