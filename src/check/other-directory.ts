@@ -27,7 +27,7 @@ export function otherDirectoryNotice(context: CheckContext, snapshots: Snapshots
       cause:
         'Parseable sees the directory under another name, for example in a container, or this is a copy. Both are harmless. Or the directory was moved, and queries omit these rows without an error.',
       remedy:
-        'If the directory was moved and Parseable has stored no event since, put a symbolic link to it at the old place, set P_FS_DIR to the old path again, and restart Parseable. The link alone is not enough. This notice ends when Sexton is given the old path too. If Parseable has stored events under both paths, do not switch again before you have read "A data directory that was moved" in docs/parseable/check.md: a switch can make queries return those events twice.',
+        'If the directory was moved and Parseable has stored no event since, put a symbolic link to it at the old place, set P_FS_DIR to the old path again, and restart Parseable. The link alone is not enough. This notice ends when Sexton is given the old path too. If Parseable has stored events under both paths, do not switch again before you have read "A data directory that was moved" in docs/internals/reports.md: a switch can make queries return those events twice.',
     },
   ];
 }
