@@ -53,7 +53,7 @@ export async function inspectForAdoption(
   refuseHidden(prefix);
   const { lister, capabilities } = await openLister(deps, signal);
   const { description } = deps.store;
-  const facts = await readBucketFacts(lister, deps.clusterId, description);
+  const facts = await readBucketFacts(lister, deps, description);
   const internal = facts.isParseable ? internalPrefixNote(prefix) : undefined;
   if (internal !== undefined) throw notResidue(internal, prefix);
   const deletion = facts.deletions?.noteOn(prefix);

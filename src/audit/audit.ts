@@ -12,7 +12,7 @@ import { ObjectStoreError } from '../objectstore/object-store.js';
 import type { Clock } from '../shared/clock.js';
 import type { Random } from '../shared/random.js';
 import { inOrder } from './in-order.js';
-import { notReady, readBucketFacts, type BucketFacts } from './bucket-facts.js';
+import { notReady, readBucketFacts, type BucketFacts, type Owners } from './bucket-facts.js';
 import type { AuditCatalog } from './catalog-port.js';
 import { PrefixExplorer } from './explorer.js';
 import {
@@ -41,11 +41,9 @@ import type { StreamHook } from './stream-hook.js';
 import { auditUploads } from './uploads.js';
 import { onAbort } from '../shared/abort.js';
 
-export interface ReadingDeps {
+export interface ReadingDeps extends Owners {
   readonly store: ObjectReader;
   readonly catalog: AuditCatalog;
-  /** Undefined: the caller is no cluster, and reads the bucket of any owner. */
-  readonly clusterId: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly limits?: Partial<AuditLimits>;
@@ -138,7 +136,7 @@ class AuditRun {
     signal: AbortSignal,
   ): Promise<AuditRun> {
     const { lister, capabilities } = await openLister(deps, signal);
-    const facts = await readBucketFacts(lister, deps.clusterId, deps.store.description);
+    const facts = await readBucketFacts(lister, deps, deps.store.description);
     return new AuditRun(deps, request, after, signal, lister, capabilities, facts);
   }
 

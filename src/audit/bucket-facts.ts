@@ -29,14 +29,21 @@ export interface BucketFacts {
   readonly note: string | undefined;
 }
 
-/** Rejects with STORAGE_NOT_READY when the bucket belongs to another cluster or cannot be read. `clusterId` undefined: any owner will do. */
+export interface Owners {
+  /** Undefined: the caller is no cluster, and reads the bucket of any owner. */
+  readonly clusterId: string | undefined;
+  /** From `--take-over-bucket-from`. A restored cluster answers calls before its leader has replaced that cluster's marker. */
+  readonly takeOverFrom?: string | undefined;
+}
+
+/** Rejects with STORAGE_NOT_READY when the bucket belongs to another cluster or cannot be read. */
 export async function readBucketFacts(
   lister: Lister,
-  clusterId: string | undefined,
+  owners: Owners,
   description: string,
 ): Promise<BucketFacts> {
   try {
-    if (clusterId !== undefined) await checkOwner(lister, clusterId, description);
+    if (owners.clusterId !== undefined) await checkOwner(lister, owners, description);
     const deployment = await readDeployment(lister);
     if (!deployment.isParseable)
       return { ...deployment, hasMetadata: false, registeredNodes: undefined, deletions: undefined };
@@ -52,11 +59,15 @@ export function notReady(description: string, why: string, cause?: unknown): Sex
   return new SextonError('STORAGE_NOT_READY', `${description}: ${why}`, { cause });
 }
 
-async function checkOwner(lister: Lister, clusterId: string, description: string): Promise<void> {
+async function checkOwner(
+  lister: Lister,
+  { clusterId, takeOverFrom }: Owners,
+  description: string,
+): Promise<void> {
   const bytes = await lister.get(OWNERSHIP_MARKER_KEY);
   if (bytes === undefined) return;
   const owner = parseOwnerMarker(bytes)?.clusterId;
-  if (owner === clusterId) return;
+  if (owner !== undefined && (owner === clusterId || owner === takeOverFrom)) return;
   const whose =
     owner !== undefined ? `belongs to the Sexton cluster '${owner}'` : 'has an owner that cannot be read';
   throw notReady(

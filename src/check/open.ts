@@ -16,8 +16,8 @@ export interface StreamName {
 
 /** Throws STORAGE_NOT_READY for a bucket that cannot be read or belongs to another cluster. */
 export async function openCheck(deps: AuditDeps, signal: AbortSignal): Promise<CheckDeps> {
-  const { store, catalog, clock, clusterId } = deps;
+  const { store, catalog, clock } = deps;
   const { lister, capabilities } = await openLister(deps, signal);
-  await readBucketFacts(lister, clusterId, store.description);
+  await readBucketFacts(lister, deps, store.description);
   return { lister, catalog, signal, storeNowMs: () => agesAt(clock, capabilities, 0).storeNowMs };
 }

@@ -161,7 +161,7 @@ async function begin(
   try {
     const marker = await lister.get(OWNERSHIP_MARKER_KEY);
     const clusterId = marker && (parseOwnerMarker(marker)?.clusterId ?? '');
-    const facts = await readBucketFacts(lister, undefined, store.description);
+    const facts = await readBucketFacts(lister, { clusterId: undefined }, store.description);
     if (!facts.isParseable) {
       const advice =
         clusterId === undefined

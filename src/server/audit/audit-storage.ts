@@ -28,6 +28,7 @@ export interface StorageAudits {
   readonly budget?: CheckBudget;
   readonly random: Random;
   readonly metrics: AuditMetrics;
+  readonly takeOverFrom?: string | undefined;
 }
 
 /** Per kind and node, because each one sends its own requests to the store. */
@@ -46,7 +47,7 @@ export class AuditRunner {
   constructor(
     { streams, purges, sessions, cluster }: Pick<NodeApi, 'streams' | 'purges' | 'sessions' | 'cluster'>,
     clock: Clock,
-    { store, budget = new CheckBudget(IN_PROCESS_PARSER), random, metrics }: StorageAudits,
+    { store, budget = new CheckBudget(IN_PROCESS_PARSER), random, metrics, takeOverFrom }: StorageAudits,
     defaultGracePeriodMs: number,
   ) {
     this.#cluster = cluster;
@@ -58,6 +59,7 @@ export class AuditRunner {
       clock,
       catalog: nodeCatalog({ streams, purges, sessions }, clock),
       clusterId: cluster.clusterId,
+      takeOverFrom,
     };
     this.#clock = clock;
     this.#metrics = metrics;

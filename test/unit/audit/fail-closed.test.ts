@@ -235,6 +235,14 @@ describe('failing closed', () => {
     });
   });
 
+  it('reads the bucket of the cluster that it takes over, before the leader has replaced the marker', async () => {
+    const world = new World();
+    world.takeOverFrom = 'predecessor';
+    world.bucket.put('.sexton/owner.json', '{"format":1,"cluster_id":"predecessor"}');
+    world.data('gone');
+    expect((await world.audit()).said).toEqual(['RESIDUE gone/']);
+  });
+
   it.each([
     ['{"format":1,"cluster_id":"somebody-else"}', "belongs to the Sexton cluster 'somebody-else'"],
     ['not json', 'has an owner that cannot be read'],

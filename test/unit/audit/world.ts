@@ -68,6 +68,7 @@ export interface Answer {
 export class World {
   readonly bucket: Bucket;
   readonly node = new FakeNode({ clock });
+  takeOverFrom: string | undefined;
 
   constructor(bucket = new Bucket(), options: { readonly parseable?: boolean } = {}) {
     this.bucket = bucket;
@@ -81,6 +82,7 @@ export class World {
       store: this.bucket.store,
       catalog: nodeCatalog(this.node, clock),
       clusterId: this.node.cluster.clusterId,
+      takeOverFrom: this.takeOverFrom,
       clock,
       random: systemRandom,
     };
