@@ -68,7 +68,7 @@ function pausedText({ paused = [], pausedCount = 0 }: RecoveryAnswer): string {
   if (pausedCount === 0) return '';
   const more = pausedCount - paused.length;
   return (
-    `It does not release ${counted(pausedCount, 'later delete', 'later deletes')}. Undelete each, or run 'sexton purge resume NAME':\n` +
+    `It does not release ${counted(pausedCount, 'later delete', 'later deletes')}. Undelete each, or run 'sexton purge resume NAME' after the finish if nothing in its folder is needed:\n` +
     renderFields(
       paused.map((stream) => [
         printable(qualifiedName(stream)),

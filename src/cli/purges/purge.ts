@@ -240,7 +240,7 @@ function clusterText({ summary }: PauseAnswer): string {
   if (hasStoredPause(summary))
     return "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n";
   return summary.clusterPaused
-    ? `no pause is set, but nothing is purged yet: ${printable(summary.stopMessage)}\n`
+    ? `the pause has ended, if there was one, but nothing is purged yet: ${printable(summary.stopMessage)}\n`
     : 'purges of the cluster are resumed\n';
 }
 

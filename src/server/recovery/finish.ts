@@ -2,7 +2,7 @@
 import { audit } from '../../audit/audit.js';
 import { internalNote } from '../../audit/judgement.js';
 import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
-import { isInherited, NOT_RESUMED } from '../../catalog/cluster/recovery.js';
+import { isInherited, isPausedInRecovery, NOT_RESUMED } from '../../catalog/cluster/recovery.js';
 import { describeName } from '../../catalog/refusals.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { RecoveryObjection__Output as Objection } from '../../generated/sexton/v1/RecoveryObjection.js';
@@ -70,7 +70,7 @@ async function finishRecovery(
   for (const memberId of await absentMembers({ cluster, leader }, call)) object(memberObjection(memberId));
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
   for await (const stream of pendingDeletes(audits, call.signal)) {
-    if (!isInherited(stream, recovery)) {
+    if (!isInherited(stream, recovery) || isPausedInRecovery(stream)) {
       if (stream.purge.paused && answer.pausedCount++ < LISTED_MAX) answer.paused.push(toStream(stream));
       continue;
     }

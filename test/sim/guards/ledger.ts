@@ -159,14 +159,18 @@ export class Ledger {
     { state, revision }: StreamRecord,
     trueMs: number,
   ): string | undefined {
-    const { nowMs, refillable = [], featureLevel = 0 } = this.#account;
+    const { nowMs, pause, refillable = [], featureLevel = 0 } = this.#account;
     const { order, heldSinceMs } = incarnation;
     switch (command.kind) {
       case 'adoptStream':
         return command.state === 'DELETED' ? this.#order(incarnation, command, revision, trueMs) : undefined;
       case 'markDeleted':
-        if (refillable.includes(incarnation.incarnation) && featureLevel >= levelOf('pausedInRecovery')) {
-          const reason = 'it was deleted during a recovery, and may have data from after the resume';
+        if (
+          (pause === 'restore' || refillable.includes(incarnation.incarnation)) &&
+          featureLevel >= levelOf('pausedInRecovery')
+        ) {
+          const reason =
+            'it was deleted during a recovery, and may have data that is newer than the lost delete';
           Object.assign(incarnation, { isPaused: true, pauseNote: { reason, timeMs: nowMs } });
         }
         return this.#order(incarnation, command, revision, trueMs);

@@ -62,6 +62,17 @@ it('pauses a delete after the resume until a person confirms it, unless the stre
   expect(catalog.purging(incarnation).state).toBe('PURGING');
 });
 
+it('pauses a delete before the resume too, because a lost successor may have had the same prefix', () => {
+  const catalog = TestCatalog.guarded();
+  catalog.streamIn('ACTIVE');
+  catalog.apply(markOutdated('rollback'));
+  const { incarnation } = catalog.stream(markDeleted('app'));
+  catalog.apply(resumeOutdated(catalog));
+  expect(catalog.refusal(beginDrain(incarnation)).message).toContain('purges are paused');
+  catalog.apply(pause('app', false));
+  expect(catalog.purging(incarnation).state).toBe('PURGING');
+});
+
 it('purges a stream that was deleted again after the resume below level 43', () => {
   const catalog = new TestCatalog();
   catalog.apply({ kind: 'raiseFeatureLevel', level: 42, programVersion: '1.0.0' });
