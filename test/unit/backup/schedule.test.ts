@@ -144,6 +144,23 @@ describe('backups of recent changes', () => {
     expect(names.map((name) => foreignSignOf(CAUTIOUS_KEYS, name))).not.toContain(undefined);
   });
 
+  it.each([
+    ['30 s after one that a slow place has delayed', 7, 30_000],
+    ['two seconds for each MiB after a large one', 20 * 2 ** 20, 40_000],
+  ])('follow %s', async (_, sizeBytes, pauseMs) => {
+    let saves = 0;
+    async function* slow() {
+      if (++saves === 1) clock.advanceSync(65_000);
+      yield await Promise.resolve(Buffer.alloc(sizeBytes));
+    }
+    lead((deps, signal) => new RecentBackups({ ...deps, backup: slow, revision: () => saves }).run(signal));
+    await after(30_000);
+    await after(pauseMs - 1);
+    expect(saves).toBe(1);
+    await after(1);
+    expect(saves).toBe(2);
+  });
+
   it('do not pile up while purges are paused', async () => {
     isPaused = true;
     leadWithChanges();
