@@ -80,7 +80,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   ),
   mutant('repeated-delete-is-not-paused', 'A delete after the resume purges what was uploaded since.', 100, {
     file: RECOVERY,
-    find: "phase !== 'unfinished' || incarnation > inheritedUpTo",
+    find: "phase === 'none' || incarnation > inheritedUpTo",
     replace: 'true',
   }),
   mutant(
@@ -194,8 +194,8 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     100,
     {
       file: 'src/backup/better-backup.ts',
-      find: 'if (isLacking(meta.revision))',
-      replace: 'if (false)',
+      find: '!isOurs && isLacking(meta.revision)',
+      replace: 'false',
     },
   ),
   mutant(

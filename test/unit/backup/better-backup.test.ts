@@ -85,6 +85,18 @@ it('after a rollback, names the marked backup for as long as it exists', async (
   expect(await compare(RESUMED, { isRestored: false })).toBeUndefined();
 });
 
+it('after a second rollback, names the first lost history before the one that lacked it', async () => {
+  const held = [...NEWER, create('held')];
+  const hurried = [...RESUMED, create('y'), create('z')];
+  await save(OLD, held, hurried);
+  const [first, second] = [1, 2].map((at) => `${nameAt(at)}.backup`);
+  for (const name of [first, second]) await writeFile(join(fixture.path, `${name}.keep`), '');
+  const branch = { name: second, message: expect.stringContaining('do not restore it') };
+  expect(await compare(NEWER, { isRestored: false })).toMatchObject({ name: first, further: [branch] });
+  expect(await compare(hurried)).toMatchObject({ name: first, further: [] });
+  expect(await compare(held)).toMatchObject({ ...branch, further: [] });
+});
+
 it('does not take an unreadable backup for an older one', async () => {
   await save(OLD);
   expect(await compare(OLD, { unreadable: nameAt(0) })).toMatchObject({
