@@ -304,7 +304,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'Scheduled backups do not complete.',
     advice: () =>
-      'check the place in --backup-to, its free space and its permissions; the leader retries within two minutes',
+      'check the place in --backup-to, its free space and its permissions. Until a backup succeeds, a rollback would lose new holds and undeletes unnoticed',
     next: 'sexton status',
     mayNameStreams: true,
   },

@@ -41,7 +41,7 @@ export interface Knowledge {
   readonly isListed: boolean;
   /** The gateway has had a session, and the states are at least as new as its beginning. */
   readonly isAdmitted: boolean;
-  /** During a recovery, deletes up to this revision may have lost their undelete (P10). */
+  /** Deletes up to this revision may have lost their undelete (P10). */
   readonly inheritedRevision?: number;
   readonly hasDead: boolean;
   /** The cluster compares `reusableAfterMs` with its own time. */
@@ -175,7 +175,7 @@ function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefin
 
 /** A client repeats its events after 503, and drops them after 410. */
 function untilRecovery(stream: StreamKey, { facts: _deadline, ...dead }: Refusal): Refusal {
-  const error = `stream ${nameOf(stream)} is deleted in a catalog that may be outdated; keep the events until it is undeleted or the recovery is finished`;
+  const error = `stream ${nameOf(stream)} is deleted in a catalog that may be outdated; keep the events until it is undeleted or the delete is certain; 'sexton status' says more`;
   return { ...dead, status: 503, error, retryAfterMs: STATE_UNKNOWN_RETRY_MS };
 }
 

@@ -125,7 +125,11 @@ export class HistoryCheck {
       this.#changed.notify();
     });
     const marker = { ...this.#deps, cluster };
-    const look: Look = (signal) => Promise.all([lookAtBackups?.(), lookAtMarker(marker, signal)]);
+    const look: Look = (signal) =>
+      Promise.all([
+        lookAtBackups && this.#within(LOOK_MS_MAX, signal, lookAtBackups, 'the place in --backup-to'),
+        this.#within(LOOK_MS_MAX, signal, (limited) => lookAtMarker(marker, limited)),
+      ]);
     const ownsBucket = (): void => {
       this.#isEstablished = true;
       this.#changed.notify();
@@ -189,7 +193,7 @@ export class HistoryCheck {
     const aheadMs = clock.wallMs() - startMs;
     let cause: string | undefined;
     try {
-      await this.#within(LOOK_MS_MAX, term.leading, look);
+      await look(term.leading);
     } catch (error) {
       if (isUnrecoverable(error)) throw error;
       cause = errorText(error);
@@ -212,8 +216,13 @@ export class HistoryCheck {
     return (this.#term?.failure?.forMs ?? 0) >= LAPSED_AFTER_MS;
   }
 
-  #within<T>(limitMs: number, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const error = () => new Error(`no answer within ${limitMs / 1_000} s`);
+  #within<T>(
+    limitMs: number,
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<T>,
+    asked = 'the bucket',
+  ): Promise<T> {
+    const error = () => new Error(`no answer within ${limitMs / 1_000} s from ${asked}`);
     return withTimeLimit({ clock: this.#deps.clock, limitMs, error, signal }, work);
   }
 }

@@ -17,14 +17,18 @@ import { type Deferred, deferred } from '../../shared/deferred.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { sessionScopeOf } from '../admission/principal-limits.js';
 import type { StreamScope } from '../grpc/calls.js';
+import { ALLOWED } from '../../shared/history-knowledge.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import type { Decoded } from '../grpc/tolerant-definition.js';
+import type { HistoryCheck } from '../process/history-check.js';
 import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';
 
 export interface KeepAliveDeps {
   readonly sessions: SessionsApi;
   readonly cluster: ClusterApi;
   readonly leader: LeaderRouter;
+  /** Undefined: everything is allowed. */
+  readonly history?: Pick<HistoryCheck, 'knowledge'> | undefined;
 }
 
 type IncomingCall = ServerDuplexStream<Decoded<RequestOf<'KeepAlive'>>, ResponseOf<'KeepAlive'>>;
@@ -113,8 +117,15 @@ export class KeepAliveCall {
       by: sessionOwner(principal),
       scope: sessionScopeOf(principal),
     });
-    const inheritedRevision = Math.min(this.#deps.sessions.recovery()?.inheritedUpTo ?? 0, lease.revision);
-    return toKeepAliveResponse(frame.sequence, lease, inheritedRevision);
+    return toKeepAliveResponse(frame.sequence, lease, Math.min(this.#doubtedUpTo(), lease.revision));
+  }
+
+  /** A gateway's refusal of events is a discard too. A leader that has not looked for lost history cannot vouch for any tombstone. */
+  #doubtedUpTo(): number {
+    const { history, sessions } = this.#deps;
+    return ALLOWED[history?.knowledge ?? 'recent'].discard
+      ? (sessions.recovery()?.inheritedUpTo ?? 0)
+      : Infinity;
   }
 
   #forward(frame: RequestOf<'KeepAlive'>): Promise<ResponseOf<'KeepAlive'>> {
