@@ -26,6 +26,7 @@ import {
   sessionTimesOf,
   type GatewaySettings,
 } from './options.js';
+import { followReleases } from './released-nodes.js';
 import { aborted } from '../../shared/abort.js';
 import { hostOf } from '../../shared/host-port.js';
 import { nameLookups } from '../../shared/name-lookups.js';
@@ -58,7 +59,7 @@ export interface GatewayStatus {
   readonly uncheckedTotal: number;
   readonly nodes: readonly {
     readonly node: string;
-    /** DOWN: a recent request or check failed, and the node gets requests only if no other node is UP. */
+    /** DOWN: the node is released, or a recent request or check failed. It gets requests only if no other node is UP. */
     readonly state: 'UP' | 'DOWN';
   }[];
 }
@@ -135,7 +136,11 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       // Events need these addresses first. Those of all members must be known before a name server fails.
       void pools.ingest.lookUp(0);
       void nameLookups.prepare(client.endpoints.map(hostOf), 0);
-      const following = Promise.all([link.run(ending.signal), checkNodes(pools, checks, ending.signal)]);
+      const following = Promise.all([
+        link.run(ending.signal),
+        checkNodes(pools, checks, ending.signal),
+        followReleases(pools, { sessions: client.sessions, clock, logger }, ending.signal),
+      ]);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());
       try {
@@ -171,7 +176,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       uncheckedTotal: metrics.uncheckedTotal,
       nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map((upstream) => ({
         node: upstream.url,
-        state: upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
+        state: upstream.isReleased || upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
       })),
     }),
   };

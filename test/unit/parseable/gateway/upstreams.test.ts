@@ -1,6 +1,9 @@
 /** The choice among the nodes, and the checks that inform it. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkNodes } from '../../../../src/parseable/gateway/node-checks.js';
+import { followReleases } from '../../../../src/parseable/gateway/released-nodes.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
 import { UpstreamPool, type Upstream } from '../../../../src/parseable/gateway/upstreams.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { memoryHttp, NONE, type Fault } from '../../../support/parseable/fake-parseable.js';
@@ -26,6 +29,31 @@ describe('the choice of a node', () => {
     expect(chosen(0)).toBe('aabb');
     a.inFlight = 1;
     expect(chosen(0)).toBe('bbbb');
+  });
+
+  it('leaves out a released node even if the other is down, and remembers that while the catalog is away', async () => {
+    const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
+    const [clock, stop] = [new VirtualClock(), new AbortController()];
+    let released: string[] | undefined = ['http://a:1', 'gateway'];
+    const listPage = () =>
+      released === undefined
+        ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
+        : Promise.resolve({ sessions: [], nextPageToken: '', revision: 1, releasedNodeIds: released });
+    const deps = { sessions: { listPage }, clock, logger: silentLogger };
+    const following = followReleases({ ingest: pool, query: pool }, deps, stop.signal);
+    const chosenAfter = async (answer: string[] | undefined) => {
+      released = answer;
+      await clock.advance(5_000);
+      return chosen(0);
+    };
+    b.checkFailed('refused', 0);
+    expect(await chosenAfter(released)).toBe('bbbb');
+    expect(pool.next(0, [b])).toBeUndefined();
+    expect(await chosenAfter(undefined)).toBe('bbbb');
+    expect(await chosenAfter([])).toBe('aaaa');
+    expect(await chosenAfter([a.url, b.url])).toBe('aaaa');
+    stop.abort();
+    await following;
   });
 
   it('takes a node back after its rest and a later check, and doubles the rest while requests fail', () => {
