@@ -157,11 +157,11 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
-    effect: `Queries on pstats still return values of this purged stream, from ${count(objects, 'file')}.`,
+    effect: `The bucket still has values of this purged stream in ${count(objects, 'file')} of pstats.`,
     cause:
       'Parseable copies up to 50 values of each field of each file into pstats, and keeps them when a stream is deleted.',
     remedy:
-      "Give pstats a retention, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the files: that breaks queries on pstats.",
+      "Give pstats a retention, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the current files: that breaks queries on pstats. In a versioned bucket, also let a lifecycle rule expire the old versions below pstats/.",
   }),
 };
 

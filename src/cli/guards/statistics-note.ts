@@ -7,6 +7,10 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 
 /** The note is optional, and must not keep an urgent purge waiting. */
 const PATIENCE_MS = 5_000;
+const OLD_VERSIONS =
+  'The bucket keeps versions, and Parseable leaves the old ones. Let a lifecycle rule expire the noncurrent versions below pstats/.';
+const HOT_TIERS =
+  'A query node with a hot tier also has copies in P_HOT_TIER_DIR/pstats. Only the delete removes them, and only on a node that gets it.';
 
 /** Whole lines, or '' if nothing of these streams stays in Parseable's statistics. */
 export async function statisticsNote(
@@ -37,6 +41,7 @@ async function linesFor(client: SextonClient, tenant: string, signal: AbortSigna
   if (!statistics.exists) return [];
   const { advisedDays } = statistics;
   const nodes = await statisticsNodes(client, signal);
+  const { objectStore } = await client.leaderStatus({ signal });
   return [
     `${statisticsText(statistics)}.`,
     'To remove the statistics of all streams at once, run this after the purge. It also removes any retention of pstats:',
@@ -44,5 +49,7 @@ async function linesFor(client: SextonClient, tenant: string, signal: AbortSigna
     ...(advisedDays === undefined
       ? []
       : ['To let them expire instead:', `  ${retentionCommand(nodes, advisedDays)}`]),
+    ...(objectStore?.versioned ? [OLD_VERSIONS] : []),
+    HOT_TIERS,
   ];
 }

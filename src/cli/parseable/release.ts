@@ -27,8 +27,8 @@ that you have removed the last gateway, and ends the alarm about it.
 Parseable admin, as P_USERNAME and P_PASSWORD in the environment or in --credentials-file.
 
 A node that accepts events keeps the events that it has staged, and receipts name them as STAGED_EVENTS. Before it ever starts
-again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped. Otherwise it uploads their
-events into the next stream of the same name. Keep the other folders: they have events of live streams.
+again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, and pstats. Otherwise
+it uploads their events into the next stream of the same name. Keep the other folders: they have events of live streams.
 
 Examples:
   sexton parseable release ingest-2:8000 --unregister-at query-1:8000 --wait
@@ -36,6 +36,8 @@ Examples:
 
 const WAIT_DEFAULT = '3m';
 const AGAIN_MS = 2 * SECOND_MS;
+/** For each list, the query node asks every node. A node that stops waits until that connection has been idle for five seconds. */
+const LIST_AGAIN_MS = 10 * SECOND_MS;
 const STOPPED_NAMED_MAX = 5;
 
 const RELEASE_FLAGS = [
@@ -86,6 +88,7 @@ async function release(
     ? await openRegistry(io, flags, parseNodeUrl(unregisterAt, '--unregister-at'))
     : undefined;
   const untilMs = systemClock.monotonicMs() + wait;
+  const pauseMs = registry === undefined ? AGAIN_MS : LIST_AGAIN_MS;
   let status: number = EXIT_STATUS.OK;
   try {
     for (const nodeId of nodeIds) {
@@ -96,7 +99,7 @@ async function release(
           : releaseAndUnregister(client, registry, departure, io.interrupt);
       let obstacle = await advance();
       while (obstacle?.mayPass === true && systemClock.monotonicMs() < untilMs) {
-        await delay(systemClock, AGAIN_MS, io.interrupt);
+        await delay(systemClock, Math.min(pauseMs, untilMs - systemClock.monotonicMs()), io.interrupt);
         obstacle = await advance();
       }
       print(io, flags, departure);
@@ -212,6 +215,6 @@ function stagingWarning(name: string): string {
   return (
     `warning: unless it already runs under another address, ${name} keeps its staged events, and would upload them into later streams of the same names. ` +
     'Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
-    "and no others; 'sexton purge history' shows the times\n"
+    "and pstats, but no others; 'sexton purge history' shows the times\n"
   );
 }

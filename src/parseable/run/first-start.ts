@@ -8,6 +8,7 @@ import { FatalError } from '../../shared/fatal.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { readFieldStatistics, retentionCommand, statisticsText } from '../field-statistics.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
+import { isWildcardUrl } from '../node-address.js';
 import { NodeProblem, ParseableNode } from '../parseable-node.js';
 import type { Deployment } from './settings.js';
 
@@ -44,15 +45,15 @@ export interface Voice {
 
 /**
  * Waits until Parseable answers, and has therefore initialised its store. The member binds itself to the first store that it sees,
- * so this must be the right one. Throws INVALID_ARGUMENT for a wrong login, node or store.
+ * so this must be the right one. Resolves to the URLs of its query nodes. Throws INVALID_ARGUMENT for a wrong login, node or store.
  */
 export async function awaitParseable(
-  { url, ingest, credentials }: Deployment,
+  { url, ingest, credentials, isDiscovered }: Deployment,
   store: Store,
   ca: string | undefined,
   { say, warn }: Voice,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<readonly string[]> {
   const node = new ParseableNode(
     url,
     ingest.length === 0 ? 'standalone' : 'query',
@@ -71,10 +72,15 @@ export async function awaitParseable(
       );
     const listed = ingest.length === 0 ? [] : await node.listNodes(signal);
     const listedIngest = listed.filter(({ type }) => type === 'ingestor').map(({ address }) => address);
-    if (listedIngest.length > ingest.length)
+    if (listedIngest.length > ingest.length && isDiscovered !== true)
       warn(
         `a node is missing from --ingest, and purges will not wait for that node; Parseable lists ${listedIngest.join(', ')}`,
       );
+    const queryUrls = listed
+      .filter(({ type, isReachable, address }) => type === 'querier' && isReachable && URL.canParse(address))
+      .map(({ address }) => new URL(address).origin)
+      .filter((each) => !isWildcardUrl(each));
+    return queryUrls.length > 1 ? [...new Set(queryUrls)] : [url];
   } finally {
     node.close();
   }
@@ -227,7 +233,7 @@ export async function setPolicyIfNone(
 /** A new Parseable creates `pstats` only with its first upload. */
 export async function tellOfStatistics(
   client: SextonClient,
-  { url }: Deployment,
+  queryUrls: readonly string[],
   { say, warn }: Voice,
   signal: AbortSignal,
 ): Promise<void> {
@@ -238,7 +244,7 @@ export async function tellOfStatistics(
       ? ''
       : ' after its first upload, unless you have set P_COLLECT_DATASET_STATS=false';
     say(`${statisticsText(statistics)}. To let them expire, run this${when}:`);
-    say(`  ${retentionCommand([url], statistics.advisedDays)}`);
+    say(`  ${retentionCommand(queryUrls, statistics.advisedDays)}`);
   } catch (error) {
     // The gateway must keep running.
     if (!(error instanceof SextonError) || signal.aborted) throw error;

@@ -108,6 +108,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
   let failure: { readonly error: unknown } | undefined;
+  let queryUrls: readonly string[] = [];
   const begin = (work: Promise<void>): void =>
     void work.catch((error: unknown) => {
       if (!signal.aborted) failure = { error };
@@ -143,7 +144,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     if (isCatalogNew) await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
     begin(keep('helper', clusterId));
-    await tellOfStatistics(client, deployment, hooks, signal);
+    await tellOfStatistics(client, queryUrls, hooks, signal);
   }
 
   /** Every later start. Clients depend on the gateway now, so it starts first, whatever keeps the member down. */
@@ -184,7 +185,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   }
 
   async function start(): Promise<void> {
-    if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
+    if (isFirstStart) queryUrls = await awaitParseable(deployment, store, settings.ca, hooks, signal);
     // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
     const beginsEmpty = otherMembers.length === 0 && lacksCatalog(directory);
     const given = {

@@ -15,6 +15,8 @@ export interface Deployment {
   /** The ingest nodes. The list is empty if Parseable is standalone. */
   readonly ingest: readonly string[];
   readonly credentials: Credentials;
+  /** The helper finds the nodes itself. */
+  readonly isDiscovered?: boolean;
 }
 
 export interface NodeFlags {
@@ -45,6 +47,7 @@ export function deploymentOf({ node, query, ingest }: NodeFlags, env: Variables)
     url: query === undefined ? ownUrl(env) : parseNodeUrl(query, '--query'),
     ingest: ingest.map((each) => parseNodeUrl(each, '--ingest')),
     credentials,
+    ...(env['SEXTON_DISCOVER'] && { isDiscovered: true }),
   };
 }
 
