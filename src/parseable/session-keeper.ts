@@ -152,8 +152,8 @@ export class SessionKeeper {
   #hasBegun = false;
   #confirmedRevision = 0;
   #awaitedRevision = 0;
-  /** From the latest answer: see `ConfirmedReport`. 0: no recovery is open. */
-  inheritedRevision = 0;
+  /** From the latest answer: see `ConfirmedReport`. Before the first one, every delete is in doubt. */
+  inheritedRevision = Infinity;
   #held: HeldSession | undefined;
 
   constructor(deps: SessionKeeperDeps) {

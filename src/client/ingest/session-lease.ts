@@ -125,7 +125,7 @@ export interface ConfirmedReport {
   readonly drainedRevision: number;
   /** A purge waits until this session has drained up to this revision; 0: no purge waits. */
   readonly awaitedRevision: number;
-  /** During a recovery, deletes up to this revision may have lost their undelete. Absent: no recovery is open. */
+  /** Deletes up to this revision may have lost their undelete, as in a recovery. Absent: none is in doubt. */
   readonly inheritedRevision?: number;
   /** Counted from now; the time that the answer needed is already subtracted. */
   readonly leaseRemainingMs: number;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { runProgram, testCluster } from './processes.js';
@@ -44,12 +44,25 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await writeFile(backups, '');
   cluster.start();
   await expect.poll(async () => (await client.leaderStatus()).purges.stopMessage).toContain('ENOTDIR');
+  const onConfirmed = vi.fn();
+  const gateway = await client.sessions.hold({
+    nodeId: 'gateway',
+    drainedRevision: () => undefined,
+    onConfirmed,
+  });
+  const { tombstoneRevision } = (await client.getStream({ name: 'dead' })).stream;
+  await expect
+    .poll(() => onConfirmed.mock.lastCall?.[0].inheritedRevision)
+    .toBeGreaterThanOrEqual(tombstoneRevision!);
+  gateway.leave();
+  await client.sessions.close(gateway.sessionId, { settled: true });
   await cluster.kill();
   await rm(backups);
   await rename(join(directory, 'away'), backups);
 
   cluster.start();
   await expect.poll(async () => (await sexton('status')).stdout).toContain('.recent.backup is newer');
+  await client.deleteStream({ name: 'refilled', gracePeriodMs: 0 });
   await expect(client.finishRecovery()).rejects.toMatchObject({ reason: 'PURGE_PENDING' });
   expect((await sexton('purge', 'resume', '--all')).stderr).toContain('finish-recovery');
   await client.resumePurges('cluster');
@@ -61,10 +74,9 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   expect(names).toEqual([expect.stringContaining('.recent.backup'), lost, 'photos/2024/']);
 
   await client.adoptStream({ name: 'lost', prefix: lost, as: 'ACTIVE', execute: true });
-  await client.deleteStream({ name: 'refilled', gracePeriodMs: 0 });
   const finish = ['purge', 'finish-recovery', `--ignore=${names[0]}`, '--ignore=photos/2024/'];
   expect((await sexton(...finish)).stdout).toMatch(
-    /dead .*DUE AT ONCE[^]*refilled .*deleted during a recovery/,
+    /dead .*DUE AT ONCE[^]*does not release 1 [^]*refilled .*deleted during a recovery/,
   );
   expect((await client.leaderStatus()).alarms.map(({ kind }) => kind)).toContain('RECOVERY_UNFINISHED');
   expect(existsSync(join(directory, 'bucket', dead))).toBe(true);

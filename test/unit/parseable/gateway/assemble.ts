@@ -60,6 +60,7 @@ export async function assembleGateway(
   const all = { ...SETTINGS, ...settings };
   const catalog = new FakeCatalog();
   const sessions = new FakeSessions();
+  sessions.onOpened = (nodeId) => sessions.confirm(nodeId, 0);
   prepare(catalog, sessions);
   const calls: { -readonly [Name in keyof CatalogClient]?: CatalogClient[Name] } = {};
   const absent = (name: string) => () => Promise.reject(new Error(`${name} was not expected`));

@@ -4,7 +4,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/shared/clock.js';
-import { call, gateway, untilReady, useGatewayWorld } from './world.js';
+import { call, gateway, NODE_ID, untilReady, useGatewayWorld } from './world.js';
 
 useGatewayWorld();
 
@@ -34,6 +34,18 @@ it.each<readonly [string, string, (names: readonly string[]) => unknown]>([
   await untilReady(world);
   const { body } = await call(world.port, method, target, method === 'POST' ? { body: '{}' } : {});
   expect(JSON.parse(body)).toEqual(listOf(['web']));
+});
+
+it('asks shippers to keep the events of a deleted stream until the leader has vouched for the delete', async () => {
+  const world = await gateway({ node: await nodeAnswering('') }, (catalog, sessions) => {
+    catalog.change('DELETED', { name: 'dead', state: 'DELETED', tombstoneRevision: 1 });
+    sessions.onOpened = () => undefined;
+  });
+  await untilReady(world);
+  const send = () => call(world.port, 'POST', '/api/v1/logstream/dead', { body: '{}' });
+  expect((await send()).status).toBe(503);
+  world.sessions.confirm(NODE_ID, 1);
+  expect((await send()).status).toBe(410);
 });
 
 it('ends a fence at the time that it names, between two messages of the watch', async () => {
