@@ -72,7 +72,8 @@ interface Departure {
 
 interface Obstacle {
   readonly text: string;
-  readonly mayPass: boolean;
+  /** When to try again. Undefined: the obstacle will not pass. */
+  readonly againMs: number | undefined;
 }
 
 async function release(
@@ -88,7 +89,6 @@ async function release(
     ? await openRegistry(io, flags, parseNodeUrl(unregisterAt, '--unregister-at'))
     : undefined;
   const untilMs = systemClock.monotonicMs() + wait;
-  const pauseMs = registry === undefined ? AGAIN_MS : LIST_AGAIN_MS;
   let status: number = EXIT_STATUS.OK;
   try {
     for (const nodeId of nodeIds) {
@@ -98,8 +98,12 @@ async function release(
           ? releaseInSexton(client, departure)
           : releaseAndUnregister(client, registry, departure, io.interrupt);
       let obstacle = await advance();
-      while (obstacle?.mayPass === true && systemClock.monotonicMs() < untilMs) {
-        await delay(systemClock, Math.min(pauseMs, untilMs - systemClock.monotonicMs()), io.interrupt);
+      while (obstacle?.againMs !== undefined && systemClock.monotonicMs() < untilMs) {
+        await delay(
+          systemClock,
+          Math.min(obstacle.againMs, untilMs - systemClock.monotonicMs()),
+          io.interrupt,
+        );
         obstacle = await advance();
       }
       print(io, flags, departure);
@@ -138,7 +142,7 @@ async function releaseAndUnregister(
     if (rows.some(({ isReachable }) => isReachable))
       return {
         text: `${nodeId} still answers ${registry.url}; stop the node first. ${IF_ADDRESS_IS_TAKEN}`,
-        mayPass: true,
+        againMs: LIST_AGAIN_MS,
       };
     departure.wasListed ||= rows.length > 0;
     const obstacle = await releaseInSexton(client, departure);
@@ -152,7 +156,7 @@ async function releaseAndUnregister(
     // Parseable's list also fails for a moment whenever a node shuts down.
     return {
       text: `${nodeId} ${state}: ${registry.url} ${problem}`,
-      mayPass: error.fault !== 'REFUSES_HELPER',
+      againMs: error.fault === 'REFUSES_HELPER' ? undefined : LIST_AGAIN_MS,
     };
   }
 }
@@ -168,7 +172,7 @@ async function releaseInSexton(client: SextonClient, departure: Departure): Prom
   if (open.length === 0 && nodeId !== ALL_GATEWAYS && !releasedNodeIds.includes(nodeId))
     return {
       text: `there is no open session with node id ${nodeId}; 'sexton session list' shows all node ids. If the node is new, the helper may not have discovered it yet: repeat this in a minute`,
-      mayPass: true,
+      againMs: AGAIN_MS,
     };
   try {
     await client.sessions.release(nodeId);
@@ -179,7 +183,7 @@ async function releaseInSexton(client: SextonClient, departure: Departure): Prom
       violation.field === 'session_id'
         ? 'a member runs version 0.5.0 or older; finish the upgrade, or use the command of that version'
         : violation.description;
-    return { text, mayPass: false };
+    return { text, againMs: undefined };
   }
   departure.released = [...(departure.released ?? []), ...open];
   return undefined;

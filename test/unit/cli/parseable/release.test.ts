@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { USER } from '../../../support/parseable/parseable-model.js';
+import { openSession } from '../../catalog/support/memory-catalog.js';
 import { served } from './served.js';
 
 const NODE = 'http://ingest-2:8000';
@@ -57,13 +58,13 @@ describe('parseable release --unregister-at', () => {
   });
 
   it('leaves a node in the list until the helper has discovered it', async () => {
-    const { query, openFor, leave } = await deployment([row(NODE)]);
+    const { query, node, leave } = await deployment([row(NODE)]);
     expect((await leave()).status).toBe(4);
     expect(query.clusterInfo).toEqual([row(NODE)]);
     const calls = query.calls().length;
     const waiting = leave(' --wait');
     await vi.waitUntil(() => query.calls().length >= calls + 3, 30_000);
-    await openFor(NODE, 'INGEST');
+    node.apply(openSession(NODE, { coversEarlier: true, nodeKind: 'INGEST' }));
     expect([(await waiting).status, query.clusterInfo]).toEqual([0, []]);
   });
 });

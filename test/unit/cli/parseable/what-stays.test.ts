@@ -53,6 +53,7 @@ describe('the statistics in pstats', () => {
         "-X DELETE 'http://query-1:8000/api/v1/logstream/pstats' 'http://query-2:8000",
       );
       expect(stderr).toContain(SETS_WEEK);
+      expect(stderr).toContain('P_HOT_TIER_DIR/pstats');
     },
   );
 
