@@ -105,10 +105,12 @@ export async function repeatLost({ cluster }: Stage, rescued: string): Promise<v
   if (stream?.hold === undefined) await desk.run(adapt(REPEAT.hold, { api: rescued }));
 }
 
-/** Step 6. */
+/** Step 6. The operator then confirms the deletes that were repeated. */
 export async function finish({ desk }: Cluster, ignored: readonly string[] = []): Promise<void> {
   const flags = ignored.map((name) => ` --ignore ${name}`).join('');
-  await desk.run(`${FINISH.preview}${flags}\n${FINISH.confirm}${flags}`);
+  const output = await desk.run(`${FINISH.preview}${flags}\n${FINISH.confirm}${flags}`);
+  for (const name of new Set(output.match(/\S+(?= +\S+, paused: it was deleted during a recovery)/g)))
+    await desk.run(`sexton purge resume ${name}`);
 }
 
 /** Step 6 while a newer backup exists: it must refuse. Returns the quoted names of the backups to which it objects. */
