@@ -55,6 +55,14 @@ it('names the last healthy backup, although outdated catalogs and another bucket
   expect(await compare(NEWER)).toBeUndefined();
 });
 
+it('objects to the changes of a recovery that was given up after its resume', async () => {
+  await save(NEWER, [...RESUMED, create('since')]);
+  expect(await compare(NEWER)).toMatchObject({
+    name: `${nameAt(1)}.backup`,
+    message: expect.stringContaining('do not restore it'),
+  });
+});
+
 it('names each damaged backup after the last intact one, and hides no better one', async () => {
   await save(OLD, NEWER, [...NEWER, create('api')]);
   const [cut, empty] = [`${nameAt(2)}.backup`, `${nameAt(3)}.recent.backup`];

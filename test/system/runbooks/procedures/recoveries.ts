@@ -10,6 +10,7 @@ import {
   fetchScheduled,
   field,
   finish,
+  givenUpBackups,
   newestBackup,
   refusedFinish,
   repeatLost,
@@ -56,11 +57,11 @@ async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<vo
   });
 }
 
-async function stepsThreeToSix(stage: Stage, rescued: Change): Promise<void> {
+async function stepsThreeToSix(stage: Stage, rescued: Change, hasGivenUp = false): Promise<void> {
   await adoptLost(stage);
   await admitWriters(stage.cluster);
   await repeatLost(stage, rescued.name);
-  await finish(stage.cluster);
+  await finish(stage.cluster, hasGivenUp ? await givenUpBackups(stage.cluster) : []);
 }
 
 /** The chosen backup had the changes, so nothing needs to be repeated. */
@@ -136,7 +137,7 @@ async function restoreNamedBackup(stage: Stage, rescued: Change, oldName?: strin
   await fetchScheduled(cluster, named);
   await restoreChosen(stage, oldName);
   await expectRescued(cluster, rescued);
-  await stepsThreeToSix(stage, rescued);
+  await stepsThreeToSix(stage, rescued, oldName !== undefined);
 }
 
 /** The operator first tries a snapshot that is too old. The second rollback must be noticed like the first. */

@@ -120,3 +120,9 @@ export async function refusedFinish({ desk }: Cluster): Promise<string[]> {
   assert(names !== null, `no objection names a backup:\n${output}`);
   return names;
 }
+
+/** The quoted names of the backups from a recovery that was given up after its resume. It may have made no change. */
+export async function givenUpBackups({ desk }: Cluster): Promise<string[]> {
+  const output = await desk.run(`${FINISH.preview} || test $? = 4`);
+  return output.match(/(?<=^ {2})'\S+\.backup'(?=:.*unfinished recovery)/gm) ?? [];
+}
