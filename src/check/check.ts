@@ -208,10 +208,10 @@ async function checkStatistics(
   const byName = new Map<string, { readonly stream: StreamRecord; readonly report: Report } | undefined>();
   try {
     for await (const page of lister.objects(prefix)) {
-      for (const { key, sizeBytes } of page) {
+      for (const { key, sizeBytes, isDeleteMarker } of page) {
         const relative = key.slice(prefix.length);
         const name = format.statistics.streamOf(relative);
-        if (name === undefined || !isWanted(name)) continue;
+        if (isDeleteMarker === true || name === undefined || !isWanted(name)) continue;
         if (!byName.has(name)) {
           if (byName.size >= STATISTICS_NAMES_MAX)
             throw new ListingFailed(prefix, `more than ${STATISTICS_NAMES_MAX} streams`);

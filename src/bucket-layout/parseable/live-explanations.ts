@@ -161,7 +161,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause:
       'Parseable copies up to 50 values of each field of each file into pstats, and keeps them when a stream is deleted.',
     remedy:
-      "Give pstats a retention, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the current files: that breaks queries on pstats. In a versioned bucket, also let a lifecycle rule expire the old versions below pstats/.",
+      "Give pstats a retention if it has none, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the current files: that breaks queries on pstats. In a versioned bucket, also let a lifecycle rule expire the old versions below pstats/.",
   }),
 };
 

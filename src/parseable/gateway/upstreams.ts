@@ -7,8 +7,8 @@
  *   refuses events.
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
- * - A released node gets no request, because its address may belong to another deployment by now. Only if all nodes are
- *   released does the gateway still use them.
+ * - A released node is the last resort, because its address may belong to another deployment by now. It gets a request only if
+ *   the others cannot be reached, or have been down for several checks. It may have returned before the catalog knows that.
  * - An error that the request itself may have caused never marks a node as down. For a while it counts as a request in flight.
  *   A node that fails quickly therefore looks busy instead of idle, and a client's bad events weigh on all nodes alike.
  */
@@ -168,16 +168,9 @@ export class UpstreamPool {
     this.upstreams = spelt.map((url) => new Upstream(url, options));
   }
 
-  /** The nodes that may get requests. */
-  get #usable(): readonly Upstream[] {
-    const { upstreams } = this;
-    const present = upstreams.filter(({ isReleased }) => !isReleased);
-    return present.length === 0 ? upstreams : present;
-  }
-
   /** Undefined: all nodes were tried. */
   next(nowMs: number, tried: readonly Upstream[] = []): Upstream | undefined {
-    const upstreams = this.#usable;
+    const { upstreams } = this;
     const first = this.#turn;
     let best: Upstream | undefined;
     for (let step = 0; step < upstreams.length; step++) {
@@ -193,13 +186,13 @@ export class UpstreamPool {
 
   /** Why no node can be used, with their addresses. Undefined: a node works, or has not been tried yet. */
   outage(nowMs: number): string | undefined {
-    const outages = this.#usable.map((upstream) => upstream.outage(nowMs));
+    const outages = this.upstreams.map((upstream) => upstream.outage(nowMs));
     return outages.includes(undefined) ? undefined : outages.join(', ');
   }
 
   /** For /sexton/readyz. Undefined: a node has answered recently. */
   notReadyBecause(nowMs: number): string | undefined {
-    if (this.#usable.some((each) => each.hasAnswered && each.outage(nowMs) === undefined)) return undefined;
+    if (this.upstreams.some((each) => each.hasAnswered && each.outage(nowMs) === undefined)) return undefined;
     return this.outage(nowMs) === undefined ? NO_ANSWER_YET : NO_INGEST_NODE;
   }
 
@@ -220,7 +213,13 @@ export class UpstreamPool {
 }
 
 function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
-  return (one.sickness(nowMs) - other.sickness(nowMs) || loadOf(one, nowMs) - loadOf(other, nowMs)) < 0;
+  return (rankOf(one, nowMs) - rankOf(other, nowMs) || loadOf(one, nowMs) - loadOf(other, nowMs)) < 0;
+}
+
+/** The lowest is the best. */
+function rankOf(upstream: Upstream, nowMs: number): number {
+  if (upstream.outage(nowMs) !== undefined) return 4;
+  return upstream.isReleased ? 3 : upstream.sickness(nowMs);
 }
 
 function loadOf(upstream: Upstream, nowMs: number): number {

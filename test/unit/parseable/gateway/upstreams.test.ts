@@ -31,7 +31,7 @@ describe('the choice of a node', () => {
     expect(chosen(0)).toBe('bbbb');
   });
 
-  it('leaves out a released node even if the other is down, and remembers that while the catalog is away', async () => {
+  it('takes a released node only as the last resort, and remembers the release while the catalog is away', async () => {
     const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
     const [clock, stop] = [new VirtualClock(), new AbortController()];
     let released: string[] | undefined = ['http://a:1', 'gateway'];
@@ -48,10 +48,9 @@ describe('the choice of a node', () => {
     };
     b.checkFailed('refused', 0);
     expect(await chosenAfter(released)).toBe('bbbb');
-    expect(pool.next(0, [b])).toBeUndefined();
+    expect([pool.next(0, [b]), chosen(3_000)]).toEqual([a, 'aaaa']);
     expect(await chosenAfter(undefined)).toBe('bbbb');
     expect(await chosenAfter([])).toBe('aaaa');
-    expect(await chosenAfter([a.url, b.url])).toBe('aaaa');
     stop.abort();
     await following;
   });
