@@ -44,7 +44,7 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await writeFile(backups, '');
   cluster.start();
   await expect.poll(async () => (await client.leaderStatus()).purges.stopMessage).toContain('ENOTDIR');
-  const onConfirmed = vi.fn();
+  const onConfirmed = vi.fn<(report: { inheritedRevision?: number }) => void>();
   const gateway = await client.sessions.hold({
     nodeId: 'gateway',
     drainedRevision: () => undefined,
