@@ -8,7 +8,14 @@ import { writesAfterRestore } from '../../../src/catalog/cluster/after-restore.j
 import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { VirtualClock } from '../../support/clocks.js';
-import { create, pause, RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
+import {
+  create,
+  markDeleted,
+  pause,
+  RAISE_LEVEL,
+  TestCatalog,
+  undelete,
+} from '../catalog/support/memory-catalog.js';
 import { nodeOptions } from '../storage/node-fixture.js';
 import { type BackupFixture, backupFixture } from './support.js';
 
@@ -61,6 +68,25 @@ it('objects to the changes of a recovery that was given up after its resume', as
     name: `${nameAt(1)}.backup`,
     message: expect.stringContaining('do not restore it'),
   });
+});
+
+const DELETED = [...NEWER, markDeleted('web')];
+it.each<[string, Command]>([
+  ['a hold', { kind: 'holdStream', tenant: '', name: 'web', incarnation: undefined, reason: 'case' }],
+  ['a pause', pause('web', true)],
+  ['an undelete', undelete('web')],
+])(
+  'objects to %s from before the resume of a recovery that was given up, until it is repeated',
+  async (_, change) => {
+    await save(DELETED, [...DELETED, markOutdated('rollback'), change]);
+    expect(await compare(DELETED)).toMatchObject({ name: `${nameAt(1)}.backup` });
+    expect(await compare([...DELETED, change])).toBeUndefined();
+  },
+);
+
+it('does not take a stream for undeleted that an outdated catalog never knew as deleted', async () => {
+  await save(DELETED, [...NEWER, markOutdated('rollback'), create('x'), create('y')]);
+  expect(await compare(DELETED)).toBeUndefined();
 });
 
 it('names each damaged backup after the last intact one, and hides no better one', async () => {
