@@ -81,6 +81,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const asInGuide = () =>
     output
       .replaceAll(/^\{.*\n/gm, '')
+      .replace(/^Parseable keeps .*pstats.*\n {2}curl .*"7d".*$/m, '...')
       .replace(`local:${store}`, 's3://logs')
       .replace(`:${gatewayPort}`, ':8080');
   await expect.poll(asInGuide).toContain(shown);
