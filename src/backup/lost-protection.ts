@@ -1,22 +1,33 @@
-/** Compares a record of a backup with the catalog, for a backup whose revision does not show whether a person has changed anything. */
+/** Compares a backup with the catalog record by record, because before a resume its revision does not show whether a person has acted. */
 import { isPausedInRecovery } from '../catalog/cluster/recovery.js';
 import { KEY_SPACE } from '../catalog/keys.js';
-import { readCurrent } from '../catalog/queries.js';
-import { decodeStream } from '../catalog/record-codec.js';
-import type { CatalogReader } from '../catalog/types.js';
+import { readCurrent, readMeta } from '../catalog/queries.js';
+import { decodeMeta, decodeStream } from '../catalog/record-codec.js';
+import type { CatalogReader, Hold, StreamRecord } from '../catalog/types.js';
 import type { CatalogRecord } from '../storage/snapshot/chunk.js';
 
-/** Whether the record is a stream with a hold, a pause or an undelete that the catalog lacks. Throws DecodeError. */
-export function isLostProtection([key, value]: CatalogRecord, catalog: CatalogReader): boolean {
-  if (key[0] !== KEY_SPACE.STREAM) return false;
+/**
+ * The time of the record's latest hold, pause or undelete that the catalog lacks, or 0 if it has none. An undelete has no stored time,
+ * and gives Infinity. Throws DecodeError.
+ */
+export function lostProtectionMs([key, value]: CatalogRecord, catalog: CatalogReader): number {
+  if (key[0] === KEY_SPACE.META)
+    return readMeta(catalog).pause === undefined ? (decodeMeta(value).pause?.timeMs ?? 0) : 0;
+  if (key[0] !== KEY_SPACE.STREAM) return 0;
   const theirs = decodeStream(value);
   const stored = catalog.get(key);
   // A stream that both have adopted has two incarnations.
   const ours = stored === undefined ? readCurrent(catalog, theirs.tenant, theirs.name) : decodeStream(stored);
-  if (ours === undefined || ours.state === 'PURGED' || ours.hold !== undefined) return false;
-  if (theirs.hold !== undefined) return true;
-  if (ours.tombstoneRevision === undefined || ours.purge.paused) return false;
-  return theirs.state === 'ACTIVE'
-    ? theirs.revision > ours.tombstoneRevision
-    : theirs.purge.paused && !isPausedInRecovery(theirs);
+  if (ours === undefined || ours.state === 'PURGED') return 0;
+  if (theirs.state === 'ACTIVE' && theirs.revision > (ours.tombstoneRevision ?? Infinity)) return Infinity;
+  const reasons = new Set(holdsOf(ours).map(({ reason }) => reason));
+  const isPauseLost = ours.state !== 'ACTIVE' && !ours.purge.paused && !isPausedInRecovery(theirs);
+  return Math.max(
+    isPauseLost ? (theirs.purge.pause?.timeMs ?? 0) : 0,
+    ...holdsOf(theirs).map(({ reason, timeMs }) => (reasons.has(reason) ? 0 : timeMs)),
+  );
+}
+
+function holdsOf({ hold, laterHolds = [] }: StreamRecord): readonly Hold[] {
+  return hold === undefined ? [] : [hold, ...laterHolds];
 }

@@ -79,10 +79,13 @@ function pausedText({ paused = [], pausedCount = 0 }: RecoveryAnswer): string {
   );
 }
 
-function fateOf({ state, prefix, hold, deleteTimeMs, purgeAfterMs = 0 }: Stream): string {
+function fateOf({ state, prefix, hold, purge, deleteTimeMs, purgeAfterMs = 0 }: Stream): string {
   const due =
     state === 'PURGING' || purgeAfterMs <= Date.now() ? 'DUE AT ONCE' : `due at ${time(purgeAfterMs)}`;
-  return `${prefix}, deleted at ${time(deleteTimeMs)}: ${hold === undefined ? due : 'kept by its hold'}`;
+  // The recovery's own pause has the time of the delete.
+  const hasOwnPause = (purge?.pauseTimeMs ?? deleteTimeMs) !== deleteTimeMs;
+  const fate = hold !== undefined ? 'kept by its hold' : hasOwnPause ? 'kept by its pause' : due;
+  return `${prefix}, deleted at ${time(deleteTimeMs)}: ${fate}`;
 }
 
 function outcomeText({ finished, objections, objectionCount }: RecoveryAnswer): string {

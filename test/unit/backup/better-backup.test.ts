@@ -70,9 +70,17 @@ it('objects to the changes of a recovery that was given up after its resume', as
   });
 });
 
-const DELETED = [...NEWER, markDeleted('web')];
+const hold = (reason: string): Command => ({
+  kind: 'holdStream',
+  tenant: '',
+  name: 'web',
+  incarnation: undefined,
+  reason,
+});
+const DELETED = [...NEWER, markDeleted('web'), hold('old')];
 it.each<[string, Command]>([
-  ['a hold', { kind: 'holdStream', tenant: '', name: 'web', incarnation: undefined, reason: 'case' }],
+  ['a second hold', hold('case')],
+  ['a pause of all purges', pause(undefined, true)],
   ['a pause', pause('web', true)],
   ['an undelete', undelete('web')],
 ])(
@@ -83,6 +91,15 @@ it.each<[string, Command]>([
     expect(await compare([...DELETED, change])).toBeUndefined();
   },
 );
+
+it('does not object to a hold that an outdated catalog has only inherited', async () => {
+  const released: Command[] = [
+    ...DELETED,
+    { kind: 'releaseHold', tenant: '', name: 'web', incarnation: undefined },
+  ];
+  await save(released, [...DELETED, markOutdated('rollback'), create('x'), create('y')]);
+  expect(await compare(released)).toBeUndefined();
+});
 
 it('does not take a stream for undeleted that an outdated catalog never knew as deleted', async () => {
   await save(DELETED, [...NEWER, markOutdated('rollback'), create('x'), create('y')]);

@@ -44,7 +44,8 @@ export async function backupFixture(requestIds: readonly string[] = []): Promise
     const storage = await openNodeStorage(nodeOptions(directory, DEFAULT_SIZES));
     await storage.initialize({ configuration: VOTERS }, new Map());
     const entries = commands.map((command, at): Entry => {
-      const data = encodeEnvelope(envelope(command, { requestId: requestIds[at] }));
+      const stamped = envelope(command, { requestId: requestIds[at] });
+      const data = encodeEnvelope({ ...stamped, stampMs: stamped.stampMs + at });
       return { index: at + 1, term: 3, payload: { kind: 'command', data } };
     });
     const hardState = { term: 3, votedFor: undefined, commitIndex: 0 };
