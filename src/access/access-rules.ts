@@ -49,13 +49,20 @@ export interface AccessRules {
 const PRINCIPALS_MAX = 10_000;
 const ISSUERS_MAX = 16;
 
-/** Equal for files that give the same callers the same rights, in any order. Rate limits and the places of key sets may differ by member. */
-export function digestOf({ tokens, certificates, subjects }: AccessRules): string {
+/**
+ * Equal for files that give the same callers the same rights, in any order. Rate limits and the places of key sets may differ by member.
+ * `trusted`: the issuers and their keys.
+ */
+export function digestOf(
+  { tokens, certificates, subjects }: AccessRules,
+  trusted: readonly string[] = [],
+): string {
   const lineOf = (credential: unknown, { name, role, streams = {} }: NamedPrincipal): string => {
     const limits = [streams.tenants, streams.namePrefixes, streams.extraPrefixes];
     return JSON.stringify([credential, name, role, ...limits.map((list) => list?.toSorted())]);
   };
   const lines = [
+    ...trusted,
     ...Array.from(tokens.values(), ({ hash, principal }) => lineOf(hash, principal)),
     ...Array.from([...certificates, ...subjects], ([key, principal]) => lineOf(key, principal)),
   ];

@@ -48,7 +48,6 @@ export class Authenticator {
         this.#jwts.trust(rules.issuers);
         for (const warning of rules.warnings) logger.warn({ path: accessFile }, warning);
         this.#rules = rules;
-        this.#digest = digestOf(rules);
         this.#replaced();
       },
     });
@@ -106,6 +105,7 @@ export class Authenticator {
   }
 
   #replaced(): void {
+    this.#digest = digestOf(this.#rules, this.#jwts.trustedLines);
     for (const listener of this.#listeners) listener();
   }
 

@@ -40,6 +40,8 @@ interface Trusted {
   readonly issuer: Issuer;
   readonly keys: JWTVerifyGetKey;
   readonly source: WatchedFiles | RemoteKeySet;
+  /** The keys of a file, each as text. Keys from a URL are left out, because each member fetches them at its own time. */
+  readonly fileKeys: () => readonly string[];
 }
 
 export interface JsonWebTokensDeps {
@@ -57,6 +59,13 @@ export class JsonWebTokens {
 
   constructor(deps: JsonWebTokensDeps) {
     this.#deps = deps;
+  }
+
+  /** What the member trusts, in a fixed order. */
+  get trustedLines(): readonly string[] {
+    return this.#trusted
+      .map(({ issuer, fileKeys }) => JSON.stringify([issuer.issuer, issuer.audience, fileKeys().toSorted()]))
+      .sort();
   }
 
   /** Files with keys that were replaced and are not valid, as sentences. */
@@ -173,9 +182,9 @@ export class JsonWebTokens {
     };
     if (jwksUrl !== undefined) {
       const source = new RemoteKeySet(issuer, jwksUrl, { clock, logger, keysReplaced });
-      return { source, keys: source.keyFor };
+      return { source, keys: source.keyFor, fileKeys: () => [] };
     }
-    let keys: JWTVerifyGetKey | undefined;
+    let keys: ReturnType<typeof createLocalJWKSet> | undefined;
     const source = new WatchedFiles({
       name: `the key set of ${issuer}`,
       subject: 'access',
@@ -188,7 +197,15 @@ export class JsonWebTokens {
         if (!isFirst) keysReplaced();
       },
     });
-    return { source, keys: (header, token) => assertDefined(keys, 'the key set was read')(header, token) };
+    const current = (): ReturnType<typeof createLocalJWKSet> => assertDefined(keys, 'the key set was read');
+    return {
+      source,
+      keys: (header, token) => current()(header, token),
+      fileKeys: () =>
+        current()
+          .jwks()
+          .keys.map(({ kid, n, x, y }) => JSON.stringify([kid, n, x, y])),
+    };
   }
 }
 
@@ -196,9 +213,9 @@ function hasSameSource(a: Issuer, b: Issuer): boolean {
   return a.issuer === b.issuer && a.jwksFile === b.jwksFile && a.jwksUrl === b.jwksUrl;
 }
 
-function parseKeySet(bytes: Buffer): JWTVerifyGetKey {
+function parseKeySet(bytes: Buffer): ReturnType<typeof createLocalJWKSet> {
   const set = parseJson(decodeText(bytes)) as JSONWebKeySet;
-  let keys: JWTVerifyGetKey;
+  let keys;
   try {
     keys = createLocalJWKSet(set);
   } catch (error) {

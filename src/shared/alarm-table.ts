@@ -193,7 +193,7 @@ export const ALARMS = {
   ACCESS_FILES_DIFFER: {
     severity: 'warning',
     title: 'The members admit different callers.',
-    advice: () => 'copy the current access file to every member; none needs a restart',
+    advice: () => 'copy the current access file and its key files to every member; none needs a restart',
     next: 'sexton doctor',
     mayNameStreams: false,
   },

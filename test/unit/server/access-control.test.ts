@@ -502,3 +502,14 @@ describe('a replaced certificate', () => {
     files.close();
   });
 });
+
+it('gets another digest when a key file changes, so that a member with a withdrawn key is noticed', async () => {
+  const digestWith = async (pair: typeof keys) => {
+    await writeKeys(pair);
+    await authenticator.refresh();
+    return authenticator.digest;
+  };
+  const before = await digestWith(keys);
+  expect(await digestWith(await generateKeyPair('ES256'))).not.toBe(before);
+  expect(await digestWith(keys)).toBe(before);
+});
