@@ -122,6 +122,7 @@ export class Witnesses {
     let newer: readonly string[] = [];
     if (generation !== undefined && latest.length > 0)
       newer = latest.filter((each) => isAhead(each, generation, this.#revision)).map(({ backup }) => backup);
+    else if (latest[0] !== undefined && isUnreported(latest[0], names)) newer = [latest[0].backup];
     else if (this.#firstNames === undefined)
       newer = await newerWithoutWitness(place, names, { clusterId, uid, revision: this.#revision });
     await this.#report(newer);
@@ -200,6 +201,11 @@ export class Witnesses {
       });
     }
   }
+}
+
+/** For a catalog without a generation, which is older than every witness. An older version may already have dealt with that rollback. */
+function isUnreported({ backup }: Witness, names: readonly string[]): boolean {
+  return names.includes(backup) && !names.includes(backup + KEEP_SUFFIX);
 }
 
 /** The revision also decides one generation back, because a rolled-back log may hold a raise that the other history has dropped. */

@@ -110,6 +110,15 @@ it('a catalog cannot overtake the witness while the place is away', async () => 
   expect(await leader([...snapshot, ...['a', 'b', 'c'].map((name) => create(name))]).isOutdated()).toBe(true);
 });
 
+it('a catalog from before its first generation is older than every witness, whatever its revision', async () => {
+  const { backup } = await history();
+  const overtaken = [...BEGINNING, ...['a', 'b', 'c'].map((name) => create(name))];
+  files.set(`${backup}.keep`, Buffer.of());
+  expect(await leader(overtaken).isOutdated()).toBe(false);
+  files.delete(`${backup}.keep`);
+  expect(await leader(overtaken).isOutdated()).toBe(true);
+});
+
 it('a leader that wakes up from a snapshot with memory finds the later witness', async () => {
   const { right } = await history();
   await leader([...right.log, create('api')]).backUp();
