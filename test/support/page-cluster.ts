@@ -181,6 +181,7 @@ export class PageCluster {
           matchIndex: node.index,
           lastContactMs: isLeader ? 0 : 20 * id,
           reachable: true,
+          alarmsReported: true,
           promotionObstacle: undefined,
           clock: isLeader ? undefined : { offsetMs: id === 2 ? 1.4 : -3.2, errorMs: 0.4 },
         };
