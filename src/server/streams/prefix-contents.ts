@@ -5,6 +5,8 @@
  * error: the new owner may want the data. The create is refused only if the first page of keys shows a tenant,
  * another complete stream or a backup, which no purge would delete.
  *
+ * A default prefix is known only after the create. It has objects if lost history had given the name the same incarnation.
+ *
  * A slow store must not block a create: the check takes at most two seconds, and its failure does not fail
  * the create.
  */
@@ -13,6 +15,7 @@ import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
 import { timeText } from '../../catalog/refusals.js';
+import type { StreamRecord } from '../../catalog/types.js';
 import { firstItems, listPages } from '../../objectstore/lister.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';
@@ -22,6 +25,8 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 
 const PATIENCE_MS = 2_000;
 const PAGE_KEYS = 100;
+/** Stores round the time of an object down to a second. */
+const ROUNDING_MS = 1_000;
 
 export class PrefixContents {
   readonly #store: ObjectStore;
@@ -38,6 +43,24 @@ export class PrefixContents {
    */
   async note(prefix: string | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
+    return this.#check(prefix, signal, (objects) => {
+      refuseForeign(prefix, objects);
+      return objects[0];
+    });
+  }
+
+  /** The same for a stream that exists already, so the objects of its own writers do not count. Rejects only when `signal` aborts. */
+  noteAfterCreate({ prefix, createTimeMs }: StreamRecord, signal: AbortSignal): Promise<string | undefined> {
+    return this.#check(prefix, signal, (objects) =>
+      objects.find(({ lastModifiedMs }) => lastModifiedMs < createTimeMs - ROUNDING_MS),
+    );
+  }
+
+  async #check(
+    prefix: string,
+    signal: AbortSignal,
+    choose: (objects: readonly ObjectInfo[]) => ObjectInfo | undefined,
+  ): Promise<string | undefined> {
     let objects: readonly ObjectInfo[];
     try {
       objects = await withTimeLimit(
@@ -54,19 +77,23 @@ export class PrefixContents {
       const cause = errorText(error);
       return `could not check whether objects already exist below ${JSON.stringify(prefix)} (${cause})`;
     }
-    for (const { key } of objects) {
-      const sign = foreignSignOf(CAUTIOUS_KEYS, key.slice(prefix.length));
-      if (sign === undefined) continue;
-      const message = `prefix '${prefix}' contains ${JSON.stringify(key)}, which is ${sign}: choose another name or prefix`;
-      throw new SextonError('PREFIX_OVERLAP', message, { metadata: { prefix } });
-    }
-    return objects[0] && foundNote(prefix, objects[0]);
+    const found = choose(objects);
+    return found && foundNote(prefix, found);
   }
 
   #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {
     return firstItems(
       listPages({ prefix, maxKeys: PAGE_KEYS }, (page) => this.#store.listObjects(page, { signal })),
     );
+  }
+}
+
+function refuseForeign(prefix: string, objects: readonly ObjectInfo[]): void {
+  for (const { key } of objects) {
+    const sign = foreignSignOf(CAUTIOUS_KEYS, key.slice(prefix.length));
+    if (sign === undefined) continue;
+    const message = `prefix '${prefix}' contains ${JSON.stringify(key)}, which is ${sign}: choose another name or prefix`;
+    throw new SextonError('PREFIX_OVERLAP', message, { metadata: { prefix } });
   }
 }
 

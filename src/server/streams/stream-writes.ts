@@ -40,10 +40,18 @@ export async function createStream(
     if (defaultPrefixes?.current === WRITER_LAYOUT) throw invalidArgument('prefix', internal);
   }
   const notes = [defaults?.note];
+  const contents = request.checkPrefix && !keepsOrder ? prefixContents : undefined;
   // Check before the stream exists: afterwards its own writers may already have written.
-  if (request.checkPrefix && !keepsOrder)
-    notes.push(await prefixContents?.note(create.command.prefix, caller.signal));
-  return { record: await write(streams, create, caller), note: joinNotes(notes) ?? '' };
+  if (contents !== undefined) notes.push(await contents.note(create.command.prefix, caller.signal));
+  const record = await write(streams, create, caller);
+  if (
+    contents !== undefined &&
+    record !== undefined &&
+    create.command.prefix === undefined &&
+    !create.validateOnly
+  )
+    notes.push(await contents.noteAfterCreate(record, caller.signal));
+  return { record, note: joinNotes(notes) ?? '' };
 }
 
 /** `keepsOrder`: propose before the first wait. Only the purger then protects an internal stream. */

@@ -1,5 +1,6 @@
 /** Creating a stream over a prefix that is not empty succeeds, and reports the objects if requested. */
 import { afterEach, describe, expect, it } from 'vitest';
+import type { StreamRecord } from '../../../../src/catalog/types.js';
 import type { CreateStreamRequest } from '../../../../src/generated/sexton/v1/CreateStreamRequest.js';
 import {
   ObjectStoreError,
@@ -83,6 +84,18 @@ describe('objects below a prefix', () => {
     expect(asked).toBe(1);
   });
 
+  it('do not count after a create if its own writers may have written them', async () => {
+    const page = { items: [LATE], commonPrefixes: [], next: undefined };
+    const { contents: below } = contents(() => Promise.resolve(page));
+    const createdAfter = (ms: number) =>
+      below.noteAfterCreate(
+        { prefix: 'web/', createTimeMs: LATE.lastModifiedMs + ms } as StreamRecord,
+        signal,
+      );
+    expect(await createdAfter(999)).toBeUndefined();
+    expect(await createdAfter(2_000)).toContain('"web/late.parquet"');
+  });
+
   it('are awaited for two seconds', async () => {
     const { contents: below, clock } = contents(silent);
     const note = below.note('web/', signal);
@@ -137,6 +150,17 @@ describe('CreateStream with check_prefix', () => {
     expect(await create({ name: 'a', prefix: 'elsewhere/', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'b', prefix: 'web/1/' })).toMatchObject({ note: '' });
+  });
+
+  it('reports the objects of a lost catalog below a default prefix', async () => {
+    const { bucket } = await serve();
+    const { stream } = await create({ name: 'first' });
+    const prefix = `web/${stream!.incarnation + 1}/`;
+    bucket.put(`${prefix}lost.parquet`, 10, 1);
+    expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({
+      stream: { prefix },
+      note: expect.stringMatching(/lost\.parquet.*they belong to this stream now/) as string,
+    });
   });
 
   it('succeeds when the store does not answer, and names the field of an invalid prefix', async () => {
