@@ -223,8 +223,8 @@ groups:
         annotations:
           summary: 'The members of {{ $labels.job }} admit different callers'
           description: >-
-            A token that was withdrawn may still work at one member. `sexton status` names the members. Copy the current
-            access file to all of them.
+            A credential that was withdrawn may still work at one member. `sexton status` names the members. Give all of
+            them the current access file, key files, client CA file and cluster secrets.
 
       - alert: SextonIssuerUnreachable
         expr: max by (job, namespace, member) (sexton_alarms{kind="issuer_unreachable"}) > 0

@@ -69,7 +69,7 @@ export const ALARMS = {
     severity: 'critical',
     title: "A member's disk is nearly full.",
     advice: (member) => `free space or inodes on the disk of ${member}, or it will stop`,
-    next: 'df -h DATA_DIR; df -i DATA_DIR',
+    next: 'df -h; df -i',
     mayNameStreams: false,
   },
   CERTIFICATE_INVALID: {
@@ -193,7 +193,8 @@ export const ALARMS = {
   ACCESS_FILES_DIFFER: {
     severity: 'warning',
     title: 'The members admit different callers.',
-    advice: () => 'copy the current access file and its key files to every member; none needs a restart',
+    advice: () =>
+      'give every member the current access file, key files, client CA file and cluster secrets; none needs a restart',
     next: 'sexton doctor',
     mayNameStreams: false,
   },

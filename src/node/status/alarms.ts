@@ -124,8 +124,8 @@ export function accessAlarms(differing: readonly MemberId[], leaderId: MemberId)
     kind: 'ACCESS_FILES_DIFFER',
     memberId,
     message:
-      `member ${memberId} admits other callers than the leader, member ${leaderId}, so a withdrawn token may still work at one of them. ` +
-      'Give every member the same access file',
+      `member ${memberId} admits other callers than the leader, member ${leaderId}. Either of them may have outdated files, ` +
+      'so a withdrawn token or certificate may still work, or a new one may be refused',
     raisedMs: undefined,
   }));
 }

@@ -2,6 +2,7 @@
  * Who may reach this node, and how: TLS, the proof of members, and access control, from the settings of `serve`. Refuses
  * combinations that only look safe.
  */
+import { createHash } from 'node:crypto';
 import { Authenticator } from '../../access/authenticator.js';
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { CertificateDuty } from '../../rpc/certificate-checks.js';
@@ -45,6 +46,8 @@ export interface Security {
   readonly memberAuthenticator: MemberAuthenticator;
   /** Without an authenticator, everybody may do everything. */
   readonly authenticator: Authenticator | undefined;
+  /** Equal on members that admit the same callers and the same members. */
+  readonly accessDigest: () => string;
   readonly alarms: () => readonly ProcessAlarm[];
   readonly certificateExpiries: () => CertificateExpiries;
   close(): void;
@@ -87,6 +90,7 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
     certificate,
     memberAuthenticator,
     authenticator,
+    accessDigest: () => accessDigest(authenticator, certificate, secrets),
     alarms: () => [
       ...(certificate === undefined
         ? []
@@ -107,6 +111,21 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
       authenticator?.close();
     },
   };
+}
+
+function accessDigest(
+  authenticator: Authenticator | undefined,
+  certificate: CertificateFiles | undefined,
+  secrets: ClusterSecrets | undefined,
+): string {
+  const lines = new Set([
+    authenticator?.digest ?? 'everybody',
+    ...(certificate?.authorities ?? []).map(({ fingerprint256 }) => fingerprint256),
+    ...(secrets?.current ?? []).map((secret) => secret.toString('hex')),
+  ]);
+  return createHash('sha256')
+    .update([...lines].sort().join('\n'))
+    .digest('base64url');
 }
 
 /** Returns what anybody on the network can do, if the settings allow that. */

@@ -19,6 +19,8 @@ const ALARM_AFTER_MS = 90 * SECOND_MS;
 export interface StoreWatchDeps {
   readonly clock: Clock;
   readonly clusterId: string;
+  /** The cluster whose marker the leader will replace. */
+  readonly takeOverFrom?: string | undefined;
   /** The bucket's id in this member's catalog. It is undefined until the cluster has bound a bucket. */
   readonly boundId: () => string | undefined;
 }
@@ -63,8 +65,9 @@ export class StoreWatch {
     signal: AbortSignal,
   ): Promise<void> {
     const bytes = await store.getObject(OWNERSHIP_MARKER_KEY, { signal });
+    const { clusterId, takeOverFrom } = this.#deps;
     const mismatch =
-      bytes === undefined ? 'is missing there' : markerMismatch(bytes, this.#deps.clusterId, boundId);
+      bytes === undefined ? 'is missing there' : markerMismatch(bytes, [clusterId, takeOverFrom], boundId);
     if (mismatch !== undefined)
       throw new Error(`${OWNERSHIP_MARKER_KEY} ${mismatch}; check its --object-store and its mounts`);
     this.#hasFoundMarker = true;

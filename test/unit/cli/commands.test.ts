@@ -238,7 +238,7 @@ describe('status', () => {
       alarms: [{ kind: 'ALARM_KIND_DISK_NEARLY_FULL', memberId: 1, message: '5 MiB are free' }],
     }));
     expect(await firstLine()).toBe(
-      "ALARM  DISK_NEARLY_FULL: free space or inodes on the disk of member 1, or it will stop; see 'df -h DATA_DIR; df -i DATA_DIR'",
+      "ALARM  DISK_NEARLY_FULL: free space or inodes on the disk of member 1, or it will stop; see 'df -h; df -i'",
     );
     const insecure = { kind: 'ALARM_KIND_INSECURE', memberId: 2, message: 'open to all' };
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, alarms: [insecure, ...LEADER_STATUS.alarms] }));

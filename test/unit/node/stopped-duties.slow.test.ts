@@ -282,7 +282,12 @@ it.each([
   ["another cluster's bucket", { cluster_id: 'other', bucket_id: 'b1' }, /names the cluster "other"/],
   ['another bucket of the same name', { cluster_id: 'ours', bucket_id: 'b2' }, /id of another bucket/],
 ])('a member that starts with %s says so at once', async (_, marker, expected) => {
-  const watch = new StoreWatch({ clock: world.clock, clusterId: 'ours', boundId: () => 'b1' });
+  const watch = new StoreWatch({
+    clock: world.clock,
+    clusterId: 'ours',
+    takeOverFrom: 'former',
+    boundId: () => 'b1',
+  });
   const getObject = () =>
     marker === undefined
       ? Promise.reject(storeError('BAD_CREDENTIALS'))
@@ -290,7 +295,8 @@ it.each([
   const done = watch.run({ getObject }, silentLogger, ending.signal);
   await world.clock.advance(0);
   expect(watch.problem).toMatch(expected);
-  marker = { cluster_id: 'ours', bucket_id: 'b1' };
+  // The leader has not taken the bucket over yet.
+  marker = { cluster_id: 'former', bucket_id: 'b1' };
   await world.clock.advance(2_000);
   expect(watch.problem).toBeUndefined();
   ending.abort(new Error('the node stops'));

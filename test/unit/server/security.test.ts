@@ -1,5 +1,5 @@
 /** The security settings of a node: what is refused, and what may be replaced while it runs. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -10,7 +10,7 @@ import {
 } from '../../../src/server/admission/security.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
-import { clientTls } from '../../support/tls/files.js';
+import { clientTls, pemPath } from '../../support/tls/files.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'sexton-security-'));
 const secretFile = join(directory, 'secret');
@@ -91,6 +91,25 @@ describe('the access file', () => {
       expect(alarms().map(({ message }) => message)).toEqual([expect.stringMatching(cause)]);
     }
   });
+});
+
+it('compares the authorities and the secrets of members too, in any order', () => {
+  const caFile = join(directory, 'authorities.pem');
+  const digestWith = (authorities: ('authority' | 'foreign-authority')[], secrets: string[]) => {
+    writeFileSync(caFile, authorities.map((name) => readFileSync(pemPath(name), 'utf8')).join(''));
+    writeFileSync(secretFile, secrets.map((letter) => letter.repeat(32)).join('\n'));
+    const tls = { ...clientTls('member'), caFile };
+    const security = openSecurity(
+      { tls, peerNames: [], clusterSecretFile: secretFile, accessFile: undefined, insecure: false },
+      { listeners: [], memberAddresses: () => [], clock: new VirtualClock(), logger: silentLogger },
+    );
+    security.close();
+    return security.accessDigest();
+  };
+  const digest = digestWith(['authority', 'foreign-authority'], ['a', 'b']);
+  expect(digestWith(['foreign-authority', 'authority'], ['b', 'a'])).toBe(digest);
+  expect(digestWith(['authority'], ['a', 'b'])).not.toBe(digest);
+  expect(digestWith(['authority', 'foreign-authority'], ['a'])).not.toBe(digest);
 });
 
 describe('a node that listens on a network', () => {
