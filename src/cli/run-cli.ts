@@ -19,7 +19,7 @@ import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
 import { seeHelp } from './error-advice.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
-import { unknownVariables } from './flags/unknown-variables.js';
+import { unknownVariables, variablesWithLineEnds } from './flags/variable-warnings.js';
 import { policyCommands } from './guards/policy.js';
 import { inspectCommand } from './inspect/inspect.js';
 import type { CliIo } from './io.js';
@@ -96,7 +96,8 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
     .configureHelp({ optionDescription })
     .hook('preAction', (_program, command) => {
       io.command = command;
-      for (const warning of unknownVariables(program, io.env)) io.stderr(`warning: ${warning}\n`);
+      for (const warning of [...unknownVariables(program, io.env), ...variablesWithLineEnds(io.env)])
+        io.stderr(`warning: ${warning}\n`);
       applyEnvironment(command, io.env);
     })
     .configureOutput({

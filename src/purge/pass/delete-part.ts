@@ -136,7 +136,8 @@ function retryingFailure(
   return new PurgeFailure(
     'retrying',
     `${found === 1 ? '1 key is' : `${found} keys are`} still listed in ${store} after ${pass} passes; ` +
-      `the store reported ${deleted} of them as deleted and did not mention ${unaccounted}: ${someKeys(tally)}`,
+      `the store reported ${deleted} of them as deleted and did not mention ${unaccounted}. ` +
+      `A writer is still active below the prefix, or the store does not carry out deletes: ${someKeys(tally)}`,
     { noProgress: !madeProgress },
   );
 }

@@ -354,3 +354,12 @@ it('doctor mentions a missing policy, and does not take it for a problem', async
   await sexton('policy set --min-grace-period 1d');
   expect((await sexton('doctor')).stdout).toMatch(/^OK +a policy is set/m);
 });
+
+it('doctor recalls a paused purge until it is resumed', async () => {
+  await sexton('stream create forgotten');
+  await sexton('stream delete forgotten --grace-period 1d --yes');
+  await sexton('purge pause forgotten');
+  expect((await sexton('doctor')).stdout).toMatch(/^NOTICE +the data of 1 deleted stream stays/m);
+  await sexton('purge resume forgotten');
+  expect((await sexton('doctor')).stdout).not.toContain('the purge is paused');
+});

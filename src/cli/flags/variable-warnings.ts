@@ -1,4 +1,4 @@
-/** Finds SEXTON_ variables that no command reads. A misspelled one would silently leave its setting at the default. */
+/** Finds mistakes in SEXTON_ variables that would otherwise stay silent. A misspelled name leaves its setting at the default. */
 import type { Command } from 'commander';
 import { printable } from '../../shared/text.js';
 import { variablesOf } from './environment.js';
@@ -21,6 +21,16 @@ export function unknownVariables(program: Command, env: NodeJS.ProcessEnv): stri
         .sort((a, b) => a.distance - b.distance);
       return `the variable ${printable(name)} is not a setting, and is ignored; the nearest one is ${nearest?.name}`;
     });
+}
+
+/** An env file from Windows adds a carriage return. It is not removed, because a directory of that name may already have the data. */
+export function variablesWithLineEnds(env: NodeJS.ProcessEnv): string[] {
+  return Object.keys(env)
+    .filter((name) => name.startsWith('SEXTON_') && !OF_OTHERS.test(name) && /[\r\n]$/.test(env[name] ?? ''))
+    .map(
+      (name) =>
+        `the variable ${printable(name.slice(0, NAME_LENGTH_MAX))} ends in a line break, which counts as part of a path or a name; check the line ends of the file that sets it`,
+    );
 }
 
 function knownVariables(command: Command): string[] {

@@ -14,6 +14,12 @@ it.each([
   );
 });
 
+it.each(['\r', '\n'])('warns of a value that ends in %j, and prints no value', async (end) => {
+  const stderr = await stderrWith({ SEXTON_BACKUP_TO: `/backups${end}` });
+  expect(stderr).toMatch(/^warning: the variable SEXTON_BACKUP_TO ends in a line break/);
+  expect(stderr).not.toContain('/backups');
+});
+
 it('accepts the variables of other commands, and those that Kubernetes sets', async () => {
   const names = ['DATA_DIR', 'PORT', 'PORT_7401_TCP_ADDR', 'SERVICE_HOST', 'PEERS_SERVICE_PORT_GRPC'];
   expect(await stderrWith(Object.fromEntries(names.map((name) => [`SEXTON_${name}`, 'x'])))).toBe('');
