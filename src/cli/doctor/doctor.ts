@@ -17,7 +17,7 @@ import { examineBucket, judgeBucket } from './bucket.js';
 import { hasNoCluster, judgeDeployment } from './deployment.js';
 import type { TlsPaths } from './examine.js';
 import { type Finding, notice, ok, type Severity, warning, worstFirst } from './finding.js';
-import { examinePausedPurges } from './paused-purges.js';
+import { judgePausedPurges } from './paused-purges.js';
 import { examinePolicy } from './policy.js';
 import { examineSessions } from './sessions.js';
 
@@ -124,9 +124,7 @@ async function examine(
   if (tls.usesTls && certificates.length === 0 && look.nodes.every(({ lacksTls }) => lacksTls !== true))
     findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
-    findings.push(await examinePolicy(client));
-    const { DELETED = 0, PURGING = 0 } = look.leader.streamCounts;
-    if (DELETED + PURGING > 0) findings.push(...(await examinePausedPurges(client)));
+    findings.push(await examinePolicy(client), ...judgePausedPurges(look.leader));
     if (look.leader.openSessions > 0) findings.push(...(await examineSessions(client, io.interrupt)));
     const retrying = retryingText(look.leader.purges);
     if (retrying !== undefined)

@@ -36,11 +36,11 @@ export async function waitForPurge(
       // Only the list of purges shows that a stream has failed its last look.
       const isDue = stream.state === 'DELETED' && (stream.purgeAfterMs ?? Infinity) < Date.now() - intervalMs;
       const status = (isDue ? (await livePurge(client, stream))?.stream : stream)?.purge;
-      const { phase, blockedReason = 'UNKNOWN', lastError = '' } = status ?? {};
-      if (phase === 'BLOCKED' && blockedReason !== shownCause) {
+      const obstacle = status && obstacleOf(stream, status);
+      if (obstacle !== undefined && obstacle.cause !== shownCause) {
         progress.clear();
-        io.stderr(`the purge of ${qualifiedName(stream)} is BLOCKED: ${printable(lastError)}\n`);
-        shownCause = blockedReason;
+        io.stderr(`the purge of ${qualifiedName(stream)} ${printable(obstacle.text)}\n`);
+        shownCause = obstacle.cause;
       }
       const leftMs = limitMs - progress.elapsedMs;
       const graceMs =
@@ -56,6 +56,17 @@ export async function waitForPurge(
   } finally {
     progress.clear();
   }
+}
+
+/** What only a person can end. `cause` stays the same while the text of a block changes. */
+function obstacleOf(
+  stream: Stream,
+  { phase, blockedReason = 'UNKNOWN', lastError, awaitsApproval }: NonNullable<Stream['purge']>,
+): { readonly cause: string; readonly text: string } | undefined {
+  if (phase === 'BLOCKED') return { cause: blockedReason, text: `is BLOCKED: ${lastError}` };
+  if (phase === 'PAUSED')
+    return { cause: phase, text: `is PAUSED: 'sexton purge list ${streamWord(stream)}' says why` };
+  return awaitsApproval === true ? { cause: 'approval', text: "waits for an admin's approval" } : undefined;
 }
 
 function tooLate(stream: Stream, limitMs: number): SextonError {

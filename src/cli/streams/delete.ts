@@ -116,6 +116,8 @@ function raisedGraceNote(stream: Stream): string {
 
 function graceNote(stream: Stream, cause: string): string {
   const name = printable(qualifiedName(stream));
+  if ((stream.purgeAfterMs ?? 0) <= Date.now())
+    return `note: ${name} ${cause}: its grace period has ended. 'sexton purge list ${printable(streamWord(stream))}' shows what it waits for\n`;
   return (
     `note: ${name} ${cause}: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
     `An admin can end it earlier with 'sexton purge now ${printable(streamWord(stream))} --incarnation ${stream.incarnation}'\n`

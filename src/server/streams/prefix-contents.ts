@@ -103,8 +103,8 @@ function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string 
   const written = isTime ? `, written ${timeText(lastModifiedMs)}` : '';
   return (
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
-    'they belong to this stream now, and no sweep removes them. ' +
-    'If another program wrote them, move them away before you delete this stream, or they are purged with it. ' +
-    'If they are not wanted, delete this stream, and create it again when it is PURGED'
+    'a stream with this prefix owns them, and no sweep removes them. ' +
+    'If you need them, keep that stream or move them away before you delete it, or they are purged with it. ' +
+    'If they are not wanted, delete that stream, and create it again when it is PURGED'
   );
 }

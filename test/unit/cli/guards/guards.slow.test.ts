@@ -359,7 +359,7 @@ it('doctor recalls a paused purge until it is resumed', async () => {
   await sexton('stream create forgotten');
   await sexton('stream delete forgotten --grace-period 1d --yes');
   await sexton('purge pause forgotten');
-  expect((await sexton('doctor')).stdout).toMatch(/^NOTICE +the data of 1 deleted stream stays/m);
+  expect((await sexton('doctor')).stdout).toMatch(/^NOTICE +Sexton removes nothing of 1 deleted stream/m);
   await sexton('purge resume forgotten');
-  expect((await sexton('doctor')).stdout).not.toContain('the purge is paused');
+  expect((await sexton('doctor')).stdout).not.toContain('purge is paused');
 });

@@ -59,12 +59,12 @@ it.each([
   expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);
 });
 
-it('delete --wait writes the cause of a block once, also without a terminal, and goes on waiting', async () => {
-  const blocked = stream('PURGING', {
-    phase: 'BLOCKED',
-    blockedReason: 'ACCESS_DENIED',
-    lastError: 'allow it',
-  });
+it.each([
+  [{ phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED', lastError: 'allow it' }, 'is BLOCKED: allow it'],
+  [{ phase: 'PAUSED' }, "is PAUSED: 'sexton purge list web' says why"],
+  [{ phase: 'WAITING', awaitsApproval: true }, "waits for an admin's approval"],
+])('delete --wait reports %j once, also without a terminal, and goes on waiting', async (purge, text) => {
+  const blocked = stream('PURGING', purge);
   const answers = [blocked, stream('PURGED', {})];
   const lines: string[] = [];
   const io = { isErrorTerminal: false, stderr: (text: string) => lines.push(text) };
@@ -73,7 +73,7 @@ it('delete --wait writes the cause of a block once, also without a terminal, and
     limitMs: 60_000,
     intervalMs: 1,
   });
-  expect([purged.state, lines]).toEqual(['PURGED', ['the purge of web is BLOCKED: allow it\n']]);
+  expect([purged.state, lines]).toEqual(['PURGED', [`the purge of web ${text}\n`]]);
 });
 
 it('delete --wait says why a stream has failed its last look', async () => {

@@ -68,7 +68,7 @@ describe('objects below a prefix', () => {
     async (lastModifiedMs) => {
       const page = { items: [{ ...LATE, lastModifiedMs }], commonPrefixes: [], next: undefined };
       const { contents: below } = contents(() => Promise.resolve(page));
-      expect(await below.note('web/', signal)).toContain('the first is "web/late.parquet": they');
+      expect(await below.note('web/', signal)).toContain('the first is "web/late.parquet": a stream');
     },
   );
 
@@ -159,7 +159,7 @@ describe('CreateStream with check_prefix', () => {
     bucket.put(`${prefix}lost.parquet`, 10, 1);
     expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({
       stream: { prefix },
-      note: expect.stringMatching(/lost\.parquet.*they belong to this stream now/) as string,
+      note: expect.stringMatching(/lost\.parquet.*a stream with this prefix owns them/) as string,
     });
   });
 
