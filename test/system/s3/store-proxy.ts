@@ -20,7 +20,7 @@ export class StoreProxy {
   /** Keys that begin so keep their times. */
   exceptPrefix = '';
   /** Each request waits for it, and fails with it. */
-  beforeRequest: () => Promise<unknown> = () => Promise.resolve();
+  beforeRequest: (path: string) => Promise<unknown> = () => Promise.resolve();
 
   private constructor(url: string, close: () => Promise<void>) {
     this.url = url;
@@ -29,7 +29,7 @@ export class StoreProxy {
 
   static async start(endpoint: string): Promise<StoreProxy> {
     const server = createServer((incoming, outgoing) => {
-      proxy.beforeRequest().then(
+      proxy.beforeRequest(decodeURIComponent(incoming.url ?? '')).then(
         () => proxy.#forward(endpoint, incoming, outgoing),
         () => outgoing.destroy(),
       );
