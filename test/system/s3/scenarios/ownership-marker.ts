@@ -69,7 +69,12 @@ async function run(stage: Stage): Promise<void> {
     return stream.state === 'DELETED';
   });
   await stage.mustHold(theirs.prefix, before, 'until the recovery is finished');
-  await second.client.finishRecovery();
+  const { paused = [] } = await second.client.finishRecovery();
+  stage.must(
+    paused.some(({ name }) => name === 'app'),
+    'the delete during the recovery stays paused after its end',
+  );
+  await second.client.resumePurges({ name: 'app' });
   await stage.untilPurged(second.client, 'app');
   await stage.mustBeEmpty(theirs.prefix, 'after the bucket was taken over');
   first.cluster.start();
