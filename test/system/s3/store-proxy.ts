@@ -34,6 +34,8 @@ export class StoreProxy {
         () => outgoing.destroy(),
       );
     });
+    // On a busy machine, closing an idle connection would race with its next request.
+    server.keepAliveTimeout = 0;
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
     const proxy = new StoreProxy(

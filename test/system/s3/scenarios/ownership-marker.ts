@@ -34,8 +34,9 @@ async function run(stage: Stage): Promise<void> {
   const second = await stage.cluster({ clusterId: SECOND, members: 1, env });
   const theirs = await second.client.createStream({ name: 'app' });
   const before = await stage.fill(theirs.prefix, OBJECTS);
-  await second.client.deleteStream({ name: 'app', gracePeriodMs: 0 });
+  // The cluster is in its recovery from here on.
   await untilRefused(stage, second.client, FIRST);
+  await second.client.deleteStream({ name: 'app', gracePeriodMs: 0 });
   const audit = await stage.program(['audit', `--endpoints=${second.cluster.endpoints.join()}`]);
   stage.must(
     audit.code === EXIT_STATUS.REFUSED && audit.stderr.includes(FIRST),
