@@ -1,5 +1,5 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readGuards } from '../../../../src/catalog/guards/state.js';
 import { readCurrent } from '../../../../src/catalog/queries.js';
 import { adviceFor } from '../../../../src/cli/cluster/alarm-advice.js';
@@ -42,10 +42,17 @@ describe('purge now', () => {
   });
 
   it('is named by a second delete, which says that it changed nothing', async () => {
+    onTestFinished(() => void vi.useRealTimers());
+    const noteAt = async (nowMs: number) => {
+      vi.setSystemTime(nowMs);
+      return (await sexton('stream delete web --grace-period 0s')).stderr;
+    };
+    const { purgeAfterMs = 0 } = readCurrent(world.node.catalog, '', 'web')!;
     expect((await sexton('stream delete test-b --grace-period 1d')).stderr).toBe('');
-    expect((await sexton('stream delete web --grace-period 0s')).stderr).toMatch(
+    expect(await noteAt(purgeAfterMs - 1)).toMatch(
       /nothing was changed.*'sexton purge now web --incarnation \d+'/,
     );
+    expect(await noteAt(purgeAfterMs)).toMatch(/its grace period has ended. 'sexton purge list web'/);
   });
 
   it('previews each stream, asks once, and says what the purges still wait for', async () => {
