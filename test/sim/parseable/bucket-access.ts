@@ -42,7 +42,8 @@ export class BucketAccess {
   }
 
   get(key: string): Promise<Uint8Array | undefined> {
-    return this.#repeat((signal) => this.#store.getObject(key, { signal }));
+    // Parseable does not have Sexton's limit, and its manifest outgrows that limit in a world that lasts an hour.
+    return this.#repeat((signal) => this.#store.getObject(key, { signal, maxBytes: Infinity }));
   }
 
   async list(prefix: string): Promise<readonly string[]> {

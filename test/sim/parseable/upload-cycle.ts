@@ -42,8 +42,7 @@ export class UploadCycle {
     const uploaded: ParquetFile[] = [];
     for (const file of staging.files(name)) {
       if (clock.monotonicMs() < (this.#againAtMs.get(file) ?? 0)) continue;
-      // A backlog would never shrink if its uploads left no time to list them.
-      if (clock.monotonicMs() > endMs - times.cycleMaxMs / 2) break;
+      if (clock.monotonicMs() > endMs) break;
       // The directory may have been emptied in the meantime.
       if (!staging.has(name, file)) continue;
       note(() => `uploads ${parquetKey(name, file.name)}`);
