@@ -295,8 +295,18 @@ it.each([
   const done = watch.run({ getObject }, silentLogger, ending.signal);
   await world.clock.advance(0);
   expect(watch.problem).toMatch(expected);
-  // The leader has not taken the bucket over yet.
-  marker = { cluster_id: 'former', bucket_id: 'b1' };
+  marker = { cluster_id: 'ours', bucket_id: 'b1' };
+  await world.clock.advance(2_000);
+  expect(watch.problem).toBeUndefined();
+  ending.abort(new Error('the node stops'));
+  await done;
+});
+
+it('a member accepts the marker that the leader has not taken over yet', async () => {
+  const deps = { clock: world.clock, clusterId: 'ours', takeOverFrom: 'former', boundId: () => 'b1' };
+  const watch = new StoreWatch(deps);
+  const marker = Buffer.from(JSON.stringify({ cluster_id: 'former', bucket_id: 'b1' }));
+  const done = watch.run({ getObject: () => Promise.resolve(marker) }, silentLogger, ending.signal);
   await world.clock.advance(2_000);
   expect(watch.problem).toBeUndefined();
   ending.abort(new Error('the node stops'));

@@ -63,7 +63,7 @@ it.each([
   [{ phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED', lastError: 'allow it' }, 'is BLOCKED: allow it'],
   [{ phase: 'PAUSED' }, "is PAUSED: 'sexton purge list web' says why"],
   [{ phase: 'WAITING', awaitsApproval: true }, "waits for an admin's approval"],
-])('delete --wait reports %j once, also without a terminal, and goes on waiting', async (purge, text) => {
+])('delete --wait reports %j once, also without a terminal, and keeps waiting', async (purge, text) => {
   const blocked = stream('PURGING', purge);
   const answers = [blocked, stream('PURGED', {})];
   const lines: string[] = [];
