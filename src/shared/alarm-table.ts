@@ -194,7 +194,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'The members admit different callers.',
     advice: () =>
-      'give every member the current access file, key files, client CA file and cluster secrets; none needs a restart',
+      'give every member the current access file, key files, client CA file and cluster secrets; only a new flag needs a restart',
     next: 'sexton doctor',
     mayNameStreams: false,
   },

@@ -59,6 +59,8 @@ export interface RunResult {
 
 /** Length of a second safety phase. It is short, because clocks drift in both phases. */
 const ENCORE_MAX_MS = 5_000;
+/** A simulated Parseable lists the whole bucket when it starts. After an hour of uploads, that takes minutes. */
+const UPLOADED_WITHIN_MS = 10 * 60_000;
 
 interface Act {
   readonly safetyMs: number;
@@ -317,7 +319,7 @@ export class World {
     await this.#loop.done(deployment.stop(), ANSWER_WITHIN_MS, 'the end of all events');
     await this.#loop.until(
       () => deployment.isQuiet,
-      ANSWER_WITHIN_MS,
+      UPLOADED_WITHIN_MS,
       'every event that stays to be uploaded',
     );
     if (this.#loop.violation === undefined) deployment.oracle.checkAcknowledged();

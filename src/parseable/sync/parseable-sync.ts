@@ -21,7 +21,7 @@ import { NodeProblem, ParseableNode, type NodeKind } from '../parseable-node.js'
 import { SessionKeeper, type SessionPort, type SessionState } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
 import { AliasSessions, type AliasSessionsDeps, queryUrlsOf } from './alias-sessions.js';
-import type { RosterPort } from './client-sessions.js';
+import { isSameSession, type RosterPort } from './client-sessions.js';
 import { Discovery } from './discovery.js';
 import { ForgetPermission } from './forget-permission.js';
 import type { NamedNode, NodeList, NodeRow } from './node-list.js';
@@ -317,7 +317,7 @@ export class ParseableSync {
       queryNode: () => this.#queryNodeBeside(node),
       holdsSession: async (signal) => {
         const { sessionId = '' } = keeper.status();
-        return (await sessions.list(url, signal)).openIds.includes(sessionId);
+        return (await sessions.list(url, signal)).openIds.some((id) => isSameSession(sessionId, id));
       },
     });
     const worker: NodeWorker = new NodeWorker(
