@@ -1,5 +1,5 @@
 /** P15 in the complete helper: when a node confirms an emptied stream, and above all when it must get no delete. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../../../src/shared/deferred.js';
 import { NONE } from '../../../support/parseable/fake-parseable.js';
 import {
@@ -102,6 +102,20 @@ describe('a query node', () => {
     expect(query.deletes).toEqual([]);
     expect(statusOf(sync, query).lastError).toContain('session for this node has ended');
   });
+
+  it.each([
+    ['1.e559dfda', 1],
+    ['12.e559dfda', 0],
+  ])(
+    'whose session 1 is older than the uid, and that is listed with %s, gets %i deletes',
+    async (id, count) => {
+      const { query } = await deployment();
+      vi.spyOn(sessions, 'list').mockResolvedValue({ openIds: [id], isRenewed: true, isReleased: false });
+      catalog.emptied('web');
+      await clock.advance(MINUTE_MS);
+      expect(query.deletes).toHaveLength(count);
+    },
+  );
 
   it.each([
     ['was frozen', () => clock.advance(MINUTE_MS)],
