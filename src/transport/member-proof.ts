@@ -19,7 +19,7 @@ import type { AuthenticateRequest } from '../generated/sexton/raft/v1/Authentica
 import type { AuthenticateResponse__Output } from '../generated/sexton/raft/v1/AuthenticateResponse.js';
 import { callErrorText } from '../rpc/connection.js';
 import { raftProtoDefinition } from '../rpc/proto.js';
-import { errorText } from '../shared/error-text.js';
+import { DelayedCall } from './delayed-call.js';
 import { newerProtocol } from './peer-error.js';
 import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 
@@ -82,32 +82,20 @@ export class ProvenClient {
   }
 
   readonly interceptor: Interceptor = (options, nextCall) => {
-    const call = nextCall(options);
     if (options.method_definition.path === raftProtoDefinition.Authenticate.path)
-      return new InterceptingCall(call);
-    return new InterceptingCall(call, {
-      start: (metadata, listener, next) => {
-        this.#proof ??= this.#prove();
-        this.#proof.then(
-          () =>
-            next(metadata, {
-              onReceiveStatus: (ended, pass) => {
-                if (ended.code === status.UNAUTHENTICATED) this.#proof = undefined;
-                pass(ended);
-              },
-            }),
-          (error: unknown) => {
-            this.#proof = undefined;
-            const details = errorText(error);
-            call.cancelWithStatus(status.UNAVAILABLE, details);
-            listener.onReceiveStatus({
-              code: status.UNAVAILABLE,
-              details,
-              metadata: new Metadata(),
-            });
+      return new InterceptingCall(nextCall(options));
+    this.#proof ??= this.#prove().catch((error: unknown) => {
+      this.#proof = undefined;
+      throw error;
+    });
+    return new InterceptingCall(new DelayedCall(this.#proof, () => nextCall(options)), {
+      start: (metadata, _listener, next) =>
+        next(metadata, {
+          onReceiveStatus: (ended, pass) => {
+            if (ended.code === status.UNAUTHENTICATED) this.#proof = undefined;
+            pass(ended);
           },
-        );
-      },
+        }),
     });
   };
 

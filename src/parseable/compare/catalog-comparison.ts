@@ -189,7 +189,7 @@ export class CatalogComparison {
     if (this.#lister() !== undefined) return undefined;
     return workers().some(({ node }) => node.kind !== 'ingest')
       ? 'none of the nodes that can list streams answers'
-      : 'only query nodes and standalone nodes can list streams, and none is configured';
+      : 'only query nodes and standalone nodes can list streams, and none is configured, or all are released';
   }
 
   #lister(): ParseableNode | undefined {

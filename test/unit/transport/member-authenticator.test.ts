@@ -1,5 +1,5 @@
 /** Who counts as a member: by certificate, by the cluster's secret, and what the rest of the world gets. */
-import { type Client, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
+import { type Client, Metadata, Server, ServerCredentials, type ServiceError, status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
 import { certificateNames, matchesName } from '../../../src/rpc/certificate-names.js';
@@ -125,6 +125,39 @@ describe('a listener whose members know a secret', () => {
     });
     stream.write({ nonce: Buffer.alloc(32), protocolVersion });
     expect(await answer).toMatch(expected);
+  });
+
+  describe('ends a call that waits for the proof', () => {
+    async function member() {
+      const address = await new Listener(authenticator({ secrets: () => [SECRET] })).listen();
+      return connect(authenticator({ secrets: () => [SECRET] }), address);
+    }
+    const codeOf = (send: (done: (error: ServiceError | null) => void) => void) =>
+      new Promise((resolve) => send((error) => resolve(error?.code ?? status.OK)));
+
+    it('when its deadline passes', async () => {
+      const client = await member();
+      const code = await codeOf((done) =>
+        client.Handshake({}, new Metadata(), { deadline: Date.now() }, done),
+      );
+      expect(code).toBe(status.DEADLINE_EXCEEDED);
+      expect(await call(client, 'Handshake')).toBe('answered');
+    });
+
+    it('when it is cancelled', async () => {
+      const client = await member();
+      expect(await codeOf((done) => client.Handshake({}, new Metadata(), {}, done).cancel())).toBe(
+        status.CANCELLED,
+      );
+      expect(await call(client, 'Handshake')).toBe('answered');
+    });
+
+    it('when its client is closed', async () => {
+      const client = await member();
+      const code = codeOf((done) => client.Handshake({}, new Metadata(), {}, done));
+      (client as Client).close();
+      expect(await code).toBe(status.UNAVAILABLE);
+    });
   });
 
   it('is not trusted by a member if it does not know the secret itself', async () => {
