@@ -68,7 +68,10 @@ export async function handOver(deps: LeadershipTransferDeps): Promise<void> {
     () => core.role !== 'leader' && core.leader !== undefined,
     2 * electionTimeoutMs(options),
   );
-  logger.info({ moved, leader: core.leader }, 'leadership handed over before the stop');
+  logger.info(
+    { moved, leader: core.leader },
+    moved ? 'leadership handed over before the stop' : 'no member took the leadership over in time',
+  );
 }
 
 async function confirmLead({ core, reads }: LeadershipTransferDeps, timeoutMs: number): Promise<void> {

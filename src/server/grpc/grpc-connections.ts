@@ -148,7 +148,7 @@ export class GrpcConnections {
   }
 
   #opened(session: ServerHttp2Session, handle: CallHandler): void {
-    deferDestruction(session);
+    deferEnd(session);
     this.#limit.opened(session);
     this.#memory.opened(session);
     const caller = callerOf(session);
@@ -290,10 +290,16 @@ export class GrpcConnections {
 }
 
 /**
- * Node 22.24 aborts the process if a session is destroyed during a read that contains another call with data ("Assertion failed:
- * onread->IsFunction()"). Node itself destroys a session when it reads a GOAWAY, so any client could end a node with one packet.
+ * A session must not end during a read that contains another call. Node ends it when it reads a GOAWAY, and a client that closes right
+ * after a call sends both in one packet. If the session is destroyed then, Node 22.24 aborts ("Assertion failed: onread->IsFunction()").
+ * If it is closed, Node 24.16 and others use freed memory when they refuse the call (nodejs/node#64113).
  */
-function deferDestruction(session: ServerHttp2Session): void {
+function deferEnd(session: ServerHttp2Session): void {
+  const close = session.close.bind(session);
+  session.close = (callback) => {
+    if (callback !== undefined) session.once('close', callback);
+    setImmediate(close);
+  };
   const destroy = session.destroy.bind(session);
   let pending: NodeJS.Immediate | undefined;
   session.destroy = (error, code) => {

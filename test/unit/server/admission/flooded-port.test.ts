@@ -39,22 +39,34 @@ describe('the gRPC port', () => {
     expect(await once(session, 'remoteSettings')).toMatchObject([{ maxConcurrentStreams: 2 ** 31 - 1 }]);
   });
 
+  /** Sends both in one packet. Resolves to all that the server has sent when it closes the connection. */
+  async function callAfterGoAway(address: string, code: number): Promise<Buffer> {
+    const { hostname, port } = new URL(`http://${address}`);
+    const received: Buffer[] = [];
+    const socket = createConnection(Number(port), hostname).on('error', () => undefined);
+    socket.on('data', (chunk: Buffer) => received.push(chunk));
+    socket.write(
+      Buffer.concat([
+        OPENING,
+        frame(TYPE.goAway, 0, 0, Buffer.of(0, 0, 0, 0, 0, 0, 0, code)),
+        frame(TYPE.headers, END_HEADERS, 1, callHeaders('/sexton.v1.StreamService/GetStream')),
+        frame(TYPE.data, END_STREAM, 1, Buffer.alloc(5)),
+      ]),
+    );
+    await new Promise((resolve) => void socket.once('close', resolve));
+    return Buffer.concat(received);
+  }
+
   it.each([0, 1])('survives a call that follows a GOAWAY with code %i in the same read', async (code) => {
     const { address, cluster } = (await start()).grpc;
-    const { hostname, port } = new URL(`http://${address}`);
-    const socket = createConnection(Number(port), hostname).on('error', () => undefined);
-    socket
-      .resume()
-      .end(
-        Buffer.concat([
-          OPENING,
-          frame(TYPE.goAway, 0, 0, Buffer.of(0, 0, 0, 0, 0, 0, 0, code)),
-          frame(TYPE.headers, END_HEADERS, 1, callHeaders('/sexton.v1.StreamService/GetStream')),
-          frame(TYPE.data, END_STREAM, 1, Buffer.alloc(5)),
-        ]),
-      );
-    await new Promise((resolve) => void socket.once('close', resolve));
+    await callAfterGoAway(address, code);
     await expect(unary(cluster, cluster.GetNodeStatus.bind(cluster), {})).resolves.toBeDefined();
+  });
+
+  it('accepts a call that follows an orderly GOAWAY, because Node uses freed memory to refuse it', async () => {
+    const received = await callAfterGoAway((await start()).grpc.address, 0);
+    const acceptsFirstCall = frame(TYPE.goAway, 0, 0, Buffer.of(0, 0, 0, 1, 0, 0, 0, 0));
+    expect(received.includes(acceptsFirstCall)).toBe(true);
   });
 
   it('refuses an unknown compression, and says what it accepts', async () => {
