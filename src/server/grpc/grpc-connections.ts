@@ -28,6 +28,7 @@ import { Inflater } from '../admission/inflater.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
 import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
+import { deferClose, deferDestruction } from './session-end.js';
 import {
   beginCall,
   type CallHandler,
@@ -148,7 +149,9 @@ export class GrpcConnections {
   }
 
   #opened(session: ServerHttp2Session, handle: CallHandler): void {
-    deferEnd(session);
+    let isClosing = false;
+    deferClose(session, () => (isClosing = true));
+    deferDestruction(session);
     this.#limit.opened(session);
     this.#memory.opened(session);
     const caller = callerOf(session);
@@ -169,7 +172,7 @@ export class GrpcConnections {
         rawHeaders: readonly string[],
       ) => {
         stream.on('error', ignoreReset);
-        if (session.destroyed || this.#expelled.has(session)) return;
+        if (session.destroyed || isClosing || this.#expelled.has(session)) return;
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
         if (isMembers && !hasMemberSettings) session.settings(MEMBER_SETTINGS);
         hasMemberSettings ||= isMembers;
@@ -287,24 +290,6 @@ export class GrpcConnections {
       });
     });
   }
-}
-
-/**
- * A session must not end during a read that contains another call. Node ends it when it reads a GOAWAY, and a client that closes right
- * after a call sends both in one packet. If the session is destroyed then, Node 22.24 aborts ("Assertion failed: onread->IsFunction()").
- * If it is closed, Node 24.16 and others use freed memory when they refuse the call (nodejs/node#64113).
- */
-function deferEnd(session: ServerHttp2Session): void {
-  const close = session.close.bind(session);
-  session.close = (callback) => {
-    if (callback !== undefined) session.once('close', callback);
-    setImmediate(close);
-  };
-  const destroy = session.destroy.bind(session);
-  let pending: NodeJS.Immediate | undefined;
-  session.destroy = (error, code) => {
-    pending ??= setImmediate(destroy, error, code);
-  };
 }
 
 /** Node closes a connection with several unacknowledged settings. False: the client has not acknowledged the previous ones. */
