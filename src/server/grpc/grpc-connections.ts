@@ -53,7 +53,9 @@ const UNUSUAL_METADATA_MS = 1_000;
 const COMPRESSED_WEIGHT = 8;
 const WARN_EVERY_MS = 300_000;
 /** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
-const COLLECT_EVERY_MS = 1_000;
+const FLOOD_COLLECT_EVERY_MS = 1_000;
+/** While connections are closed for their memory. Only a full collection frees metadata, and 300 MiB of it can arrive in a second. */
+const MEMORY_COLLECT_EVERY_MS = 250;
 /** A member forwards the calls of all its clients over one connection. */
 const MEMBER_SETTINGS = { maxConcurrentStreams: 2 ** 31 - 1 };
 
@@ -105,9 +107,9 @@ export class GrpcConnections {
     this.#handshakes = new TlsHandshakes(this.#limit);
     let warnedMs = -Infinity;
     let collectedMs = -Infinity;
-    const shed = (session: ServerHttp2Session): void => {
+    const shed = (session: ServerHttp2Session, collectEveryMs: number): void => {
       this.#expel(session);
-      if (clock.monotonicMs() - collectedMs >= COLLECT_EVERY_MS) {
+      if (clock.monotonicMs() - collectedMs >= collectEveryMs) {
         collectedMs = clock.monotonicMs();
         requestFullCollection();
       }
@@ -118,13 +120,13 @@ export class GrpcConnections {
         'calls arrive too fast or hold too much memory: the connections with the most are closed',
       );
     };
-    this.#memory = new CallMemory(openCallBytesMax, shed);
+    this.#memory = new CallMemory(openCallBytesMax, (session) => shed(session, MEMORY_COLLECT_EVERY_MS));
     this.#flood = new FloodControl({
       clock,
       defer: (callback) => void setImmediate(callback),
       openCalls: (session) => this.#limit.callsOf(session),
       limit: announceLimit,
-      close: shed,
+      close: (session) => shed(session, FLOOD_COLLECT_EVERY_MS),
     });
   }
 
