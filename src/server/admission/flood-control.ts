@@ -17,8 +17,12 @@ export interface FloodControlDeps<Connection> {
   /** Announces the connection's limit of open calls. False: that is not possible at the moment. */
   readonly limit: (connection: Connection, openCallsMax: number) => boolean;
   readonly close: (connection: Connection) => void;
+  /** Called after each turn that has brought very many calls, whether they were refused or not. */
+  readonly onFlood: () => void;
 }
 
+/** Ordinary work brings fewer calls in one turn. */
+const FLOODED_TURN_CALLS = 1_024;
 /** A turn is crowded if it refuses more calls. */
 const CROWDED_TURN_REFUSALS = 160;
 /** So many calls of a connection do not crowd a turn, and it always has room for them. */
@@ -69,6 +73,7 @@ export class FloodControl<Connection> {
       isCrowded && this.#wasCrowded ? [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS) : [];
     for (const [connection, calls] of crowding)
       this.#limit(connection, Math.max(FEW_CALLS, calls * HEADROOM_SHARE));
+    if (this.#turnCalls > FLOODED_TURN_CALLS) this.#deps.onFlood();
     this.#wasCrowded = isCrowded;
     this.#turnCalls = 0;
     this.#turnRefusals = 0;

@@ -52,7 +52,7 @@ const UNUSUAL_METADATA_MS = 1_000;
 /** A compressed message counts this many times. While it waits, it keeps its call and the buffers of both alive. */
 const COMPRESSED_WEIGHT = 8;
 const WARN_EVERY_MS = 300_000;
-/** While connections are closed under a flood. V8 alone let their calls pile up to 430 MiB. */
+/** Under a flood. V8 alone lets the ended calls pile up to 450 MiB. */
 const FLOOD_COLLECT_EVERY_MS = 1_000;
 /** While connections are closed for their memory. Only a full collection frees metadata, and 300 MiB of it can arrive in a second. */
 const MEMORY_COLLECT_EVERY_MS = 250;
@@ -107,12 +107,13 @@ export class GrpcConnections {
     this.#handshakes = new TlsHandshakes(this.#limit);
     let warnedMs = -Infinity;
     let collectedMs = -Infinity;
-    const shed = (session: ServerHttp2Session, collectEveryMs: number): void => {
+    const collect = (everyMs: number): void => {
+      if (clock.monotonicMs() - collectedMs < everyMs) return;
+      collectedMs = clock.monotonicMs();
+      requestFullCollection();
+    };
+    const shed = (session: ServerHttp2Session): void => {
       this.#expel(session);
-      if (clock.monotonicMs() - collectedMs >= collectEveryMs) {
-        collectedMs = clock.monotonicMs();
-        requestFullCollection();
-      }
       if (clock.monotonicMs() - warnedMs < WARN_EVERY_MS) return;
       warnedMs = clock.monotonicMs();
       logger.warn(
@@ -120,13 +121,17 @@ export class GrpcConnections {
         'calls arrive too fast or hold too much memory: the connections with the most are closed',
       );
     };
-    this.#memory = new CallMemory(openCallBytesMax, (session) => shed(session, MEMORY_COLLECT_EVERY_MS));
+    this.#memory = new CallMemory(openCallBytesMax, (session) => {
+      shed(session);
+      collect(MEMORY_COLLECT_EVERY_MS);
+    });
     this.#flood = new FloodControl({
       clock,
       defer: (callback) => void setImmediate(callback),
       openCalls: (session) => this.#limit.callsOf(session),
       limit: announceLimit,
-      close: (session) => shed(session, FLOOD_COLLECT_EVERY_MS),
+      close: shed,
+      onFlood: () => collect(FLOOD_COLLECT_EVERY_MS),
     });
   }
 
