@@ -1,5 +1,5 @@
 /** A flood must not make one turn of the event loop long. The test controls the time and the turns. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { FloodControl } from '../../../../src/server/admission/flood-control.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
@@ -8,19 +8,21 @@ function control() {
   const limits = new Map<string, number>();
   const closed = new Set<string>();
   const client = { acknowledges: true };
+  const onFlood = vi.fn<() => void>();
   const subject = new FloodControl<string>({
     clock,
     defer: (callback) => void clock.setTimer(1, callback),
     openCalls: () => 100,
     limit: (connection, openCallsMax) => client.acknowledges && Boolean(limits.set(connection, openCallsMax)),
     close: (connection) => closed.add(connection),
+    onFlood,
   });
   const turn = (calls: Record<string, number>, areRefused = true): void => {
     for (const [connection, count] of Object.entries(calls))
       for (let nth = 0; nth < count; nth++) subject.arrived(connection, areRefused);
     clock.advanceSync(1);
   };
-  return { clock, limits, closed, client, turn };
+  return { clock, limits, closed, client, onFlood, turn };
 }
 
 it('limits the connections that crowd two turns in a row, and no others', () => {
@@ -51,4 +53,12 @@ it('closes the connections that add more than their share to an overfull turn', 
   const { closed, turn } = control();
   turn({ a: 4_096, b: 513, c: 65, polite: 64 });
   expect([...closed]).toEqual(['b', 'c']);
+});
+
+it('reports a flood also if it refuses none of its calls', () => {
+  const { onFlood, turn } = control();
+  turn({ a: 512, b: 512 }, false);
+  expect(onFlood).not.toHaveBeenCalled();
+  turn({ a: 512, b: 513 }, false);
+  expect(onFlood).toHaveBeenCalledOnce();
 });
