@@ -111,12 +111,12 @@ export class ClientSessions implements SessionPort, RosterPort {
   }
 }
 
-/** An ingest client may have the same node id. */
 /** A session can be older than the uid of its cluster. The cluster then lists it with a mark of the uid, which the holder's id lacks. */
 export function isSameSession(heldId: string, listedId: string): boolean {
   return listedId === heldId || listedId.startsWith(`${heldId}.`);
 }
 
+/** An ingest client may have the same node id. */
 function isOpenForHelper(session: Session): boolean {
   return session.state === 'OPEN' && holderOf(session) === 'helper';
 }
