@@ -33,6 +33,8 @@ step() {
   done
 }
 
+uncommitted() { git status --porcelain --untracked-files=normal -- "$@"; }
+
 # The functions below take the index of a step.
 
 # Prints all that decides the result of the step. The status shows changes that are not committed.
@@ -40,8 +42,9 @@ inputs_of() (
   set -f
   printf '%s\n' "${commands[$1]}" "${may_skip[$1]}"
   IFS=';' read -ra groups <<<"${files[$1]//$'\n'/ }"
+  # If all paths begin with the same folder, git 2.39 excludes too much. The path .git prevents that, and matches no file.
   # shellcheck disable=SC2086 # A group is a list of words.
-  for group in "${groups[@]}"; do git ls-files --stage -- $group && git status --porcelain -- $group || exit; done
+  for group in "${groups[@]}"; do git ls-files --stage -- .git $group && uncommitted .git $group || exit; done
   for page in ${code_blocks[$1]}; do sed -n '/^ *```./,/^ *```$/p' "$page" || exit; done
 )
 
@@ -115,7 +118,7 @@ run_steps() {
   done
 
   git rev-parse --verify --quiet HEAD >/dev/null || refuse 'A release needs a git checkout.'
-  [[ -z $(git status --porcelain) ]] || refuse 'The steps judge a commit. Commit or remove these changes first:' "$(git status --short)"
+  [[ -z $(uncommitted) ]] || refuse 'The steps judge a commit. Commit or remove these changes first:' "$(uncommitted)"
   for at in "${chosen[@]}"; do
     record=$(record_of "$at")
     [[ -f $record ]] || open+=("$at")

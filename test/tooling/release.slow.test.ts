@@ -91,7 +91,17 @@ describe('the runner', () => {
     expect(run(steps, 'b')).toMatchObject({ status: 2, ran: [] });
   });
 
+  it('excludes only what a pattern names, also if all paths begin with the same folder', () => {
+    const steps = `step one true --files 'test/sim :!*.test.ts'`;
+    run(steps);
+    commit({ 'test/sim/bucket.test.ts': '' });
+    expect(run(steps).ran).toEqual([]);
+    commit({ 'test/sim/bucket.ts': '' });
+    expect(run(steps).ran).toEqual(['one']);
+  });
+
   it('judges only committed files', () => {
+    git('config', 'status.showUntrackedFiles', 'no');
     const steps = `step one 'touch new' --files .`;
     expect(run(steps).output).toContain('its files have changed while it ran');
     expect(run(steps)).toMatchObject({ status: 2, ran: [] });
@@ -121,6 +131,11 @@ describe('the real steps', () => {
     expect(after('src/raft/core.ts')).toEqual(all);
   });
 
+  it('do not see the variables that repeat a single case', () => {
+    commit({ '.ci/run-steps.sh': 'eval() { echo "runs: ${RAFT_RUNS:-all}"; }\n' });
+    expect(bash('-c', 'RAFT_RUNS=1 .ci/release ci').output).toContain('runs: all');
+  });
+
   it('include those of the nightly workflow', () => {
     const [workflow] = readYaml('.github/workflows/soak.yaml') as [
       { jobs: { step: { strategy: { matrix: { step: string[] } } } } },
@@ -128,6 +143,18 @@ describe('the real steps', () => {
     const { status, output } = release(...workflow.jobs.step.strategy.matrix.step);
     expect(status, output).toBe(0);
   });
+});
+
+it('a step needs the packages of the lock file', () => {
+  const lock = (version: string) =>
+    JSON.stringify({ packages: { '': {}, 'node_modules/level': { version } } });
+  const status = () => bash('.ci/release', '--status', 'hostile').output;
+  commit({ 'package-lock.json': lock('2.0.0'), 'node_modules/.package-lock.json': lock('1.0.0') });
+  copy('docs/parseable');
+  commit();
+  expect(status()).toContain('hostile needs: npm-ci');
+  writeFileSync(join(checkout, 'node_modules/.package-lock.json'), lock('2.0.0'));
+  expect(status()).not.toContain('needs:');
 });
 
 it('set-version leaves the old version only where the manual speaks of the past', () => {
