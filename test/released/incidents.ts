@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { MemberProcess } from '../../src/demo/local-cluster.js';
 import { MINUTE_MS } from '../../src/shared/time-units.js';
 import { S3Endpoint } from '../support/s3-endpoint/endpoint.js';
-import { command, startMember, until } from './program.js';
+import { command, type Run, startMember, until } from './program.js';
 import { listStreams, pack, type Stored } from './recording.js';
 import type { Release } from './releases.js';
 
@@ -12,8 +12,6 @@ import type { Release } from './releases.js';
 export const CLOCK_ERROR_MS = 5 * MINUTE_MS;
 
 export const hasIncidents = ({ featureLevel = 0 }: Release): boolean => featureLevel >= 40;
-
-type Run = (line: string) => Promise<string>;
 
 /** The stream `behind` was deleted under a slow clock, and `ahead` under a fast one. A rollback has lost the stream `lost`. */
 export async function recordIncidents(

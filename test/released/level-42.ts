@@ -2,15 +2,12 @@
 import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
-import type { MemberProcess } from '../../src/demo/local-cluster.js';
-import { clientOf, command, startMember, until } from './program.js';
+import { clientOf, memberRunner, until } from './program.js';
 import { listStreams, pack, type Stored } from './recording.js';
 import type { Release } from './releases.js';
 
 export const hasLevel42 = ({ featureLevel = 0 }: Release): boolean => featureLevel >= 42;
 export const QUERY_NODE = 'http://query:8000';
-
-type Run = (line: string) => Promise<string>;
 
 /** The log has the finish of one recovery and the release of the query node. A second recovery has inherited the delete of `web`. */
 export async function recordRecovery(checkout: string, directory: string): Promise<Stored> {
@@ -18,20 +15,7 @@ export async function recordRecovery(checkout: string, directory: string): Promi
   const copy = join(directory, 'copy');
   const backups = join(directory, 'backups');
   await mkdir(join(directory, 'bucket'), { recursive: true });
-
-  async function withMember<Result>(
-    flags: readonly string[],
-    work: (run: Run, member: MemberProcess) => Promise<Result>,
-  ): Promise<Result> {
-    const member = await startMember(checkout, directory, 'released', flags);
-    const run: Run = (line) => command(checkout, [...line.split(' '), `--endpoints=${member.endpoint}`]);
-    try {
-      await until('the level is agreed', async () => /^feature level +\d+$/m.test(await run('status')));
-      return await work(run, member);
-    } finally {
-      await member.kill();
-    }
-  }
+  const withMember = memberRunner(checkout, directory);
 
   /** Loses a create by a rollback, and admits the writers again. */
   async function rollBackAndResume(lost: string): Promise<void> {
@@ -53,6 +37,7 @@ export async function recordRecovery(checkout: string, directory: string): Promi
       await run('purge resume --all --yes');
     });
     await rm(backups, { recursive: true });
+    // A member that remembers backups in this folder would take the empty one for a missing mount.
     await rm(join(data, 'backups-seen'), { force: true });
   }
 

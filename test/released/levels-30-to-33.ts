@@ -4,10 +4,8 @@ import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
-import { command, MEMBER_FLAGS, startMember, until } from './program.js';
+import { command, MEMBER_FLAGS, type Run, startMember, until } from './program.js';
 import type { Release } from './releases.js';
-
-type Run = (line: string) => Promise<string>;
 
 /** The first sweep must come after the fence, so that a new stream can take the prefix before it. */
 export const RESTORED_FLAGS = ['--sweep-after=100s,24h', '--take-over-bucket-from=earlier'];

@@ -7,6 +7,7 @@ import type { SextonClient } from '../../src/client/index.js';
 import { buildRelease } from './build.js';
 import { hasIncidents, recordIncidents } from './incidents.js';
 import { hasLevel42, recordRecovery } from './level-42.js';
+import { hasLevel43, recordWitnesses } from './level-43.js';
 import {
   fillLevels30To33,
   hasLevels30To33,
@@ -135,7 +136,9 @@ for (const release of RELEASES) {
   const lacksIncidents = hasIncidents(release) && !existsSync(incidents);
   const recovery = recordingOf(release, 'recovery.json');
   const lacksRecovery = hasLevel42(release) && !existsSync(recovery);
-  if (hasMember && hasCluster && !lacksIncidents && !lacksRecovery) continue;
+  const witnesses = recordingOf(release, 'witnesses.json');
+  const lacksWitnesses = hasLevel43(release) && !existsSync(witnesses);
+  if (hasMember && hasCluster && !lacksIncidents && !lacksRecovery && !lacksWitnesses) continue;
   const scratch = await mkdtemp(join(tmpdir(), 'sexton-release-'));
   try {
     const checkout = await buildRelease(release, scratch);
@@ -144,6 +147,8 @@ for (const release of RELEASES) {
     if (lacksIncidents)
       await writeStored(incidents, await recordIncidents(release, checkout, join(scratch, 'incidents')));
     if (lacksRecovery) await writeStored(recovery, await recordRecovery(checkout, join(scratch, 'recovery')));
+    if (lacksWitnesses)
+      await writeStored(witnesses, await recordWitnesses(checkout, join(scratch, 'witnesses')));
     process.stdout.write(`recorded ${release.name}\n`);
   } finally {
     await rm(scratch, { recursive: true, force: true });

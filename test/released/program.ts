@@ -81,6 +81,25 @@ export async function startMember(
   return member;
 }
 
+export type Run = (line: string) => Promise<string>;
+
+/** Returns a function that starts the member of `directory`, does some work at its newest feature level, and kills it. */
+export function memberRunner(checkout: string, directory: string) {
+  return async <Result>(
+    flags: readonly string[],
+    work: (run: Run, member: MemberProcess) => Promise<Result>,
+  ): Promise<Result> => {
+    const member = await startMember(checkout, directory, 'released', flags);
+    const run: Run = (line) => command(checkout, [...line.split(' '), `--endpoints=${member.endpoint}`]);
+    try {
+      await until('the level is agreed', async () => /^feature level +\d+$/m.test(await run('status')));
+      return await work(run, member);
+    } finally {
+      await member.kill();
+    }
+  };
+}
+
 /** Three members on `directory/node-ID`, at free ports, with the bucket `directory/bucket`. None is started yet. */
 export function createCluster(checkout: string, directory: string): Promise<LocalCluster> {
   return LocalCluster.create({

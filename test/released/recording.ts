@@ -13,6 +13,7 @@ export interface Stored {
   /**
    * Path to gzipped content in base64: `data/` as a killed member left it, `bucket/`, and `backup` if the release could write one.
    * The recording of a cluster has `node-1/` to `node-3/` instead of `data/`, and no backup. That of incidents has only `data/`.
+   * That of witnesses also has `backups/`, and an earlier `copy/` of the data directory.
    */
   readonly files: Readonly<Record<string, string>>;
   /** What the release listed of it. */
@@ -27,7 +28,7 @@ export interface Shown {
   readonly scan: unknown;
 }
 
-type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json' | 'recovery.json';
+type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json' | 'recovery.json' | 'witnesses.json';
 
 export function recordingOf({ name }: Release, kind: StoredKind | 'surface.txt'): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
@@ -73,8 +74,8 @@ export async function show(checkout: string, member: MemberProcess): Promise<Sho
 export async function pack(directory: string): Promise<Stored['files']> {
   const files: Record<string, string> = {};
   for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
-    // The logs of the member and of LevelDB have paths of the machine.
-    if (!entry.isFile() || /^(log|LOG.*|node-\d\.log)$/.test(entry.name)) continue;
+    // The logs of the member and of LevelDB, and the note on the backups, have paths of the machine.
+    if (!entry.isFile() || /^(log|LOG.*|node-\d\.log|backups-seen)$/.test(entry.name)) continue;
     const path = join(entry.parentPath, entry.name);
     files[relative(directory, path)] = gzipSync(await readFile(path), { level: 9 }).toString('base64');
   }

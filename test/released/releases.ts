@@ -18,4 +18,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'cd77a62f', commit: 'cd77a62fd591cfa763b41bd7dd5e29eef3c016e5', featureLevel: 34 },
   { name: '1d09b28f', commit: '1d09b28fe7883e89164fda9c2afdd0fa5ece5943', featureLevel: 41 },
   { name: 'f0a97ea1', commit: 'f0a97ea1344e13b239ef8df4d81f5bbbb9691fad', featureLevel: 42 },
+  { name: 'c2f4fd69', commit: 'c2f4fd69694228ea6d2845ed7e097e4e14044e88', featureLevel: 43 },
 ];

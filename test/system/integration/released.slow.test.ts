@@ -1,14 +1,16 @@
 /** The two promises to users, against the recordings of each release: what it stored opens whole, and its surface has only grown. */
 import { readFileSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { isInherited, readRecovery } from '../../../src/catalog/cluster/recovery.js';
+import { readGeneration } from '../../../src/catalog/cluster/generation.js';
+import { isInherited, isPausedInRecovery, readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
 import { readMeta, readStreamByIncarnation } from '../../../src/catalog/queries.js';
 import { readAbsences } from '../../../src/catalog/sessions/absences.js';
 import { SextonClient, type Stream } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
+import { parseOwnerMarker } from '../../../src/objectstore/owner-marker.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { asIncarnation } from '../../../src/shared/ids.js';
 import { silentLogger } from '../../../src/shared/logger.js';
@@ -16,6 +18,7 @@ import { openNodeStorage } from '../../../src/storage/directory/open-node-storag
 import { REPOSITORY } from '../../released/build.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
 import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
+import { hasLevel43, rollBack } from '../../released/level-43.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
@@ -210,6 +213,36 @@ it.each(RELEASES.filter(hasLevel42))(
     expect(readAbsences(catalog).withoutHotTier).toEqual([QUERY_NODE]);
   },
 );
+
+describe.each(RELEASES.filter(hasLevel43))('release $name', (release) => {
+  it('stored a generation and a delete that a recovery has paused, which open whole', async () => {
+    const { streams, files } = await unpack(release, directory, 'witnesses.json');
+    member = await startMember(REPOSITORY, directory);
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+
+    const { catalog, recordOf } = await catalogOf(member, 'released');
+    const witnessed = Object.keys(files).flatMap((name) => /\.(\d+)\.\d+\.witness$/.exec(name)?.[1] ?? []);
+    expect(readGeneration(catalog)).toBe(Math.max(...witnessed.map(Number)));
+    expect(isPausedInRecovery(recordOf(findStream(streams, 'web')))).toBe(true);
+  });
+
+  it('left witnesses that show a second rollback', async () => {
+    await unpack(release, directory, 'witnesses.json');
+    await rollBack(directory);
+    // Without witnesses, the leader would find the rollback in the latest backup.
+    const backups = join(directory, 'backups');
+    for (const name of await readdir(backups)) if (!name.endsWith('.witness')) await rm(join(backups, name));
+    member = await startMember(REPOSITORY, directory, 'released', [`--backup-to=${backups}`]);
+    const status = ['status', `--endpoints=${member.endpoint}`];
+    await expect.poll(() => command(REPOSITORY, status)).toContain('PAUSED_AFTER_RESTORE');
+  });
+
+  it('wrote a marker whose earlier owners can be read', async () => {
+    await unpack(release, directory);
+    const marker = parseOwnerMarker(readFileSync(join(directory, 'bucket', '.sexton', 'owner.json')));
+    expect(marker?.earlierOwners).toContainEqual(expect.objectContaining({ clusterId: 'earlier' }));
+  });
+});
 
 it('the client library has every type and member of every release', async () => {
   const lines = new Set(RELEASES.flatMap((release) => surfaceOf(release).filter(isType)));

@@ -1,0 +1,48 @@
+/** Makes a release store what feature level 43 adds: a generation, its witnesses, and a delete that a recovery has paused. */
+import { cp, mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { RECENT_SUFFIX, SUFFIX, witnessesOf } from '../../src/backup/backup-names.js';
+import { memberRunner, type Run, until } from './program.js';
+import { listStreams, pack, type Stored } from './recording.js';
+import type { Release } from './releases.js';
+
+export const hasLevel43 = ({ featureLevel = 0 }: Release): boolean => featureLevel >= 43;
+
+/** Replaces the data directory with its earlier copy. */
+export async function rollBack(directory: string): Promise<void> {
+  await rm(join(directory, 'data'), { recursive: true });
+  await cp(join(directory, 'copy'), join(directory, 'data'), { recursive: true });
+}
+
+/** `data/` was rolled back to `copy/` and resumed, and `web` was deleted after that. `backups/` has the witnesses. */
+export async function recordWitnesses(checkout: string, directory: string): Promise<Stored> {
+  const backups = join(directory, 'backups');
+  await mkdir(backups, { recursive: true });
+  await mkdir(join(directory, 'bucket'));
+  const withMember = memberRunner(checkout, directory);
+  const backupTo = [`--backup-to=${backups}`];
+
+  async function runUntilWitnessed(run: Run, line: string): Promise<void> {
+    const { revision } = JSON.parse(await run(`${line} --output=json`)) as { revision: number };
+    await until(`'${line}' has a witness`, async () => {
+      const names = await readdir(backups);
+      return [SUFFIX, RECENT_SUFFIX]
+        .flatMap((suffix) => witnessesOf('released', names, suffix))
+        .some((witness) => witness.revision >= revision);
+    });
+  }
+
+  await withMember(backupTo, (run) => runUntilWitnessed(run, 'stream create web'));
+  await cp(join(directory, 'data'), join(directory, 'copy'), { recursive: true });
+  await withMember(backupTo, (run) => runUntilWitnessed(run, 'stream create lost'));
+  await rollBack(directory);
+  const streams = await withMember(backupTo, async (run, member) => {
+    await until('the catalog is outdated', async () =>
+      (await run('status')).includes('PAUSED_AFTER_RESTORE'),
+    );
+    await run('purge resume --all --yes');
+    await runUntilWitnessed(run, 'stream delete web --grace-period=3650d --yes');
+    return listStreams(checkout, member);
+  });
+  return { files: await pack(directory), streams };
+}
