@@ -15,12 +15,14 @@ beforeAll(async () => {
 afterAll(() => simulator.close());
 
 it.each([
-  [40, 'whatever their seeds draw', {}],
-  [10, 'a Parseable', { parseable: true }],
-  [10, 'guards', { guarded: true }],
+  // A release runs hundreds of worlds of each of these kinds.
+  [12, 'whatever their seeds draw', {}],
+  [4, 'a Parseable', { parseable: true }],
+  [4, 'guards', { guarded: true }],
+  [6, 'parts that are away', { absences: true }],
+  [4, 'an outdated catalog', { recovery: true }],
+  // No seed draws these kinds.
   [20, "Parseable's gateway", { gateway: true }],
-  [20, 'parts that are away', { absences: true }],
-  [10, 'an outdated catalog', { recovery: true }],
   [12, 'disks that are slow or hang', { disks: true }],
   [11, 'a story about the last look', { scenes: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
