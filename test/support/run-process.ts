@@ -8,7 +8,7 @@ export interface Ran {
   readonly stderr: string;
 }
 
-/** Kills the process after `timeoutMs`. Rejects only if the program cannot be started. */
+/** Kills the process after `timeoutMs`, and says so in `stderr`. Rejects only if the program cannot be started. */
 export function runProcess(
   command: string,
   args: readonly string[],
@@ -25,17 +25,19 @@ export function startProcess(
   timeoutMs: number | undefined,
   env: NodeJS.ProcessEnv,
 ): { readonly child: ChildProcess; readonly ran: Promise<Ran> } {
-  const child = spawn(command, args, {
-    env,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
-  });
+  const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const ran = new Promise<Ran>((resolve, reject) => {
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+    const kill = (): void => {
+      if (child.kill('SIGKILL')) stderr += `\nThe test has killed this process after ${timeoutMs} ms.\n`;
+    };
+    if (timeoutMs !== undefined) {
+      const timer = setTimeout(kill, timeoutMs).unref();
+      child.once('exit', () => clearTimeout(timer));
+    }
     child.once('error', reject);
     child.once('close', (code) => resolve({ code, stdout, stderr }));
   });

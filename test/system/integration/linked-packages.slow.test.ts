@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../src/demo/local-cluster.js';
 import { packagePath } from '../../../src/shared/package-path.js';
 import { runProcess } from '../../support/run-process.js';
+import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { scratchDirectory } from './processes.js';
 
 it('a node whose output is a pipe loads its packages, and gets as far as its data directory', async () => {
@@ -27,7 +28,7 @@ it('a node whose output is a pipe loads its packages, and gets as far as its dat
     `--data-dir=${join(directory, 'package.json')}`,
   ];
   // A module that is loaded in advance could hide the fault.
-  const { stdout, stderr } = await runProcess(process.execPath, args, 90_000, {
+  const { stdout, stderr } = await runProcess(process.execPath, args, PROCESS_TIMEOUT_MS, {
     ...process.env,
     NODE_OPTIONS: '',
   });

@@ -50,4 +50,4 @@ it('a leader that was stopped refuses no session that its successor keeps', asyn
   expect(session.status().leaseRemainingMs).toBeGreaterThan(0);
   transport.close();
   await session.close();
-}, 60_000);
+});

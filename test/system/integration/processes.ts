@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { SextonClient } from '../../../src/client/index.js';
 import { LocalCluster, type LocalClusterOptions } from '../../../src/demo/local-cluster.js';
 import { type Ran, runProcess } from '../../support/run-process.js';
+import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 
 export const PROGRAM = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
@@ -51,11 +52,9 @@ export async function testCluster(options: Partial<LocalClusterOptions> = {}): P
   };
 }
 
-const RUN_TIMEOUT_MS = 90_000;
-
 /** Runs the program to its end; one that continues when it should have ended is killed. */
 export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv = process.env): Promise<Ran> {
-  return runProcess(process.execPath, [PROGRAM, ...args], RUN_TIMEOUT_MS, env);
+  return runProcess(process.execPath, [PROGRAM, ...args], PROCESS_TIMEOUT_MS, env);
 }
 
 export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {

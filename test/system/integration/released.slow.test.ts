@@ -25,6 +25,7 @@ import { listStreams, recordingOf, show, showGuards, unpack } from '../../releas
 import { RELEASES } from '../../released/releases.js';
 import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
 import { runProcess } from '../../support/run-process.js';
+import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { scratchDirectory } from './processes.js';
 
 let directory: string;
@@ -253,6 +254,10 @@ it('the client library has every type and member of every release', async () => 
   );
   const compilerOptions = { module: 'NodeNext', noEmit: true, skipLibCheck: true, types: [] };
   await writeFile(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-  const compiled = await runProcess(join(REPOSITORY, 'node_modules/.bin/tsc'), ['-p', directory], 120_000);
+  const compiled = await runProcess(
+    join(REPOSITORY, 'node_modules/.bin/tsc'),
+    ['-p', directory],
+    PROCESS_TIMEOUT_MS,
+  );
   expect(compiled).toMatchObject({ code: 0, stdout: '' });
 });

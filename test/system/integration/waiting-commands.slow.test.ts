@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { startProcess } from '../../support/run-process.js';
+import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 
 let running: TestCluster;
@@ -43,7 +44,7 @@ it.each(['status --watch --interval=100ms', 'purge list --watch --interval=100ms
     const { child, ran } = startProcess(
       process.execPath,
       [PROGRAM, ...line.split(' '), '-o', 'json', endpoints],
-      90_000,
+      PROCESS_TIMEOUT_MS,
       process.env,
     );
     let chunks = 0;

@@ -12,12 +12,12 @@ import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createToken } from '../../../src/access/tokens.js';
 import { runProcess } from '../../support/run-process.js';
+import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { readText, root } from '../../tooling/deploy/deploy-files.js';
 import { PROGRAM, scratchDirectory, testCluster } from '../integration/processes.js';
 import { stepsOf, withOutputs } from './transcript.js';
 
 const SETUP = join(import.meta.dirname, 'setup');
-const PAGE_TIMEOUT_MS = 200_000;
 
 const pages = [
   'README.md',
@@ -60,7 +60,7 @@ async function outputsOf(commands: readonly string[], setup: string): Promise<st
     `{\nwait_for_store\n${setup}\n} >&2; set +e`,
     ...commands.map((command) => `{ ${command}\n} 2>&1; printf '\\0'`),
   ];
-  const { code, stdout, stderr } = await runProcess('sh', ['-c', script.join('\n')], PAGE_TIMEOUT_MS, {
+  const { code, stdout, stderr } = await runProcess('sh', ['-c', script.join('\n')], PROCESS_TIMEOUT_MS, {
     PATH: process.env['PATH'],
     NODE: process.execPath,
     PROGRAM,

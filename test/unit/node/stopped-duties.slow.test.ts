@@ -1,7 +1,7 @@
 /** Stops each duty in turn, and reads the leader's status. The members are real, and their duties run in virtual time. */
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { backupName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import {
@@ -199,10 +199,7 @@ it('backups are overdue while their place cannot be written', async () => {
   });
   const { done } = backups.whileLeading(node, leader, ending.signal);
   // The listing is repeated once after a second, and then the first failure raises the alarm.
-  await vi.waitFor(async () => {
-    await world.clock.advance(100);
-    expect(backups?.alarms()).toHaveLength(1);
-  }, 10_000);
+  await expect.poll(() => world.clock.advance(100).then(() => backups?.alarms())).toHaveLength(1);
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
   await rm(location);
   await until(/^$/);

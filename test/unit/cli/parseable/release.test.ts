@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { USER } from '../../../support/parseable/parseable-model.js';
 import { openSession } from '../../catalog/support/memory-catalog.js';
@@ -63,7 +63,7 @@ describe('parseable release --unregister-at', () => {
     expect(query.clusterInfo).toEqual([row(NODE)]);
     const calls = query.calls().length;
     const waiting = leave(' --wait');
-    await vi.waitUntil(() => query.calls().length >= calls + 3, 30_000);
+    await expect.poll(() => query.calls().length).toBeGreaterThanOrEqual(calls + 3);
     node.apply(openSession(NODE, { coversEarlier: true, nodeKind: 'INGEST' }));
     expect([(await waiting).status, query.clusterInfo]).toEqual([0, []]);
   });

@@ -1,5 +1,5 @@
 /** Purges and audits over the real S3 store, on servers whose listings deviate and in buckets with strict settings. */
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { audit } from '../../../../src/audit/audit.js';
 import { OWNERSHIP_MARKER_KEY } from '../../../../src/objectstore/reserved-keys.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
@@ -58,10 +58,7 @@ function purge(names: readonly string[], before: (prefix: string) => void = () =
     () => purger.done,
   );
   const until = (expected: object) =>
-    vi.waitFor(() => expect(catalog.stream(incarnation)).toMatchObject(expected), {
-      timeout: 20_000,
-      interval: 5,
-    });
+    expect.poll(() => catalog.stream(incarnation), { interval: 5 }).toMatchObject(expected);
   return { prefix, until };
 }
 

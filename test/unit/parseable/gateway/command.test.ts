@@ -52,7 +52,6 @@ describe('sexton parseable gateway', () => {
     ['refuses events with --stale-after', ['--stale-after', '30s'], 503, false],
   ])(
     'starts without a cluster, serves reads and %s, until it is interrupted',
-    { timeout: 30_000 },
     async (_what, args, answer, ready) => {
       const node = await FakeParseable.start('Standalone');
       ends.push(() => node.stop());

@@ -45,7 +45,7 @@ async function overloaded() {
     create: (name: string) =>
       unary(streams, streams.CreateStream.bind(streams), { name }, { deadline: Date.now() + TIMEOUT_MS }),
     proposals: () => node.seen.filter(({ method }) => method === 'propose'),
-    waitFor: (count: number) => vi.waitFor(() => expect(admit).toHaveBeenCalledTimes(count), 20_000),
+    waitFor: (count: number) => expect.poll(() => admit.mock.calls.length).toBe(count),
     relieve: () => {
       for (const leave of inProgress) leave();
     },
@@ -86,10 +86,9 @@ describe('an overloaded node', () => {
     }
     expect(proposals()).toEqual([]);
     client.close();
-    await vi.waitFor(
-      () => expect(grpc.requests.map(({ method }) => method)).toContain('StreamService/MultiplexCalls'),
-      20_000,
-    );
+    await expect
+      .poll(() => grpc.requests.map(({ method }) => method))
+      .toContain('StreamService/MultiplexCalls');
   });
 
   it('lets a call that a member has forwarded wait, where it refuses a client at once', async () => {
