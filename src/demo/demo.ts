@@ -13,7 +13,6 @@ import { SextonClient } from '../client/index.js';
 import { listPages } from '../objectstore/lister.js';
 import { LocalStore } from '../objectstore/local/store.js';
 import type { ObjectStore } from '../objectstore/object-store.js';
-import { aborted } from '../shared/abort.js';
 import { systemClock } from '../shared/clock.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { SECOND_MS } from '../shared/time-units.js';
@@ -56,9 +55,14 @@ export async function runDemo(options: DemoOptions, hooks: Hooks): Promise<numbe
   });
   const client = new SextonClient({ endpoints: cluster.endpoints, requestTimeoutMs: CALL_TIMEOUT_MS });
   const store = new LocalStore({ directory: bucket, clock: systemClock, durable: false });
+  // The steps must end before their directory is removed, so an interrupt makes their calls fail.
+  hooks.stop.addEventListener('abort', () => client.close(), { once: true });
   try {
-    const finished = runSteps({ say, options, hooks, cluster, client, store, directory });
-    return await Promise.race([finished, aborted(hooks.stop).then(() => EXIT_STATUS.INTERRUPTED)]);
+    hooks.stop.throwIfAborted();
+    return await runSteps({ say, options, hooks, cluster, client, store, directory });
+  } catch (error) {
+    if (hooks.stop.aborted) return EXIT_STATUS.INTERRUPTED;
+    throw error;
   } finally {
     client.close();
     await cluster.stop();
@@ -119,7 +123,13 @@ function streamName(number: number): string {
 }
 
 /** Returns the number of objects in each stream. */
-async function createStreams({ say, client, store, options }: DemoContext): Promise<Map<string, number>> {
+async function createStreams({
+  say,
+  client,
+  store,
+  options,
+  hooks,
+}: DemoContext): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   const half = Math.floor(options.objects / 2);
   const each = Math.floor((options.objects - half) / (options.streams - 1));
@@ -133,6 +143,7 @@ async function createStreams({ say, client, store, options }: DemoContext): Prom
   for (const [name, count] of counts) {
     const stream = await client.createStream({ name, prefix: `${name}/` });
     await fillStore(store, parseableObjects(name, count, startMs), (done) => {
+      hooks.stop.throwIfAborted();
       say.progress(`${name}: ${grouped(done)} of ${grouped(count)} objects written`);
     });
     say.detail(
@@ -212,7 +223,7 @@ async function awaitMembers({ client, say }: DemoContext): Promise<void> {
 }
 
 async function checkBucket(
-  { say, store }: DemoContext,
+  { say, store, hooks }: DemoContext,
   deletedName: string,
   expected: ReadonlyMap<string, number>,
 ): Promise<boolean> {
@@ -220,7 +231,7 @@ async function checkBucket(
   let allOk = true;
   for (const [name, count] of expected) {
     const wanted = name === deletedName ? 0 : count;
-    const left = await countObjects(store, `${name}/`);
+    const left = await countObjects(store, `${name}/`, hooks.stop);
     const ok = left === wanted;
     allOk &&= ok;
     say.detail(
@@ -247,7 +258,7 @@ function pauser(limitMs: number): (problem: string) => Promise<void> {
 
 const WRITES_AT_ONCE = 32;
 
-/** Writes all objects. Calls `progress` after each batch with the number of objects written so far. */
+/** Writes all objects. Calls `progress` after each batch, while no write is running, with the number of objects written so far. */
 async function fillStore(
   store: ObjectStore,
   objects: Iterable<LayoutObject>,
@@ -269,8 +280,7 @@ async function fillStore(
   progress(done + batch.length);
 }
 
-async function countObjects(store: ObjectStore, prefix: string): Promise<number> {
-  const { signal } = new AbortController();
+async function countObjects(store: ObjectStore, prefix: string, signal: AbortSignal): Promise<number> {
   let count = 0;
   for await (const { items } of listPages({ prefix }, (page) => store.listObjects(page, { signal })))
     count += items.length;
