@@ -1,6 +1,8 @@
 /** Runs a program until it exits, and collects its output. */
 import { spawn, type ChildProcess } from 'node:child_process';
 
+const SHOWN_CHARACTERS = 2_000;
+
 export interface Ran {
   /** Null if a signal ended the process. */
   readonly code: number | null;
@@ -32,7 +34,10 @@ export function startProcess(
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
     const kill = (): void => {
-      if (child.kill('SIGKILL')) stderr += `\nThe test has killed this process after ${timeoutMs} ms.\n`;
+      if (!child.kill('SIGKILL')) return;
+      // Most tests check `stderr` or the status first, and would then not show how far the program came.
+      const end = stdout.slice(-SHOWN_CHARACTERS);
+      stderr += `\nThe test has killed this process after ${timeoutMs} ms. The end of its output:\n${end}`;
     };
     if (timeoutMs !== undefined) {
       const timer = setTimeout(kill, timeoutMs).unref();
