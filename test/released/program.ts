@@ -43,11 +43,13 @@ export async function until(what: string, isTrue: () => Promise<boolean>): Promi
   }
 }
 
-export const isReady = (member: MemberProcess): Promise<boolean> =>
-  fetch(`${member.httpUrl}/readyz`).then(
+export const isServed = (url: string): Promise<boolean> =>
+  fetch(url).then(
     ({ ok }) => ok,
     () => false,
   );
+
+export const isReady = (member: MemberProcess): Promise<boolean> => isServed(`${member.httpUrl}/readyz`);
 
 /** Starts the member on `directory/data`, with the bucket `directory/bucket`. Resolves when it is ready. */
 export async function startMember(

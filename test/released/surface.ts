@@ -5,15 +5,18 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
-import type { MemberProcess } from '../../src/demo/local-cluster.js';
+import { freePorts, type MemberProcess } from '../../src/demo/local-cluster.js';
 import type { SextonError } from '../../src/shared/errors.js';
-import { command, load } from './program.js';
+import { startProcess } from '../support/run-process.js';
+import { command, isServed, load, programOf, until } from './program.js';
 
 /** Everything that needs no running member, except the client's types. */
 export async function staticSurface(checkout: string): Promise<string[]> {
   const exported = Object.keys(await load<object>(checkout, 'client/index.js'));
+  const commands = await commandsBelow(checkout, []);
   return [
-    ...(await commandsBelow(checkout, [])),
+    ...commands,
+    ...(commands.includes('command sexton parseable gateway') ? await gatewayMetrics(checkout) : []),
     ...(await exitStatuses(checkout)),
     ...(await protocol(checkout)),
     ...exported.map((name) => `export ${name}`),
@@ -41,6 +44,25 @@ async function commandsBelow(checkout: string, path: readonly string[]): Promise
     if (child !== 'help') lines.push(...(await commandsBelow(checkout, [...path, child])));
   }
   return lines;
+}
+
+/** A gateway serves its metrics without a cluster and without a Parseable. */
+async function gatewayMetrics(checkout: string): Promise<string[]> {
+  const [port = 0] = await freePorts('127.0.0.1', 1);
+  const flags = [`--listen=127.0.0.1:${port}`, '--node=http://127.0.0.1:1', '--endpoints=127.0.0.1:1'];
+  const args = [programOf(checkout), 'parseable', 'gateway', ...flags];
+  const { child, ran } = startProcess(process.execPath, args, undefined, {});
+  const url = `http://127.0.0.1:${port}/sexton/metrics`;
+  try {
+    await until('the gateway serves its metrics', async () => {
+      if (child.exitCode !== null) throw new Error(`the gateway has ended: ${(await ran).stderr}`);
+      return isServed(url);
+    });
+    return metricsIn(await (await fetch(url)).text());
+  } finally {
+    child.kill('SIGKILL');
+    await ran;
+  }
 }
 
 async function exitStatuses(checkout: string): Promise<string[]> {
