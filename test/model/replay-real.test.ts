@@ -3,13 +3,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyEntry } from '../../src/catalog/apply.js';
 import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
+import { cases } from '../support/suite/random-cases.js';
 import { envelopes } from '../unit/catalog/support/arbitraries.js';
 import { MemoryCatalog, START_MS } from '../unit/catalog/support/memory-catalog.js';
 import { PurgeWorld } from '../unit/purge/purge-world.js';
 import { storeError } from '../support/memory-object-store.js';
 import { Replay } from './replay.js';
 
-const RUNS = Number(process.env['CATALOG_RUNS'] ?? 150);
 const HOUR_MS = 3_600_000;
 
 describe('the catalog', () => {
@@ -28,7 +28,7 @@ describe('the catalog', () => {
           if (verdict !== undefined) expect.fail(`entry ${index}, ${command.kind}: ${verdict}`);
         });
       }),
-      { numRuns: RUNS },
+      { numRuns: cases(150) },
     );
   });
 });

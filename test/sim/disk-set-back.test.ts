@@ -6,6 +6,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { SextonNode } from '../../src/node/node.js';
+import { caseSeeds } from '../support/suite/random-cases.js';
 import type { Machine } from './machine.js';
 import { ALL, CALL, create, deleteWithoutGrace, Trio, WITHIN_MS } from './trio.js';
 
@@ -25,7 +26,7 @@ async function readUntilEnded(trio: Trio, machine: Machine): Promise<ReadonlySet
   return shown;
 }
 
-describe.each([1, 2, 3, 4, 5])('disks that are set back (seed %i)', (seed) => {
+describe.each(caseSeeds(5))('disks that are set back (seed %i)', (seed) => {
   it('one disk, while another member is down: the last member with the acknowledged write keeps it and reports it', async () => {
     await Trio.play(seed, async (trio) => {
       const [l, a, b] = (await trio.led()) as [Machine, Machine, Machine];

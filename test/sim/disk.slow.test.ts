@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FatalError } from '../../src/shared/fatal.js';
 import type { Operation } from '../../src/storage/key-value-store.js';
 import { settle } from '../support/clocks.js';
+import { caseSeeds, SEED } from '../support/suite/random-cases.js';
 import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
 import {
   append,
@@ -38,7 +39,7 @@ describe('a crash', () => {
 
   it('of the power keeps synced data and a prefix of the rest', async () => {
     const lengths = new Set<number>();
-    for (let seed = 0; seed < 200; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const machine = new Machine(seed);
       const store = await machine.create();
       await machine.run(store.batch([put('k0', '')], { sync: true }));
@@ -57,7 +58,7 @@ describe('a crash', () => {
   });
 
   it('keeps batches that a later sync has covered', async () => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (const seed of caseSeeds(20)) {
       const machine = new Machine(seed);
       const store = await machine.create();
       await machine.run(store.batch([put('a', '')], { sync: false }));
@@ -70,7 +71,7 @@ describe('a crash', () => {
 
   it.each(['process', 'power'] as const)('(%s) decides randomly about a batch in flight', async (kind) => {
     const survived = new Set<boolean>();
-    for (let seed = 0; seed < 50; seed++) {
+    for (const seed of caseSeeds(50, { atLeast: 50 })) {
       const machine = new Machine(seed);
       const store = await machine.create();
       let answered = false;
@@ -88,7 +89,7 @@ describe('a crash', () => {
 
   it('may keep either of two batches in flight without the other', async () => {
     const outcomes = new Set<string>();
-    for (let seed = 0; seed < 200; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const machine = new Machine(seed);
       const store = await machine.create();
       for (const key of ['a', 'b']) void store.batch([put(key, '')], { sync: false });
@@ -100,7 +101,7 @@ describe('a crash', () => {
 
   it('replaces a file completely or not at all', async () => {
     const outcomes = new Set<string | undefined>();
-    for (let seed = 0; seed < 100; seed++) {
+    for (const seed of caseSeeds(100, { atLeast: 100 })) {
       const machine = new Machine(seed);
       await machine.run(machine.files.replace('f', bytes('before')));
       void machine.files.replace('f', bytes('after.'));
@@ -112,7 +113,7 @@ describe('a crash', () => {
 
   it('may revert an unsynced rename of a killed process until any file is synced', async () => {
     const outcomes = new Set<string | undefined>();
-    for (let seed = 0; seed < 100; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const machine = new Machine(seed);
       await machine.run(machine.files.replace('f', bytes('before')));
       void machine.files.replace('f', bytes('after.'));
@@ -131,7 +132,7 @@ describe('a crash', () => {
   it('tears only the slot that is being written', async () => {
     const outcomes = new Set<string | undefined>();
     let torn = 0;
-    for (let seed = 0; seed < 200; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const machine = new Machine(seed);
       const environment = machine.disk.environment(machine.scope);
       await machine.run(environment.files.replace('f', bytes('aaaaBBBBcccc')));
@@ -225,7 +226,7 @@ describe('a fault', () => {
     '%s: what was refused may be there afterwards',
     async (kind) => {
       const survived = new Set<boolean>();
-      for (let seed = 0; seed < 60; seed++) {
+      for (const seed of caseSeeds(60, { atLeast: 60 })) {
         const machine = new Machine(seed);
         const store = await machine.create();
         machine.faults[`${kind}Probability`] = 1;
@@ -242,7 +243,7 @@ describe('a fault', () => {
   );
 
   it('a flipped bit in the last record of the log loses only that record, also after a power failure', async () => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (const seed of caseSeeds(20)) {
       const machine = new Machine(seed);
       const store = await machine.create();
       for (const value of ['1', '2']) await machine.run(store.batch([put('a', value)], { sync: true }));
@@ -281,7 +282,7 @@ describe('a fault', () => {
 
 describe("a node's storage", () => {
   it('opens on it, also after each kind of crash', async () => {
-    for (let seed = 0; seed < 40; seed++) {
+    for (const seed of caseSeeds(40, { atLeast: 4 })) {
       const machine = new Machine(seed);
       let storage = await machine.bootstrapped();
       await machine.run(append(storage, commands(1, 5, 1)));
@@ -300,7 +301,7 @@ describe("a node's storage", () => {
   });
 
   it('survives a crash at any moment of its first start', async () => {
-    for (let seed = 0; seed < 150; seed++) {
+    for (const seed of caseSeeds(150, { atLeast: 30 })) {
       const machine = new Machine(seed);
       void machine.bootstrapped().catch(() => undefined);
       await machine.steps(seed % 15);
@@ -312,7 +313,7 @@ describe("a node's storage", () => {
 
   it('keeps what it read at a start, also if its sync had failed before and one more thing goes wrong', async () => {
     let reread = 0;
-    for (let seed = 0; seed < 20; seed++) {
+    for (const seed of caseSeeds(40, { atLeast: 40 })) {
       const machine = new Machine(seed);
       const before = await machine.bootstrapped();
       await machine.run(append(before, commands(1, 2, 1)));
@@ -332,7 +333,7 @@ describe("a node's storage", () => {
 
   it('detects all damage that has an effect, and reports it', async () => {
     const found = new Map<string, { refused: number; harmless: number }>();
-    for (let seed = 0; seed < 200; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const machine = new Machine(seed);
       // Otherwise the log is in the journal alone, and the database has no entry to damage.
       let storage = await machine.bootstrapped(0);
@@ -394,8 +395,8 @@ describe('one seed', () => {
       machine.disk.forEachVisible({ gte: bytes(''), lt: bytes('~') }, (key) => lines.push(text(key)!));
       return [...lines, JSON.stringify(machine.disk.counts)].join('\n');
     };
-    expect(await trace(7)).toBe(await trace(7));
-    expect(await trace(7)).not.toBe(await trace(8));
+    expect(await trace(SEED)).toBe(await trace(SEED));
+    expect(await trace(SEED)).not.toBe(await trace(SEED + 1));
   });
 
   it('is fast: ten thousand batches with open snapshots', async () => {

@@ -4,6 +4,7 @@
  * switch had failed partially.)
  */
 import { describe, expect, it } from 'vitest';
+import { caseSeeds } from '../support/suite/random-cases.js';
 import { planOf, type Plan } from './plan.js';
 import { Prng } from './prng.js';
 import { World } from './world.js';
@@ -28,7 +29,7 @@ function stormPlan(seed: number): Plan {
 }
 
 describe('an election storm', () => {
-  it.each([1, 2])('does not come of a flapping link and a slow disk (seed %i)', async (seed) => {
+  it.each(caseSeeds(2))('does not come of a flapping link and a slow disk (seed %i)', async (seed) => {
     const world = new World(stormPlan(seed), { trace: false });
     const random = new Prng(seed).fork('storm');
     let stalledLeaders = 0;

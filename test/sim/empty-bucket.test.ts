@@ -5,6 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StreamRecord } from '../../src/catalog/types.js';
 import type { SextonNode } from '../../src/node/node.js';
+import { caseSeeds } from '../support/suite/random-cases.js';
 import type { SimulatedBucket } from './object-store.js';
 import { ALL, CALL, create, deleteWithoutGrace, Trio } from './trio.js';
 
@@ -32,7 +33,7 @@ async function settledStream(trio: Trio): Promise<StreamRecord> {
   return streams[0] as StreamRecord;
 }
 
-describe.each([1, 2, 3])('an empty bucket at the start (seed %i)', (seed) => {
+describe.each(caseSeeds(3))('an empty bucket at the start (seed %i)', (seed) => {
   it('raises an alarm, and no stream is PURGED until the real bucket is back', async () => {
     await Trio.play(seed, async (trio) => {
       const { bucket, emptyBucket } = trio;

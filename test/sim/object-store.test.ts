@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { DELETE_EXPIRY_MS } from '../../src/objectstore/limits.js';
 import type { DeleteOutcome, ObjectStore, Page } from '../../src/objectstore/object-store.js';
 import { SkewedClock, settle } from '../support/clocks.js';
+import { caseSeeds, SEED } from '../support/suite/random-cases.js';
 import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../unit/objectstore/contract.js';
 import {
   healthyBucket,
@@ -146,7 +147,7 @@ describe('a delete', () => {
 
   it('may arrive late, but not after its expiry if the bucket enforces that', async () => {
     const landed = { enforced: 0, ignored: 0 };
-    for (let seed = 0; seed < 40; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       for (const requestExpiry of [true, false]) {
         const world = new World({ requestExpiry }, seed);
         Object.assign(world.faults, { lateLandingProbability: 1, lateLandingMaxMs: 200_000 });
@@ -210,7 +211,7 @@ describe('a fault of a whole request', () => {
     ['lostRequestProbability', 'TRANSIENT', false, 'lostRequests'],
     ['lostAnswerProbability', 'TRANSIENT', true, 'lostAnswers'],
   ] as const)('%s: %s, applied: %s', async (knob, kind, isApplied, count) => {
-    for (let seed = 0; seed < 10; seed++) {
+    for (const seed of caseSeeds(10)) {
       const world = new World({}, seed);
       world.seed('s/a');
       world.faults[knob] = 1;
@@ -399,7 +400,7 @@ describe('an upload', () => {
 
   it('may appear after its sender has given up, but never after its expiry', async () => {
     let late = 0;
-    for (let seed = 0; seed < 40; seed++) {
+    for (const seed of caseSeeds(200, { atLeast: 200 })) {
       const world = new World({}, seed);
       Object.assign(world.faults, { lateLandingProbability: 1, lateLandingMaxMs: 100_000 });
       await world.run(world.uploader.put('s/a', BODY, { expiresInMs: 40_000 })).catch(() => undefined);
@@ -461,7 +462,7 @@ describe('one seed', () => {
       await world.idle();
       return [...lines, ...world.bucket.keys(), JSON.stringify(world.bucket.counts)].join('\n');
     };
-    expect(await trace(7)).toBe(await trace(7));
-    expect(await trace(7)).not.toBe(await trace(8));
+    expect(await trace(SEED)).toBe(await trace(SEED));
+    expect(await trace(SEED)).not.toBe(await trace(SEED + 1));
   });
 });

@@ -1,7 +1,8 @@
 /** A few worlds of each kind. `worlds.slow.test.ts` has more. `npm run sim` runs any number of seeds, and shows single ones. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { caseSeeds } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
-import { seedsFrom, Simulator } from './runner.js';
+import { Simulator } from './runner.js';
 import { STORIES } from './scenes/stories.js';
 
 describe('the simulator', () => {
@@ -20,12 +21,13 @@ describe('the simulator', () => {
     ["Parseable's gateway", { gateway: true }],
     ['parts that are away', { absences: true }],
     ['an outdated catalog', { recovery: true }],
-  ])('finds nothing in two worlds with %s', async (_, world) => {
-    expect(await failuresIn(simulator, seedsFrom(1, 2), world)).toBe('');
+  ])('finds nothing in worlds with %s', async (_, world) => {
+    expect(await failuresIn(simulator, caseSeeds(2), world)).toBe('');
   });
 
-  it('finds nothing in one scene of each story', async () => {
-    const seeds = seedsFrom(1, Object.keys(STORIES).length);
+  it('finds nothing in the scenes of each story', async () => {
+    const stories = Object.keys(STORIES).length;
+    const seeds = caseSeeds(stories, { atLeast: stories });
     expect(await failuresIn(simulator, seeds, { scenes: true })).toBe('');
   });
 });

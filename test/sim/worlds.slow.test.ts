@@ -1,10 +1,11 @@
-/** The worlds of every run in continuous integration. Every night thousands more run (`.github/workflows/soak.yaml`). */
+/** The worlds of every run in continuous integration. The soak, `.ci/soak`, runs more. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { cases, FIRST_CASE_SEED } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
 import { seedsFrom, Simulator, type RunOptions } from './runner.js';
 
 /** `simulator.test.ts` has the first seeds. */
-const FIRST_SEED = 101;
+const FIRST_SEED = FIRST_CASE_SEED + cases(100, { atLeast: 100 });
 
 let simulator: Simulator;
 
@@ -16,15 +17,15 @@ afterAll(() => simulator.close());
 
 it.each([
   // A release runs hundreds of worlds of each of these kinds.
-  [12, 'whatever their seeds draw', {}],
-  [4, 'a Parseable', { parseable: true }],
-  [4, 'guards', { guarded: true }],
-  [6, 'parts that are away', { absences: true }],
-  [4, 'an outdated catalog', { recovery: true }],
+  [cases(12), 'whatever their seeds draw', {}],
+  [cases(4), 'a Parseable', { parseable: true }],
+  [cases(4), 'guards', { guarded: true }],
+  [cases(6), 'parts that are away', { absences: true }],
+  [cases(4), 'an outdated catalog', { recovery: true }],
   // No seed draws these kinds.
-  [20, "Parseable's gateway", { gateway: true }],
-  [12, 'disks that are slow or hang', { disks: true }],
-  [11, 'a story about the last look', { scenes: true }],
+  [cases(20), "Parseable's gateway", { gateway: true }],
+  [cases(12), 'disks that are slow or hang', { disks: true }],
+  [cases(11), 'a story about the last look', { scenes: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');
 });
@@ -56,17 +57,17 @@ async function tracesOf(
 }
 
 // On more than one core the two run in threads of their own.
-it.each([4711, 20688, 20737])('writes the same trace, byte for byte, for seed %i', async (seed) => {
+it.each([FIRST_SEED, 20688, 20737])('writes the same trace, byte for byte, for seed %i', async (seed) => {
   const [once, again] = await tracesOf([seed, seed]);
   expect(again).toBe(once);
 });
 
 it('also writes the same trace for a world with a Parseable', async () => {
-  const [once, again] = await tracesOf([4711, 4711], { parseable: true });
+  const [once, again] = await tracesOf([FIRST_SEED, FIRST_SEED], { parseable: true });
   expect(again).toBe(once);
 });
 
 it('writes another trace for another seed', async () => {
-  const [one, other] = await tracesOf([4711, 20688]);
+  const [one, other] = await tracesOf([FIRST_SEED, 20688]);
   expect(other).not.toBe(one);
 });

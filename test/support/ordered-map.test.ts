@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromKey, OrderedMap, toKey } from './ordered-map.js';
+import { cases } from './suite/random-cases.js';
 
 type Model = Map<string, number>;
 
@@ -45,7 +46,7 @@ describe('ordered map', () => {
           expect(one.get(gte)).toBe(expected.get(gte));
         }
       }),
-      { numRuns: 20 },
+      { numRuns: cases(20) },
     );
   });
 

@@ -83,6 +83,39 @@ describe('connections and errors', () => {
   });
 });
 
+describe('random tests', () => {
+  // The scripts in test/system are not run by vitest, and choose their own cases.
+  const tests = code.filter(
+    ({ name }) => /^test\/(?!system\/|support\/suite\/)/.test(name) || name.endsWith('.test.ts'),
+  );
+  const properties = tests.filter(({ text }) => /^import .* 'fast-check';$/m.test(text));
+
+  it('every count of cases for fast-check is scaled', () => {
+    expect(matches(tests, /\bnumRuns\b(?!: cases\()|\bfc\.sample\(.*, (?!1\))[\d_]+\)/)).toEqual([]);
+  });
+
+  it('none gives fast-check a seed of its own', () => {
+    // A `seed` in another object is for a simulated world, and comes from the case.
+    const option = String.raw`(?:numRuns: cases\(.*?\)|(?:endOnFailure|path|verbose|examples): [^{}\n]+?)`;
+    const seed = String.raw`seed(?:: [^,{}]+)?`;
+    const ownSeed = new RegExp(
+      String.raw`\bseed: -?[\dA-Z]|,\s*\{\s*${seed},?\s*\}|${option},\s*seed\b|\b${seed},\s*${option}|\bconfigureGlobal\b`,
+    );
+    expect(properties.filter(({ text }) => ownSeed.test(text)).map(({ name }) => name)).toEqual([]);
+  });
+
+  it('none reads a seed or a count of cases from the environment', () => {
+    expect(matches(tests, /\benv(\.|\[['"`])\w*(SEED|_RUNS|_CASES|_FACTOR)/)).toEqual([]);
+  });
+
+  it('a property test of a project without the setup file imports it', () => {
+    const unseeded = properties.filter(
+      ({ name, text }) => /^test\/(sim|system)\//.test(name) && !text.includes('/property-seed.js'),
+    );
+    expect(unseeded.map(({ name }) => name)).toEqual([]);
+  });
+});
+
 describe('comments', () => {
   it('every source file opens by saying what it is', () => {
     const opening = (file: SourceFile) => file.lines.find((line) => !line.startsWith('#!')) ?? '';

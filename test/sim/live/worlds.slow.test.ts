@@ -1,5 +1,6 @@
 /** The check against the simulated writer, and the proof that these worlds can expose a wrong check. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { caseSeeds } from '../../support/suite/random-cases.js';
 import { HUNTS_ALL_MUTANTS } from '../mutants/chosen.js';
 import { CHECK_MUTANTS, openHunter, type Hunter } from './mutants.js';
 
@@ -43,11 +44,7 @@ describe('the check of a stream that is being written', () => {
   });
 
   it('reports no false finding, and all damage that stood still', async () => {
-    const seeds = [
-      ...Array.from({ length: 200 }, (_, at) => at + 1),
-      ...ONCE_WRONG,
-      ...Object.values(FOUND_AT),
-    ];
+    const seeds = [...caseSeeds(200), ...ONCE_WRONG, ...Object.values(FOUND_AT)];
     for (const seed of seeds) expect((await hunter.runWorld(seed)).violations, `seed ${seed}`).toEqual([]);
   });
 

@@ -1,6 +1,7 @@
 /** The search itself, on a register: verdicts against the definition, limits, counterexamples. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { cases, RUNS_ALL_CASES } from '../suite/random-cases.js';
 import { checkLinearizable, type Model, type Operation } from './index.js';
 import { isLinearizableByDefinition } from './brute-force.js';
 
@@ -168,8 +169,9 @@ describe('against the definition', () => {
           isLinearizableByDefinition(register, history) ? 'linearizable' : 'not-linearizable',
         );
       }),
-      { numRuns: 1_500 },
+      { numRuns: cases(1_500) },
     );
+    if (!RUNS_ALL_CASES) return;
     // The generator must make both kinds, or the comparison says little.
     expect(seen.linearizable).toBeGreaterThan(200);
     expect(seen['not-linearizable']).toBeGreaterThan(200);

@@ -15,6 +15,7 @@ import {
   TestCatalog,
   undelete,
 } from '../../unit/catalog/support/memory-catalog.js';
+import { cases, RUNS_ALL_CASES } from '../suite/random-cases.js';
 import { isLinearizableByDefinition } from './brute-force.js';
 import {
   checkLinearizable,
@@ -174,7 +175,7 @@ describe('histories of the real catalog', () => {
       fc.property(actions, (list) => {
         expect(violationOf(record(list, true))).toBeUndefined();
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 
@@ -194,9 +195,9 @@ describe('histories of the real catalog', () => {
         ).toBeDefined();
         rejected++;
       }),
-      { numRuns: 150 },
+      { numRuns: cases(150) },
     );
-    expect(rejected).toBeGreaterThan(10);
+    if (RUNS_ALL_CASES) expect(rejected).toBeGreaterThan(10);
   });
 
   it('are rejected with one read from before a change that had been answered', () => {
@@ -232,9 +233,9 @@ describe('histories of the real catalog', () => {
         expect(violationOf(history)).toBeDefined();
         rejected++;
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
-    expect(rejected).toBeGreaterThan(10);
+    if (RUNS_ALL_CASES) expect(rejected).toBeGreaterThan(10);
   });
 
   it('get the verdict of the definition, right or wrong', () => {
@@ -257,8 +258,9 @@ describe('histories of the real catalog', () => {
           );
         },
       ),
-      { numRuns: 600 },
+      { numRuns: cases(600) },
     );
+    if (!RUNS_ALL_CASES) return;
     expect(seen.linearizable).toBeGreaterThan(100);
     expect(seen['not-linearizable']).toBeGreaterThan(5);
   });

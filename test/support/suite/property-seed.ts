@@ -1,6 +1,5 @@
-/** Property tests draw the same cases in every run, unless `SEXTON_TEST_SEED` names another seed. */
+/** Gives fast-check the seed of the run, and scales its default of 100 cases. */
 import fc from 'fast-check';
+import { cases, SEED } from './random-cases.js';
 
-const text = process.env['SEXTON_TEST_SEED'] ?? '1';
-if (!/^-?\d+$/.test(text)) throw new Error(`SEXTON_TEST_SEED must be an integer, but is "${text}"`);
-fc.configureGlobal({ seed: Number(text) });
+fc.configureGlobal({ seed: SEED, numRuns: cases(100) });

@@ -1,12 +1,13 @@
 /** The imports read the pages. An edit that `npm run test:runbooks` cannot follow therefore fails here, and not only at night. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../sim/prng.js';
+import { caseSeeds } from '../../support/suite/random-cases.js';
 import { changesVersion, PROCEDURES, seededOrder } from './order.js';
 import { adapt, steps } from './page.js';
 import './workload.js';
 
 it('each seed has all procedures in an order of its own, and alternates the versions', () => {
-  const orders = [1, 2, 3].map((seed) => seededOrder(new Prng(seed)));
+  const orders = caseSeeds(3, { atLeast: 2 }).map((seed) => seededOrder(new Prng(seed)));
   expect(orders[0]).not.toEqual(orders[1]);
   for (const order of orders) {
     expect(new Set(order)).toEqual(new Set(PROCEDURES));

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { audit } from '../../../src/audit/audit.js';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { NOW_MS } from './bucket.js';
 import { clock, dataKey, NODE_A, request, World } from './world.js';
 
@@ -106,7 +107,7 @@ describe('failing closed', () => {
             expect(Number.isSafeInteger(timeMs) && timeMs! >= 0 && timeMs! <= TIME_MS_MAX).toBe(true);
         }
       }),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 

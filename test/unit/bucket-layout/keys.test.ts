@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { madeMs } from '../../../src/audit/contents.js';
 import { RESIDUE_KINDS } from '../../../src/audit/findings.js';
 import { nameOfPrefix, ownerByLooks, WRITER_LAYOUT } from '../../../src/bucket-layout/layouts.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { Bucket, NOW_MS, OLD_MS } from '../audit/bucket.js';
 import { dataKey, DAY_MS, NODE_A, NODE_B, ulidAt, World } from '../audit/world.js';
 
@@ -232,7 +233,7 @@ describe('random buckets', () => {
           expect(residue.map(({ kind, prefix }) => `${kind} ${prefix}`).sort()).toEqual(expected.sort());
           expect(bucket.refused).toEqual([]);
         }),
-        { numRuns: Number(process.env['AUDIT_RUNS'] ?? 60) },
+        { numRuns: cases(60) },
       );
     },
   );

@@ -12,11 +12,11 @@ import type { CatalogMeta } from '../../../src/catalog/record-codec.js';
 import type { CommandEnvelope, CommandResult } from '../../../src/catalog/types.js';
 import { unlessZero } from '../../../src/shared/absent.js';
 import { checkImage, checkStep } from '../../support/catalog/invariants.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { envelopes } from './support/arbitraries.js';
 import { MemoryCatalog, START_MS } from './support/memory-catalog.js';
 import { ModelCatalog, type ModelAnswer } from './support/model.js';
 
-const RUNS = Number(process.env['CATALOG_RUNS'] ?? 150);
 const logs = envelopes(START_MS);
 /** If several prefixes overlap, the model does not determine which of them the refusal names. */
 const EITHER = '"PREFIX_OVERLAP or PURGE_PENDING"';
@@ -109,7 +109,7 @@ describe('any log', () => {
           image = after;
         });
       }),
-      { numRuns: RUNS },
+      { numRuns: cases(150) },
     );
   });
 
@@ -121,7 +121,7 @@ describe('any log', () => {
         expect(second.store.dump()).toBe(first.store.dump());
         expect(second.results).toEqual(first.results);
       }),
-      { numRuns: RUNS / 3 },
+      { numRuns: cases(50) },
     );
   });
 
@@ -147,7 +147,7 @@ describe('any log', () => {
         expect(results).toEqual(single.results);
         expect(store.dump()).toBe(single.store.dump());
       }),
-      { numRuns: RUNS / 3 },
+      { numRuns: cases(50) },
     );
   });
 
@@ -184,7 +184,7 @@ describe('any log', () => {
           image = after;
         });
       }),
-      { numRuns: RUNS / 3 },
+      { numRuns: cases(50) },
     );
   });
 
@@ -205,7 +205,7 @@ describe('any log', () => {
         expect(digest(log.toSpliced(at, 1))).not.toBe(whole);
         expect(digest(log.toSpliced(at, 1, { ...a, stampMs: a.stampMs + 10_000_000 }))).not.toBe(whole);
       }),
-      { numRuns: RUNS / 6 },
+      { numRuns: cases(25) },
     );
   });
 
@@ -221,7 +221,7 @@ describe('any log', () => {
           else expect(foretold).toMatchObject({ ok: false, refusal: { reason: result.refusal.reason } });
         });
       }),
-      { numRuns: RUNS / 3 },
+      { numRuns: cases(50) },
     );
   });
 });

@@ -37,6 +37,7 @@ import {
 import { unlessEmpty, unlessZero } from '../../../src/shared/absent.js';
 import { DecodeError } from '../../../src/shared/binary.js';
 import { REASONS } from '../../../src/shared/errors.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { anyCommands } from './support/any-commands.js';
 import { create, envelope, hex, uuid } from './support/memory-catalog.js';
 
@@ -309,7 +310,7 @@ describe.each(Object.entries(FORMATS))('%s', (_, { values, encode, decode }) => 
         bytes[at >> 3] = (bytes[at >> 3] ?? 0) ^ (1 << (at & 7));
         decodesOrRefuses(decode, bytes);
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 
@@ -319,12 +320,12 @@ describe.each(Object.entries(FORMATS))('%s', (_, { values, encode, decode }) => 
         decodesOrRefuses(decode, bytes);
         decodesOrRefuses(decode, Uint8Array.of(1, ...bytes));
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 
   it('of a later version is refused', () => {
-    const bytes = encode(fc.sample(values, { numRuns: 1, seed: 1 })[0]).slice();
+    const bytes = encode(fc.sample(values, 1)[0]).slice();
     bytes[0] = 99;
     expect(() => decode(bytes)).toThrow('version 99');
     bytes[0] = 0;
@@ -432,7 +433,7 @@ describe('the command encoding', () => {
 
 describe('records of older versions', () => {
   it('a stream has no sweeps, no drain, and no times of its purge', () => {
-    const [stream] = fc.sample(streams, { numRuns: 1, seed: 1 });
+    const [stream] = fc.sample(streams, 1);
     if (stream === undefined) throw new Error('nothing sampled');
     const none = { done: 0, nextTimeMs: undefined, objectsFound: 0, bytesFound: 0, newestWriteMs: undefined };
     const times = {
@@ -460,7 +461,7 @@ describe('records of older versions', () => {
   });
 
   it('a catalog has no sessions, no counts of paused streams and drains, and no bucket', () => {
-    const [meta] = fc.sample(metas, { numRuns: 1, seed: 1 });
+    const [meta] = fc.sample(metas, 1);
     if (meta === undefined) throw new Error('nothing sampled');
     const none = {
       sessions: { OPEN: 0, EXPIRED: 0 },

@@ -14,11 +14,10 @@ import { readMeta } from '../../../src/catalog/queries.js';
 import { encodeMeta, encodeMetaBody } from '../../../src/catalog/record-codec.js';
 import type { Command } from '../../../src/catalog/types.js';
 import { unlessZero } from '../../../src/shared/absent.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { anyCommands } from './support/any-commands.js';
 import { commands } from './support/arbitraries.js';
 import { MemoryCatalog, START_MS } from './support/memory-catalog.js';
-
-const RUNS = Number(process.env['CATALOG_RUNS'] ?? 150);
 
 /** The limits of a varint and of time, and the values just beyond them. */
 const extreme = fc.constantFrom(0, 1, TIME_MS_MAX - 1, TIME_MS_MAX, TIME_MS_MAX + 1, Number.MAX_SAFE_INTEGER);
@@ -79,7 +78,7 @@ describe('any committed entry', () => {
         if (violations.length > 0) expect(violations).toEqual([]);
         expect(decoded.dump()).toBe(store.dump());
       }),
-      { numRuns: RUNS / 3 },
+      { numRuns: cases(50) },
     );
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { CatalogWrite } from '../../../src/catalog/types.js';
 import { WriteSet } from '../../../src/catalog/write-set.js';
 import { hashBytes } from '../../../src/shared/binary.js';
+import { cases } from '../../support/suite/random-cases.js';
 
 describe('WriteSet', () => {
   it('behaves like a map over the bytes of the keys, while it grows', () => {
@@ -19,7 +20,7 @@ describe('WriteSet', () => {
         }
         expect(set.writes).toEqual([...model.values()]);
       }),
-      { numRuns: 10 },
+      { numRuns: cases(10) },
     );
   });
 

@@ -1,13 +1,13 @@
-/** Runs a reader of foreign bytes on generated input. `FUZZ_FACTOR=100 SEXTON_TEST_SEED=7` makes it a soak. */
+/** Runs a reader of foreign bytes on generated input. `SEXTON_TEST_CASES=100 SEXTON_TEST_SEED=7` makes it a soak. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { cases, CASES_FACTOR } from '../../support/suite/random-cases.js';
 
-const FACTOR = Number(process.env['FUZZ_FACTOR'] ?? 1);
 /** Processor time, which a busy machine does not stretch. */
 const INPUT_CPU_MS_MAX = 5_000;
 const INPUT_GROWTH_BYTES_MAX = 256 * 2 ** 20;
 
-export const IS_SOAK = FACTOR > 1;
+export const IS_SOAK = CASES_FACTOR > 1;
 /** For `it`. */
 export const FUZZ_OPTIONS = IS_SOAK ? { timeout: 0 } : {};
 
@@ -24,7 +24,7 @@ export async function fuzz<T>(
     expect((after.userCPUTime - before.userCPUTime) / 1_000).toBeLessThan(INPUT_CPU_MS_MAX);
     expect((after.maxRSS - before.maxRSS) * 1_024).toBeLessThan(INPUT_GROWTH_BYTES_MAX);
   });
-  await fc.assert(property, { numRuns: runs * FACTOR });
+  await fc.assert(property, { numRuns: cases(runs) });
 }
 
 /** Up to four edits of a valid input. Each replaces some bytes by a token, by random bytes, or by another part of the input. */

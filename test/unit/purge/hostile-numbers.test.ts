@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { unlessZero } from '../../../src/shared/absent.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { PurgeWorld } from './purge-world.js';
 
 const HOUR_MS = 3_600_000;
@@ -72,6 +73,6 @@ it('purges and sweeps succeed and are counted, whatever numbers the store report
       expect(purger.status().active).toEqual([]);
       await world.assertClean();
     }),
-    { numRuns: 60, endOnFailure: true },
+    { numRuns: cases(60), endOnFailure: true },
   );
 });

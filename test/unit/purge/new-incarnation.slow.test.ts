@@ -8,6 +8,7 @@ import { EXPOSED_EXPIRY_MS } from '../../../src/purge/pass/incarnation-verifier.
 import { unlessEmpty } from '../../../src/shared/absent.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
 import { storeError } from '../../support/memory-object-store.js';
+import { cases } from '../../support/suite/random-cases.js';
 import {
   DAY_MS,
   HOUR_MS,
@@ -293,7 +294,7 @@ it('spares a new incarnation at whatever moment it begins, however many requests
       } else expect(recordOf(scene).purge.blockedReason).toBe('STREAM_REBORN');
       await world.assertClean();
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
 });
 

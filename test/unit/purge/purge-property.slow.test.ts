@@ -9,6 +9,7 @@ import { STORE_ERROR_KINDS } from '../../../src/objectstore/object-store.js';
 import { randomBelow } from '../../../src/shared/random.js';
 import { seededRandom } from '../../support/clocks.js';
 import { storeError } from '../../support/memory-object-store.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { PurgeWorld } from './purge-world.js';
 
 const STREAMS = 8;
@@ -111,8 +112,7 @@ async function storm(seed: number): Promise<void> {
 
 it('whatever the store and the leaders do, deleted streams are gone in the end and live ones untouched', async () => {
   await fc.assert(fc.asyncProperty(fc.integer({ min: 0, max: 0x7fff_ffff }), storm), {
-    numRuns: Number(process.env['PURGE_STORMS'] ?? 12),
-    seed: Number(process.env['PURGE_SEED'] ?? 20_260_101),
+    numRuns: cases(12),
     endOnFailure: true,
   });
 });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteWindow } from '../../../src/raft/byte-window.js';
+import { cases } from '../../support/suite/random-cases.js';
 
 describe('ByteWindow', () => {
   it('counts what was added and not released', () => {
@@ -35,7 +36,7 @@ describe('ByteWindow', () => {
           expect(window.bytes).toBe(list.reduce((sum, { bytes }) => sum + bytes, 0));
         }
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 });

@@ -17,13 +17,10 @@ import { ok, strictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Effects, Entry, HardState, LogIndex, Message, Term } from '../../../src/raft/types.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { configurationOf, entriesOfTerms, type TestNode } from './harness.js';
 import { anAction, resolve, resolveMessage, type Action } from './message-fuzz.js';
 import { candidate, leader, nodeWith, preCandidate, settledLeader } from './messages.js';
-
-/** FUZZ_RUNS=10000 FUZZ_SEED=7 runs more histories, from another seed. */
-const RUNS = Number(process.env['FUZZ_RUNS'] ?? 200);
-const SEED = Number(process.env['FUZZ_SEED'] ?? 1);
 
 const config = {
   electionTicks: 2,
@@ -214,7 +211,7 @@ describe('R34: any sequence of messages and inputs', () => {
         witness.look();
         expect(node.core.hasEffects()).toBe(false);
       }),
-      { numRuns: RUNS, seed: SEED },
+      { numRuns: cases(200) },
     );
   });
 });

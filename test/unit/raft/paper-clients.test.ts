@@ -2,6 +2,7 @@
  * The part of client interaction that the core has: §8 of the paper, chapter 6 of the thesis.
  */
 import { describe, expect, it } from 'vitest';
+import { SEED } from '../../support/suite/random-cases.js';
 import { configurationOf, TestCluster } from './harness.js';
 import {
   accepted,
@@ -104,7 +105,7 @@ describe('thesis §6.4 linearizable reads', () => {
   });
 
   it('R23: never reuse an identifier after a restart (etcd #20418)', () => {
-    const random = seededRandom(3);
+    const random = seededRandom(SEED);
     const node = nodeWith({ random });
     const contexts = [1, 2, 3].map(() => {
       node.restart();

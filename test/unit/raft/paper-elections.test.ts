@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type {} from '../../../src/raft/types.js';
+import { cases, caseSeeds, SEED } from '../../support/suite/random-cases.js';
 import { configurationOf, entry, TestCluster } from './harness.js';
 import {
   appendRequest,
@@ -190,8 +191,8 @@ describe('§5.2 leader election', () => {
   ] as const)(
     'the election timeout of a %s is drawn again each time, between one and two times the setting',
     (_, create) => {
-      const random = seededRandom(7);
-      const timeouts = Array.from({ length: 200 }, () => {
+      const random = seededRandom(SEED);
+      const timeouts = Array.from({ length: cases(200, { atLeast: 200 }) }, () => {
         const node = create({ random });
         let ticks = 0;
         while (ofKind(node.settle(), 'preVoteRequest').length === 0) {
@@ -209,7 +210,8 @@ describe('§5.2 leader election', () => {
 
   it('random timeouts keep split votes rare', () => {
     let conflicts = 0;
-    for (let seed = 0; seed < 300; seed++) {
+    const seeds = caseSeeds(300, { atLeast: 300 });
+    for (const seed of seeds) {
       const random = seededRandom(seed);
       const timeouts = [1, 2, 3, 4, 5].map((id) => {
         const node = nodeWith({ id, random, configuration: configurationOf([1, 2, 3, 4, 5]) });
@@ -220,7 +222,7 @@ describe('§5.2 leader election', () => {
       const first = Math.min(...timeouts);
       if (timeouts.filter((ticks) => ticks === first).length > 1) conflicts++;
     }
-    expect(conflicts / 300).toBeLessThan(0.35);
+    expect(conflicts / seeds.length).toBeLessThan(0.35);
   });
 });
 

@@ -1,21 +1,22 @@
 import { describe, expect, it } from 'vitest';
+import { CASES_FACTOR, caseSeeds, SEED } from '../../support/suite/random-cases.js';
 import { RandomCluster } from './random-cluster.js';
 
-/** The number of seeds, and the first one. RAFT_SEED=17 RAFT_RUNS=1 repeats a failure. */
-const RUNS = Number(process.env['RAFT_RUNS'] ?? 200);
-const FIRST_SEED = Number(process.env['RAFT_SEED'] ?? 1);
+const SEEDS = caseSeeds(200);
+const RUNS = SEEDS.length;
 const STEPS = 1_500;
 
 describe('random clusters', () => {
   it(`stay safe under arbitrary faults, and recover (${RUNS} seeds)`, () => {
     const total = { committed: 0, configurations: 0, leaders: 0, reads: 0 };
-    for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
+    for (const seed of SEEDS) {
       const cluster = new RandomCluster(seed);
       try {
         cluster.misbehave(STEPS);
         cluster.recover();
       } catch (cause) {
-        throw new Error(`${(cause as Error).message}\nrepeat with: RAFT_SEED=${seed} RAFT_RUNS=1`, { cause });
+        const settings = `SEXTON_TEST_SEED=${SEED} SEXTON_TEST_CASES=${CASES_FACTOR}`;
+        throw new Error(`cluster ${seed}: ${(cause as Error).message}\nrepeat with: ${settings}`, { cause });
       }
       total.committed += cluster.checks.committedCount;
       total.configurations += cluster.checks.configurationsCommitted;

@@ -8,6 +8,7 @@ import {
   withPoint,
   type History,
 } from '../../../src/scan/history.js';
+import { cases } from '../../support/suite/random-cases.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -46,7 +47,7 @@ describe('a history', () => {
       expect(times).toEqual([...new Set(times)].sort((a, b) => a - b));
       expect(times.at(-1)).toBe(atMs);
     });
-    fc.assert(property, { seed: 1, numRuns: 10 });
+    fc.assert(property, { numRuns: cases(10) });
   });
 
   it('gives the growth over a period, or over the time that it covers', () => {

@@ -1,4 +1,4 @@
-/** Runs `simulation.ts`, and shows that it finds known bugs. `SCAN_FROM=1 SCAN_SEEDS=1000` makes it a soak. */
+/** Runs `simulation.ts`, and shows that it finds known bugs. `SEXTON_TEST_CASES=250` makes it a soak. */
 import { build } from 'esbuild';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
@@ -8,10 +8,11 @@ import { packagePath } from '../../../src/shared/package-path.js';
 import { HUNTS_ALL_MUTANTS } from '../../sim/mutants/chosen.js';
 import { ACTIVE_MUTANT } from '../../sim/mutants/mutant.js';
 import { switchesFor } from '../../sim/mutants/switches.js';
+import { cases, FIRST_CASE_SEED, RUNS_ALL_CASES } from '../../support/suite/random-cases.js';
 import { SCAN_MUTANTS } from './mutants.js';
 import type * as Simulation from './simulation.js';
 
-const SEEDS = Number(process.env['SCAN_SEEDS'] ?? 4);
+const SEEDS = cases(4);
 
 let simulate: typeof Simulation.simulate;
 let directory: string;
@@ -64,9 +65,9 @@ async function search(mutant: string | undefined, from: number, count: number) {
 }
 
 it('counts the bucket exactly and keeps its alarms, through failures and failovers', async () => {
-  const { resumed, violation } = await search(undefined, Number(process.env['SCAN_FROM'] ?? 1), SEEDS);
+  const { resumed, violation } = await search(undefined, FIRST_CASE_SEED, SEEDS);
   expect(violation).toBeUndefined();
-  expect(resumed).toBeGreaterThan(SEEDS);
+  if (RUNS_ALL_CASES) expect(resumed).toBeGreaterThan(SEEDS);
 });
 
 it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])(

@@ -21,10 +21,9 @@ import { scanMetrics } from '../../../src/server/usage/metrics.js';
 import { UsageReader } from '../../../src/server/usage/page.js';
 import { dayAt, manifestJson, manifestKey, snapshotJson, snapshotKey } from '../../sim/live/files.js';
 import { Prng } from '../../sim/prng.js';
+import { caseSeeds } from '../../support/suite/random-cases.js';
 import { dataKey, DEPLOYMENT, NODE_A, NODE_B, ulidAt } from '../audit/world.js';
 import { alarmKinds, DAY_MS, HOUR_MS, type Leader, MINUTE_MS, ScanWorld } from './world.js';
-
-const SEEDS = Number(process.env['VERDICT_SEEDS'] ?? 33);
 
 /** The verdict of each loss, if no request fails. */
 const LOSSES = {
@@ -226,7 +225,7 @@ async function runSeed(seed: number): Promise<void> {
 }
 
 it('gives a stream the same verdict in every view, and OK only if nothing was left out', async () => {
-  for (let seed = 1; seed <= SEEDS; seed++) await runSeed(seed);
+  for (const seed of caseSeeds(33, { atLeast: Object.keys(LOSSES).length })) await runSeed(seed);
 });
 
 it('ends earlier damage when its day is sound again, also while a limit hides another day', async () => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryReader, BinaryWriter, BytePool, DecodeError } from '../../../src/shared/binary.js';
+import { cases } from '../../support/suite/random-cases.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -107,7 +108,7 @@ describe('BytePool', () => {
           bytes.fill(1);
         }
       }),
-      { numRuns: 20 },
+      { numRuns: cases(20) },
     );
   });
 });

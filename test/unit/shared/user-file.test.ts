@@ -16,6 +16,7 @@ import {
   readUserFileAsync,
   type UserFile,
 } from '../../../src/shared/user-file.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { pemPath } from '../../support/tls/files.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'sexton-user-file-'));
@@ -108,7 +109,7 @@ describe('JSON', () => {
         const damaged = text.slice(0, at) + char + text.slice(at + 1);
         expect(['refused', outcome(() => JSON.parse(damaged))]).toContain(outcome(() => parseJson(damaged)));
       }),
-      { seed: 1, numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 

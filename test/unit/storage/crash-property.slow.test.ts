@@ -4,6 +4,7 @@ import { levelOf } from '../../../src/catalog/features.js';
 import { FatalError } from '../../../src/shared/fatal.js';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
 import { readIdentity, writeIdentity } from '../../../src/storage/files/identity-file.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { CrashModel } from './crash-model.js';
 import type { Action } from './crash-model.js';
 import { nodeOptions } from './node-fixture.js';
@@ -97,7 +98,7 @@ describe('after a crash at any step', () => {
           await storage.close();
         },
       ),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 });
@@ -134,7 +135,7 @@ describe('when the database loses what was synced', () => {
           await model.check(reopened);
         },
       ),
-      { numRuns: 250 },
+      { numRuns: cases(250) },
     );
   });
 });

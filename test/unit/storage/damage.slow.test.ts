@@ -9,6 +9,7 @@ import { FatalError } from '../../../src/shared/fatal.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { BLOCK_BYTES, JOURNAL_FILES } from '../../../src/storage/journal/layout.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
+import { cases, FIRST_CASE_SEED, RUNS_ALL_CASES } from '../../support/suite/random-cases.js';
 import { copyDirectory, filesIn } from './copy-directory.js';
 import type { FileInDirectory } from './copy-directory.js';
 import {
@@ -29,9 +30,9 @@ import type { TemporaryDirectory } from './temporary-directory.js';
 const COMPACTED_TO = 120;
 const APPLIED = 480;
 const LAST = 600;
-/** Every file gets this many, the larger ones more. */
-const POSITIONS_PER_FILE = 10;
-const POSITIONS_IN_LARGE_FILES = 120;
+/** Every file gets this many, the larger ones more. Only every third position is used for a cut. */
+const POSITIONS_PER_FILE = cases(10, { atLeast: 3 });
+const POSITIONS_IN_LARGE_FILES = cases(120);
 /** A trial mostly waits for the disk. */
 const TRIALS_AT_ONCE = 4;
 
@@ -126,7 +127,6 @@ interface Position {
   readonly bit: number;
 }
 
-/** The same positions in every run. */
 function positions(seed: number): Position[] {
   const random = seededRandom(seed);
   const large = files.filter((file) => file.sizeBytes > 4096);
@@ -173,8 +173,8 @@ describe('a damaged directory', () => {
   });
 
   test('with one bit flipped anywhere', async () => {
-    const all = positions(1);
-    expect(all.length).toBeGreaterThan(200);
+    const all = positions(FIRST_CASE_SEED);
+    if (RUNS_ALL_CASES) expect(all.length).toBeGreaterThan(200);
     let refused = 0;
     await forEach(all, async (position) => {
       const outcome = await openDamaged((directory) => flipBit(directory, position));
@@ -187,11 +187,11 @@ describe('a damaged directory', () => {
       if (needed && position.offset < size - 48)
         expect({ position, outcome }).toMatchObject({ outcome: 'refused' });
     });
-    expect(refused).toBeGreaterThan(100);
+    if (RUNS_ALL_CASES) expect(refused).toBeGreaterThan(100);
   });
 
   test('with any file cut short anywhere', async () => {
-    const some = positions(2).filter((_, i) => i % 3 === 0);
+    const some = positions(FIRST_CASE_SEED + 1).filter((_, i) => i % 3 === 0);
     await forEach(some, async ({ file, offset }) => {
       const outcome = await openDamaged((directory) => truncate(join(directory, file), offset));
       if (harmless(file)) expect(outcome).toBe('intact');

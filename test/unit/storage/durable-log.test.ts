@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import type { Entry } from '../../../src/raft/types.js';
 import type { KeyValueStore, Operation } from '../../../src/storage/key-value-store.js';
 import { DurableLog, type DurableLogOptions } from '../../../src/storage/log/log.js';
+import { cases } from '../../support/suite/random-cases.js';
 
 class LateLog {
   readonly log: DurableLog;
@@ -93,5 +94,5 @@ it('returns the latest entries in any order of appends, cuts, writes and reads',
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  fc.assert(property, { numRuns: cases(1_000) });
 });

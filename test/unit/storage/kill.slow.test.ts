@@ -4,12 +4,14 @@ import { fileURLToPath } from 'node:url';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
+import { cases, SEED } from '../../support/suite/random-cases.js';
 import { nodeOptions, readCatalog, text } from './node-fixture.js';
 import { seededRandom } from './seeded-random.js';
 import { temporaryDirectory } from './temporary-directory.js';
 import type { TemporaryDirectory } from './temporary-directory.js';
 
-const INCARNATIONS = 3;
+/** The second one starts from what a killed process has left. */
+const INCARNATIONS = cases(3, { atLeast: 2 });
 
 interface Acknowledged {
   readonly lastIndex: number;
@@ -42,7 +44,7 @@ async function liveAndDie(directory: string, batches: number): Promise<Acknowled
 
 test('a killed process has everything it acknowledged', async () => {
   const directory = join(temporary.path, 'node');
-  const random = seededRandom(11);
+  const random = seededRandom(SEED);
   for (let incarnation = 0; incarnation < INCARNATIONS; incarnation++) {
     const acknowledged = await liveAndDie(directory, 30 + Math.floor(random() * 60));
     const storage = await openNodeStorage(nodeOptions(directory, { journalSegmentBytes: 1024 * 1024 }));

@@ -20,6 +20,7 @@ import { encodeEntry } from '../../../src/storage/log/entry-codec.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import { decodeChunk, encodeChunk } from '../../../src/storage/snapshot/chunk.js';
 import { decodeFrame, encodeFrame } from '../../../src/transport/wire/raft-wire.js';
+import { cases } from '../../support/suite/random-cases.js';
 import { create, envelope } from '../catalog/support/memory-catalog.js';
 import {
   append,
@@ -180,7 +181,7 @@ test.each([-1, 0])(
         await node.dispose();
       }
     });
-    await fc.assert(property, { numRuns: 3, seed: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: cases(3), endOnFailure: true });
   },
 );
 
@@ -226,6 +227,6 @@ test.each([
         }
       },
     );
-    await fc.assert(property, { numRuns: 25, seed: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: cases(25), endOnFailure: true });
   },
 );

@@ -6,6 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { IngestLedger, type LedgerUpload, type Tombstone } from '../../../../src/client/ingest/ledger.js';
+import { cases } from '../../../support/suite/random-cases.js';
 import { watchStream } from '../ingest-items.js';
 
 const DEADLINE_MS = 300;
@@ -248,7 +249,7 @@ function streamOf(entry: Entry): ReturnType<typeof watchStream> {
 }
 
 describe('IngestLedger, in every history', () => {
-  const runs = { numRuns: 500 };
+  const runs = { numRuns: cases(500) };
 
   it('never reports drained beyond an unsettled upload or the view, and never reports a lower revision', () => {
     fc.assert(

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KnownStreams } from '../../../../src/client/streams/known-streams.js';
 import type { Stream, StreamEvent } from '../../../../src/client/types.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 /** A history of one name. Each choice deletes the ACTIVE stream, or else creates one or undeletes an earlier one. */
 function historyOf(choices: readonly number[]): StreamEvent[] {
@@ -38,6 +39,6 @@ it('ends with the ACTIVE stream of a name, whenever each page of the listing was
       const { stream } = events.at(-1)!;
       expect(known.named(stream)).toEqual(stream.state === 'ACTIVE' ? stream : undefined);
     }),
-    { seed: 1, numRuns: 1_000 },
+    { numRuns: cases(1_000) },
   );
 });

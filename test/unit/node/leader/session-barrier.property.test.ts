@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { StreamRecord } from '../../../../src/catalog/types.js';
 import { SessionBarrier } from '../../../../src/node/leader/session-barrier.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 const steps = fc.array(
   fc.record({
@@ -139,6 +140,6 @@ it('follows its rule for any order of events, and reports each purge once when i
         expect(barrier.waitingPurges).toBe(waiting.size);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });

@@ -20,6 +20,7 @@ import { compareKeys } from '../../../../src/objectstore/key-order.js';
 import { LocalStore } from '../../../../src/objectstore/local/store.js';
 import { mapParallel } from '../../../../src/shared/parallel.js';
 import { SkewedClock } from '../../../support/clocks.js';
+import { cases } from '../../../support/suite/random-cases.js';
 import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../contract.js';
 
 it('reports how far the clock that dates its files is from the committed time', async () => {
@@ -177,7 +178,7 @@ describe('local store', () => {
         expect(await remove(key)).toBe('deleted');
         expect(await keys()).toEqual([]);
       }),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
     expect((await readdir(base)).sort()).toEqual(['bucket', 'outside']);
   });
@@ -235,7 +236,7 @@ describe('local store', () => {
           }
         },
       ),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 

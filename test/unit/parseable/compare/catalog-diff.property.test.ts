@@ -9,6 +9,7 @@ import { stepOf } from '../../../../src/parseable/catalog-step.js';
 import { CatalogDiff } from '../../../../src/parseable/compare/catalog-diff.js';
 import { seededRandom } from '../../../support/clocks.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 const MISSING_AFTER_MS = 1_000;
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
@@ -217,7 +218,7 @@ describe('the comparison of the catalog with what nodes list', () => {
         });
         expect(world.diff.heldBack === undefined).toBe(missing.length * 2 <= active);
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 });

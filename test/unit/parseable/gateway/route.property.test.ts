@@ -5,6 +5,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { routeOf, type Route } from '../../../../src/parseable/gateway/route.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 /** Percent-decodes everything but `except`, byte by byte. */
 function decode(text: string, except = ''): string {
@@ -101,7 +102,7 @@ const target = fc
   .filter((text) => Buffer.from(text, 'latin1').toString('latin1') === text);
 const method = fc.constantFrom('DELETE', 'PUT', 'POST', 'GET', 'PATCH');
 
-const RUNS = { numRuns: 20_000 };
+const RUNS = { numRuns: cases(20_000) };
 
 describe('every spelling of a path', () => {
   it('is read as the node will read it, or is ambiguous', () => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { WritesInFlight, type Write } from '../../../../src/parseable/gateway/writes-in-flight.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 const BROKEN_MS = 1_000;
 const writesOf = (namesMax = 10): WritesInFlight =>
@@ -96,7 +97,7 @@ describe('WritesInFlight', () => {
         for (const { write } of running) writes.end(write, 'answered', nowMs);
         expect(writes.drainedRevision(revision, nowMs)).toBe(revision);
       }),
-      { numRuns: 1_000 },
+      { numRuns: cases(1_000) },
     );
   });
 });

@@ -10,6 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { ForgetPlan, type ForgetRequest } from '../../../../src/parseable/sync/forget-plan.js';
 import { seededRandom } from '../../../support/clocks.js';
 import { tombstoneOf } from '../../../support/parseable/fixtures.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 const DEADLINE_MS = 1_000;
 const AGAIN_MS = DEADLINE_MS / 4;
@@ -280,7 +281,7 @@ describe('the plan of a node', () => {
         expect(report).toEqual({ drainedRevision: world.revision, takenUp: [] });
         expect(world.plan.counts()).toMatchObject({ pending: 0, settling: 0 });
       }),
-      { numRuns: 600 },
+      { numRuns: cases(600) },
     );
   });
 });

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RequestSchedule, type Lane } from '../../../../src/parseable/sync/request-schedule.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 describe('the schedule of a plan', () => {
   it('returns due items once each, the earliest first', () => {
@@ -56,7 +57,7 @@ describe('the schedule of a plan', () => {
           expect(schedule.nextTimeMs()).toBe(Math.min(Infinity, ...times));
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

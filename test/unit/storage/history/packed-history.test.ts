@@ -19,6 +19,7 @@ import type { KeyRange } from '../../../../src/storage/key-value-store.js';
 import { catalogKey, withoutGeneration } from '../../../../src/storage/keys.js';
 import { RECORD_LIMIT_BYTES } from '../../../../src/storage/snapshot/chunk.js';
 import { Prng } from '../../../sim/prng.js';
+import { caseSeeds } from '../../../support/suite/random-cases.js';
 import { OrderedStore } from '../ordered-store.js';
 
 const PAGES = levelOf('historyPages');
@@ -103,7 +104,7 @@ class Pair {
 }
 
 describe('events and requests in pages', () => {
-  test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  test.each(caseSeeds(8, { atLeast: 4 }))(
     'are read as written: through an upgrade, restarts, gaps, large records and reused ids (seed %i)',
     async (seed) => {
       const random = new Prng(seed);

@@ -6,6 +6,7 @@ import { LevelDbDamage } from '../../../../src/storage/leveldb/damage.js';
 import { decompress } from '../../../../src/storage/leveldb/snappy.js';
 import { checkLevelDb } from '../../../../src/storage/leveldb/verify-directory.js';
 import { checkTable } from '../../../../src/storage/leveldb/verify-table.js';
+import { cases, SEED } from '../../../support/suite/random-cases.js';
 import { seededRandom } from '../seeded-random.js';
 import { temporaryDirectory } from '../temporary-directory.js';
 
@@ -50,9 +51,9 @@ describe('checkTable', () => {
   });
 
   test("finds any changed bit but those of the footer's padding", () => {
-    const random = seededRandom(7);
+    const random = seededRandom(SEED);
     for (const table of [compressed, plain]) {
-      for (let i = 0; i < 300; i++) {
+      for (let i = 0; i < cases(300); i++) {
         const at = Math.floor(random() * (table.length - 48));
         const bit = 1 << Math.floor(random() * 8);
         table[at] = (table[at] ?? 0) ^ bit;

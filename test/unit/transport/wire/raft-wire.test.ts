@@ -12,6 +12,7 @@ import {
   encodeFrame,
   estimateItemBytes,
 } from '../../../../src/transport/wire/raft-wire.js';
+import { cases } from '../../../support/suite/random-cases.js';
 
 const number = fc.oneof(
   fc.nat(300),
@@ -253,7 +254,7 @@ describe('frames', () => {
           value: { kind: 'batch', items: sent },
         });
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -324,7 +325,7 @@ describe('frames', () => {
           );
         expect(decodeFrame(theirs)).toEqual({ ok: true, value: { kind: 'batch', items: sorted(sent) } });
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -335,7 +336,7 @@ describe('frames', () => {
           estimateItemBytes(sent),
         );
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -357,7 +358,7 @@ describe('an invalid frame', () => {
       fc.property(fc.uint8Array({ maxLength: 400 }), (noise) => {
         expect(() => decodeFrame(Buffer.from(noise))).not.toThrow();
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
     fc.assert(
       fc.property(
@@ -369,7 +370,7 @@ describe('an invalid frame', () => {
           expect(() => decodeFrame(frame)).not.toThrow();
         },
       ),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
