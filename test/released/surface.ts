@@ -2,11 +2,12 @@
  * What programs can rely on, as lines of text: commands, flags, variables, exit statuses, RPCs, the client library, JSON fields,
  * metrics and routes. The surface of every later version must have all the lines of a released one.
  */
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
 import { freePorts, type MemberProcess } from '../../src/demo/local-cluster.js';
 import type { SextonError } from '../../src/shared/errors.js';
+import { checkoutFiles } from '../support/checkout-files.js';
 import { startProcess } from '../support/run-process.js';
 import { command, isServed, load, programOf, until } from './program.js';
 
@@ -90,7 +91,7 @@ interface Descriptor {
 
 async function protocol(checkout: string): Promise<string[]> {
   const root = join(checkout, 'proto');
-  const files = (await readdir(join(root, 'sexton', 'v1'))).map((file) => `sexton/v1/${file}`);
+  const files = checkoutFiles(join(root, 'sexton', 'v1')).map((file) => `sexton/v1/${file}`);
   const definitions = Object.entries(loadSync(files, { includeDirs: [root], keepCase: true }));
   return definitions.flatMap(([fullName, definition]) => {
     if (!fullName.startsWith('sexton.v1.')) return [];

@@ -5,10 +5,11 @@
  * The lint keeps the layers between the top folders (`layers.js`). This file also keeps Parseable in its folder within `node/`,
  * and out of `purge/`.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { checkoutFiles } from '../support/checkout-files.js';
 
 const SRC = fileURLToPath(new URL('../../src/', import.meta.url));
 
@@ -56,9 +57,7 @@ function findCycle(graph: ReadonlyMap<string, readonly string[]>): string[] | un
 }
 
 describe('imports', () => {
-  const names = readdirSync(SRC, { recursive: true, encoding: 'utf8' })
-    .map((name) => name.split(path.sep).join('/'))
-    .filter((name) => name.endsWith('.ts') && !name.startsWith('generated/'));
+  const names = checkoutFiles(SRC).filter((name) => name.endsWith('.ts') && !name.startsWith('generated/'));
   const sources = new Map(names.map((name) => [name, readFileSync(SRC + name, 'utf8')]));
   const graph = importsOf(sources);
 

@@ -3,10 +3,11 @@
  * somewhere, words that have no place in a repository. Each check collects all offenders, so that one
  * run shows the whole list.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { checkoutFiles } from '../support/checkout-files.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -21,27 +22,31 @@ function readFile(name: string): SourceFile {
   return { name, text, lines: text.split('\n') };
 }
 
-const filesIn = (folder: string): string[] =>
-  readdirSync(path.join(root, folder), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)).split(path.sep).join('/'))
-    .sort();
+const filesIn = (folder: string): string[] => checkoutFiles(folder).map((name) => `${folder}/${name}`);
 
 const isText = (name: string) => !/\.(png|ico|bin)$/.test(name);
 const isGenerated = (name: string) => name.startsWith('src/generated/');
-const topLevel = readdirSync(root, { withFileTypes: true })
-  // In a second working tree `.git` is a file.
-  .filter((entry) => entry.isFile() && entry.name !== 'LICENSE' && entry.name !== '.git')
-  .map((entry) => entry.name);
+// These are named, because commands that run in the checkout leave files of any name beside them.
+const topLevel = [
+  '.dockerignore',
+  '.editorconfig',
+  '.gitignore',
+  '.nvmrc',
+  '.oxfmtrc.json',
+  '.oxlintrc.json',
+  'CHANGELOG.md',
+  'README.md',
+  'package-lock.json',
+  'package.json',
+  'tsconfig.json',
+];
 
 const everything = [
   ...topLevel,
   ...['src', 'test', 'proto', 'deploy', 'docs', '.ci', '.github'].flatMap(filesIn),
 ];
 const written = everything
-  .filter(
-    (name) => isText(name) && !isGenerated(name) && name !== 'package-lock.json' && !name.endsWith('.log'),
-  )
+  .filter((name) => isText(name) && !isGenerated(name) && name !== 'package-lock.json')
   .map(readFile);
 const sources = written.filter((file) => file.name.startsWith('src/') && file.name.endsWith('.ts'));
 const code = written.filter((file) => /\.(ts|js)$/.test(file.name));

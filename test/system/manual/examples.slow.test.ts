@@ -6,11 +6,12 @@
  * `setup/PAGE.sh` runs first and is not shown. The cluster has one member, unless that script has a line `# members: 3`.
  * With a line `# access: open`, it has no access control.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createToken } from '../../../src/access/tokens.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
 import { runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { readText, root } from '../../tooling/deploy/deploy-files.js';
@@ -19,10 +20,9 @@ import { stepsOf, withOutputs } from './transcript.js';
 
 const SETUP = join(import.meta.dirname, 'setup');
 
-const pages = [
-  'README.md',
-  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
-].filter((name) => name.endsWith('.md') && stepsOf(readText(name)).length > 0);
+const pages = ['README.md', ...checkoutFiles(join(root, 'docs')).map((name) => `docs/${name}`)].filter(
+  (name) => name.endsWith('.md') && stepsOf(readText(name)).length > 0,
+);
 
 /** Writes a token for each principal, and returns the flags with which a node accepts them. */
 function secure(folder: string): string[] {

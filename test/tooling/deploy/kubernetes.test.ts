@@ -2,9 +2,10 @@
  * The Kubernetes manifests: their names, labels and ports must match. A few fields are checked because
  * without them a Raft group on Kubernetes would deadlock, or lose its disks or its quorum.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { checkoutFiles } from '../../support/checkout-files.js';
 import { readText, readYaml, root } from './deploy-files.js';
 
 interface Named {
@@ -104,7 +105,7 @@ const ordinals = Array.from({ length: spec.replicas }, (_, index) => spec.ordina
 
 describe('deploy/kubernetes', () => {
   it('lists every manifest except the example secrets, and every document is an object with a kind', () => {
-    const files = readdirSync(path.join(root, folder)).filter(
+    const files = checkoutFiles(folder).filter(
       (file) => file.endsWith('.yaml') && !['kustomization.yaml', 'secret.example.yaml'].includes(file),
     );
     expect([...kustomization.resources, 'parseable.yaml'].sort()).toEqual(files.sort());

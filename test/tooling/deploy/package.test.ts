@@ -1,7 +1,8 @@
 /** What `npm pack` puts into the package. This reads the files that decide it, because a pack and an install take minutes. */
-import { readdirSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { checkoutFiles } from '../../support/checkout-files.js';
 import { readText, root } from './deploy-files.js';
 
 interface Locked {
@@ -27,9 +28,9 @@ it('bundles one package, as deploy/prepare.js needs, and nothing that is built f
 
 it('has no symbolic link, which npm would drop', () => {
   const links = ['deploy', 'docs', 'proto']
-    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isSymbolicLink());
-  expect(links.map(({ parentPath, name }) => join(parentPath, name))).toEqual([]);
+    .flatMap((folder) => checkoutFiles(folder).map((file) => join(root, folder, file)))
+    .filter((file) => lstatSync(file).isSymbolicLink());
+  expect(links).toEqual([]);
 });
 
 // The client uses experimental parts of grpc-js, and texts of its errors. The client package takes its versions from here.

@@ -2,8 +2,6 @@
  * All settings in deploy/: they must exist, be spelled as in the example file, show the defaults of the
  * program, and have values that the program accepts.
  */
-import { readdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 import { CLIENT_FLAGS } from '../../../src/cli/client-command.js';
@@ -11,7 +9,8 @@ import { variableOf } from '../../../src/cli/flags/environment.js';
 import { optionOf } from '../../../src/cli/flags/flag.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
-import { readEnvFile, readText, root } from './deploy-files.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
+import { readEnvFile, readText } from './deploy-files.js';
 
 const example = readEnvFile('deploy/sexton.env.example');
 const value = (name: string) => example.find((setting) => setting.name === name)?.value ?? '';
@@ -113,9 +112,8 @@ describe('values', () => {
 });
 
 it('no file in deploy/ replaces a policy that an admin has set', () => {
-  const commands = readdirSync(join(root, 'deploy'), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => readText(relative(root, join(parentPath, name))))
+  const commands = checkoutFiles('deploy')
+    .map((file) => readText(`deploy/${file}`))
     // In a manifest, each argument has a line of its own.
     .flatMap((text) => text.replaceAll(/\n +- /g, ' ').match(/policy (?:set --\S+|remove)/g) ?? []);
   expect(new Set(commands)).toEqual(new Set(['policy set --if-unset']));

@@ -1,5 +1,4 @@
 /** The guides: their commands, settings, alerts and metrics exist. `test/unit/cli/advice.test.ts` tries the commands of every page. */
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
@@ -7,6 +6,7 @@ import { variableOf } from '../../../src/cli/flags/environment.js';
 import type { CliIo } from '../../../src/cli/io.js';
 import { parseableCommands } from '../../../src/cli/parseable/parseable.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
 import { run } from '../../unit/cli/run.js';
 import { readText, root } from '../deploy/deploy-files.js';
 import { refusedCommands } from '../deploy/documented-commands.js';
@@ -16,7 +16,7 @@ const guides = readText('docs/operating/deploy.md') + readText('docs/parseable/s
 
 /** The text of all files below `folder` whose names end in `ending`. */
 const textOf = (folder: string, ending: string): string =>
-  readdirSync(path.join(root, folder), { recursive: true, encoding: 'utf8' })
+  checkoutFiles(path.join(root, folder))
     .filter((name) => name.endsWith(ending))
     .map((name) => readText(path.join(folder, name)))
     .join('\n');

@@ -1,10 +1,11 @@
 /** The events of the log: listed for operators as they are, used, and checked by the compiler. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { LOG_EVENTS } from '../../../src/shared/log-events.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -16,7 +17,7 @@ describe('the events of the log', () => {
   });
 
   it('are all written somewhere', () => {
-    const text = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
+    const text = checkoutFiles(join(ROOT, 'src'))
       .filter((file) => file.endsWith('.ts') && !file.endsWith('log-events.ts'))
       .map((file) => readFileSync(join(ROOT, 'src', file), 'utf8'))
       .join('\n');

@@ -1,12 +1,11 @@
 /** The purger's page names a test for each window and incident. Every named test must exist under that title. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { checkoutFiles } from '../../support/checkout-files.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const TEST_FILES = readdirSync(`${ROOT}test`, { recursive: true, encoding: 'utf8' }).filter((file) =>
-  file.endsWith('.test.ts'),
-);
+const TEST_FILES = checkoutFiles(`${ROOT}test`).filter((file) => file.endsWith('.test.ts'));
 
 /** `file.test.ts` and the titles in quotes that follow it, of one line of a table. */
 function claims(line: string): { readonly file: string; readonly titles: readonly string[] }[] {

@@ -1,7 +1,9 @@
 /** The choice of a layout, and that nothing bypasses the interface. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { layoutOf } from '../../../src/bucket-layout/layouts.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
 
 it.each([
   ['', 'web', 'web/', 'parseable'],
@@ -21,9 +23,7 @@ it.each(['audit', 'purge', 'server'])("the code in %s/ spells none of Parseable'
     /bucket-layout\/parseable|['"`/]\.(?:stream|parseable|tombstones)\b|date=|manifest\.json|['"]pstats/;
   const code = (file: string) =>
     readFileSync(new URL(file, root), 'utf8').replaceAll(/\/\*[^]*?\*\/|\/\/ .*/g, '');
-  const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith('.ts'),
-  );
+  const files = checkoutFiles(fileURLToPath(root)).filter((file) => file.endsWith('.ts'));
   expect(files.length).toBeGreaterThan(10);
   expect(files.filter((file) => names.test(code(file)))).toEqual([]);
 });

@@ -2,12 +2,13 @@
  * Holds the commands that messages, the status page, alerts and documents recommend to the real command line: an operator who copies one must not
  * get a usage error. Words in capital letters stand for values.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, CommanderError } from 'commander';
 import { expect, it } from 'vitest';
 import { createProgram } from '../../../src/cli/run-cli.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { checkoutFiles } from '../../support/checkout-files.js';
 import { run, testIo } from './run.js';
 
 /** These commands run until they are stopped, or read or write a file. They are only parsed. */
@@ -15,7 +16,7 @@ const NOT_RUN = /^(serve|dev|demo|restore|inspect|backup verify|token|parseable 
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
   ['src', 'docs', 'deploy', 'proto'].flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    checkoutFiles(folder)
       .filter((path) => /\.(ts|js|html|md|yaml|example|proto)$/.test(path) && !path.startsWith('generated'))
       .map((path) => join(folder, path)),
   ),

@@ -1,5 +1,5 @@
 /** What `sexton parseable run` takes from Parseable's settings, and what each part gets of them. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -11,6 +11,7 @@ import {
   objectStoreOf,
   oidcWarning,
 } from '../../../../src/parseable/run/settings.js';
+import { checkoutFiles } from '../../../support/checkout-files.js';
 
 const NO_FLAGS = { node: undefined, query: undefined, ingest: [] };
 const parse = (text: string) => parseEnvFile(Buffer.from(text));
@@ -33,7 +34,7 @@ describe('the env file', () => {
   it("passes on each of Parseable's variables that the program reads", () => {
     const source = join(import.meta.dirname, '../../../../src');
     const names = ['objectstore', 'parseable/run', 'cli'].flatMap((folder) =>
-      readdirSync(join(source, folder), { recursive: true, encoding: 'utf8' })
+      checkoutFiles(join(source, folder))
         .filter((file) => file.endsWith('.ts'))
         .flatMap((file) => readFileSync(join(source, folder, file), 'utf8').match(/(?<=')P_\w+(?=')/g) ?? []),
     );

@@ -11,11 +11,12 @@ import {
 } from '@grpc/grpc-js';
 import { protoPath, service as healthService } from 'grpc-health-check';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { packagePath } from '../../../../src/shared/package-path.js';
+import { checkoutFiles } from '../../../support/checkout-files.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
@@ -171,7 +172,7 @@ describe('reflection', () => {
     const [own, ...others] = answer!.fileDescriptorResponse!.fileDescriptorProto.map(codec.deserialize);
     expect(own!.dependency.sort()).toEqual(others.map(({ name }) => name).sort());
     const folder = packagePath('proto/sexton/v1');
-    const sources = readdirSync(folder)
+    const sources = checkoutFiles(folder)
       .map((name) => readFileSync(join(folder, name), 'utf8'))
       .join('');
     const fields = own!.messageType.flatMap((message) => message.field ?? []);
