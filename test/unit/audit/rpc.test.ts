@@ -130,11 +130,7 @@ describe('AuditStorage', () => {
     release();
     world.bucket.onRequest = () => undefined;
     // Their places are free as soon as they have noticed.
-    for (;;) {
-      const next = await audited().catch((error: unknown) => error);
-      if (Array.isArray(next)) break;
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+    await expect.poll(() => audited()).toBeInstanceOf(Array);
   });
 
   it('shows the last complete audit of the whole bucket as metrics', async () => {
