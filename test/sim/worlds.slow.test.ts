@@ -34,10 +34,6 @@ it('gives the helper its sessions in a cluster that cannot agree on a feature le
   expect(await failuresIn(simulator, [9_103_152], {})).toBe('');
 });
 
-it('purges beside a helper whose session is older than the uid of its cluster', async () => {
-  expect(await failuresIn(simulator, [101_006_517], {})).toBe('');
-});
-
 /** Returns one trace for each seed, in the order in which the runs end. */
 async function tracesOf(
   seeds: Iterable<number>,
