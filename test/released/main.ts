@@ -17,6 +17,7 @@ import {
 } from './levels-30-to-33.js';
 import { fillLevels35To41, hasLevels35To41 } from './levels-35-to-41.js';
 import { clientOf, command, createCluster, startMember, until } from './program.js';
+import { recordSurface } from './recorded-surface.js';
 import { listStreams, pack, recordingOf, show, type Stored } from './recording.js';
 import { type Release, RELEASES } from './releases.js';
 import { clientTypes, runningSurface, staticSurface } from './surface.js';
@@ -125,12 +126,13 @@ async function recordMember(release: Release, checkout: string, directory: strin
     client.close();
   }
   const stored: Stored = { files: await pack(directory), streams, ...(shown && { shown }) };
+  // The surface comes first, because the other file marks the release as recorded.
+  recordSurface(release, surface);
   await writeStored(recordingOf(release, 'stored.json'), stored);
-  await writeFile(recordingOf(release, 'surface.txt'), `${[...new Set(surface)].sort().join('\n')}\n`);
 }
 
 for (const release of RELEASES) {
-  const hasMember = existsSync(recordingOf(release, 'surface.txt'));
+  const hasMember = existsSync(recordingOf(release, 'stored.json'));
   const hasCluster = existsSync(recordingOf(release, 'cluster.json'));
   const incidents = recordingOf(release, 'incidents.json');
   const lacksIncidents = hasIncidents(release) && !existsSync(incidents);
@@ -141,7 +143,7 @@ for (const release of RELEASES) {
   if (hasMember && hasCluster && !lacksIncidents && !lacksRecovery && !lacksWitnesses) continue;
   const scratch = await mkdtemp(join(tmpdir(), 'sexton-release-'));
   try {
-    const checkout = await buildRelease(release, scratch);
+    const checkout = await buildRelease(release);
     if (!hasMember) await recordMember(release, checkout, join(scratch, 'member'));
     if (!hasCluster) await recordCluster(release, checkout, join(scratch, 'cluster'));
     if (lacksIncidents)

@@ -1,4 +1,4 @@
-/** The files in `recordings/`: what each release stored, and its surface. */
+/** The files in `recordings/` that have what each release stored. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,7 +30,7 @@ export interface Shown {
 
 type StoredKind = 'stored.json' | 'cluster.json' | 'incidents.json' | 'recovery.json' | 'witnesses.json';
 
-export function recordingOf({ name }: Release, kind: StoredKind | 'surface.txt'): string {
+export function recordingOf({ name }: Release, kind: StoredKind): string {
   return fileURLToPath(new URL(`recordings/${name}-${kind}`, import.meta.url));
 }
 

@@ -21,7 +21,8 @@ import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
 import { hasLevel43, rollBack } from '../../released/level-43.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
-import { listStreams, recordingOf, show, showGuards, unpack } from '../../released/recording.js';
+import { surfaceOf } from '../../released/recorded-surface.js';
+import { listStreams, show, showGuards, unpack } from '../../released/recording.js';
 import { RELEASES } from '../../released/releases.js';
 import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
 import { runProcess } from '../../support/run-process.js';
@@ -39,8 +40,6 @@ afterEach(async () => {
 });
 
 const isType = (line: string) => line.startsWith('type ');
-const surfaceOf = (release: (typeof RELEASES)[number]) =>
-  readFileSync(recordingOf(release, 'surface.txt'), 'utf8').trimEnd().split('\n');
 
 function findStream(streams: readonly Stream[], name: string): Stream {
   return assertDefined(
