@@ -345,10 +345,6 @@ export function encodeEventAround(
     .finish();
 }
 
-export function encodeEvent(event: StreamEvent): Uint8Array {
-  return encodeEventAround(event, encodeStream(event.stream));
-}
-
 /** Throws DecodeError. */
 export function decodeEvent(bytes: Uint8Array): StreamEvent {
   const reader = new BinaryReader(bytes);

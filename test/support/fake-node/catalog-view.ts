@@ -1,8 +1,8 @@
 /** The fake catalog at one index, in the forms that storage provides. */
-import { CATALOG_RANGE } from '../../../src/catalog/keys.js';
 import type { MemberId } from '../../../src/raft/types.js';
 import type { CatalogSnapshot, CatalogView } from '../../../src/storage/node-storage.js';
 import { encodeChunk } from '../../../src/storage/snapshot/chunk.js';
+import { CATALOG_RANGE } from '../catalog-range.js';
 
 export interface FakeRange {
   readonly gte: Uint8Array;

@@ -6,13 +6,13 @@ import { restoreBackup, type RestoreSettings, verifyBackup } from '../../../src/
 import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { readLostRevisions } from '../../../src/catalog/cluster/after-restore.js';
 import { readImage } from '../../../src/catalog/image.js';
-import { CATALOG_RANGE } from '../../../src/catalog/keys.js';
 import { readSummary } from '../../../src/catalog/queries.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { restoreDirectory } from '../../../src/storage/directory/restore-directory.js';
 import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
+import { CATALOG_RANGE } from '../../support/catalog-range.js';
 import { checkImage } from '../../support/catalog/invariants.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
 import { backupFixture, type BackupFixture, CREATED_MS, fileAt } from './support.js';

@@ -15,7 +15,7 @@ import {
   decodePrefixNode,
   decodeSession,
   decodeStream,
-  encodeEvent,
+  encodeEventAround,
   encodeIncarnation,
   encodeMeta,
   encodeMetaBody,
@@ -32,6 +32,7 @@ import {
   STREAM_STATES,
   type Command,
   type SessionRecord,
+  type StreamEvent,
   type StreamRecord,
 } from '../../../src/catalog/types.js';
 import { unlessEmpty, unlessZero } from '../../../src/shared/absent.js';
@@ -255,7 +256,7 @@ const FORMATS: Record<string, Format<unknown>> = {
   ),
   event: format(
     fc.record({ kind: fc.constantFrom(...EVENT_KINDS), revision: count, timeMs: count, stream: streams }),
-    encodeEvent,
+    (event: StreamEvent) => encodeEventAround(event, encodeStream(event.stream)),
     decodeEvent,
   ),
   'prefix node': format(

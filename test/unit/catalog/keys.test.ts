@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  CATALOG_RANGE,
   compareBytes,
   currentKey,
   decodeCurrentKey,
@@ -18,6 +17,7 @@ import {
 } from '../../../src/catalog/keys.js';
 import { decodeEvent } from '../../../src/catalog/record-codec.js';
 import { DecodeError } from '../../../src/shared/binary.js';
+import { CATALOG_RANGE } from '../../support/catalog-range.js';
 import { create, markDeleted, TestCatalog } from './support/memory-catalog.js';
 
 const name = fc.string({ unit: fc.constantFrom('a', 'b', '-', 'é', '語', '𝒳'), minLength: 1, maxLength: 5 });
