@@ -17,9 +17,9 @@ import { watchesBench } from './benches/watches.js';
 import type { Bench } from './suite/bench.js';
 
 export const BENCHES: readonly Bench[] = [
-  writeBench({ inFlight: 1 }),
-  writeBench({ inFlight: 64 }),
-  writeBench({ inFlight: 256 }),
+  writeBench(1),
+  writeBench(64),
+  writeBench(256),
   readBench(64),
   readBench(256),
   ...FLEET_BENCHES,
@@ -74,12 +74,6 @@ export const PROGRAMS: readonly Program[] = [
     name: 'scan-memory',
     summary: 'memory and pauses of a node that scans streams with manifests of 58 MiB',
     file: 'scan-memory/main.ts',
-    nodeArguments: [],
-  },
-  {
-    name: 'write-path',
-    summary: 'processor time and database operations of a write in the node, without gRPC',
-    file: 'write-path.ts',
     nodeArguments: [],
   },
 ];

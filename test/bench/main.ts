@@ -9,20 +9,15 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../src/shared/error-text.js';
 import { BENCHES, PROGRAMS, type Program } from './catalogue.js';
-import { CHARTS } from './charts.js';
 import { parseOptions, USAGE, type BenchOptions } from './options.js';
 import { Skipped } from './suite/bench.js';
 import type { Cleanup } from './suite/cleanup.js';
 import type { BenchResult } from './suite/results.js';
 import { runBench, type RunSettings } from './suite/run-bench.js';
-import { drawingOf, runChart, type Sized } from './suite/run-chart.js';
 import { formatResult, formatTable } from './suite/table.js';
 import { findEtcd, HOW_TO_GET_ETCD } from './systems/etcd-program.js';
 
-const NAMES = {
-  benches: [...BENCHES, ...PROGRAMS].map(({ name }) => name),
-  charts: CHARTS.map(({ name }) => name),
-};
+const NAMES = [...BENCHES, ...PROGRAMS].map(({ name }) => name);
 const unfinished = new Set<Cleanup>();
 
 function list(): string {
@@ -34,7 +29,6 @@ function list(): string {
       summary,
     ]),
     ...PROGRAMS.map(({ name, summary }) => [name, '', '', `${summary}; has its own settings`]),
-    ...CHARTS.map(({ name, summary }) => [`chart ${name}`, '', '', summary]),
   ];
   return formatTable([['name', 'rounds', 'peer', 'what it measures'], ...rows], 4);
 }
@@ -90,25 +84,6 @@ async function measure(names: readonly string[], settings: RunSettings): Promise
   return results;
 }
 
-async function draw(
-  names: readonly string[],
-  svg: string | undefined,
-  settings: RunSettings,
-): Promise<Record<string, readonly Sized[]>> {
-  const results: Record<string, readonly Sized[]> = {};
-  for (const chart of CHARTS.filter(({ name }) => names.includes(name) || names.includes('all'))) {
-    const all = await runChart(chart, settings, print).catch((error: unknown) =>
-      reportSkipped(chart.name, error),
-    );
-    if (all === undefined) continue;
-    results[chart.name] = all;
-    const file = svg ?? `bench-${chart.name}.svg`;
-    await writeFile(file, drawingOf(chart, all));
-    console.log(`The chart is in ${file}\n`);
-  }
-  return results;
-}
-
 async function run(options: BenchOptions): Promise<void> {
   const { action } = options;
   if (action.kind === 'help' || action.kind === 'list') {
@@ -116,10 +91,7 @@ async function run(options: BenchOptions): Promise<void> {
     return;
   }
   const settings = await settingsFor(options);
-  const results =
-    action.kind === 'measure'
-      ? { benches: await measure(action.names, settings) }
-      : { charts: await draw(action.names, options.svg, settings) };
+  const benches = await measure(action.names, settings);
   if (options.json === undefined) return;
   const environment = {
     date: new Date().toISOString(),
@@ -129,7 +101,7 @@ async function run(options: BenchOptions): Promise<void> {
     seconds: options.seconds,
     scale: options.scale,
   };
-  await writeFile(options.json, `${JSON.stringify({ environment, ...results }, undefined, 2)}\n`);
+  await writeFile(options.json, `${JSON.stringify({ environment, benches }, undefined, 2)}\n`);
 }
 
 let options: BenchOptions;

@@ -1,16 +1,11 @@
 /** The command line of `npm run bench`. Pure. */
 import { parseArgs } from 'node:util';
 
-export interface Names {
-  readonly benches: readonly string[];
-  readonly charts: readonly string[];
-}
-
 export type Action =
   | { readonly kind: 'help' }
   | { readonly kind: 'list' }
   /** In the order in which they are listed. */
-  | { readonly kind: 'measure' | 'chart'; readonly names: readonly string[] };
+  | { readonly kind: 'measure'; readonly names: readonly string[] };
 
 export interface BenchOptions {
   readonly action: Action;
@@ -19,7 +14,6 @@ export interface BenchOptions {
   readonly seconds: number;
   readonly scale: number;
   readonly json: string | undefined;
-  readonly svg: string | undefined;
   readonly etcd: string | undefined;
   readonly against: string | undefined;
 }
@@ -28,7 +22,6 @@ export const DEFAULT_SECONDS = 5;
 
 export const USAGE = `Usage: npm run bench -- NAME... [options]         measure, and print a table for each name
        npm run bench -- all [options]             everything that needs no other program than etcd and Go
-       npm run bench -- chart NAME... [options]   draw how a cost grows, as SVG
        npm run bench -- --list                    show all names
 
 Options:
@@ -36,13 +29,12 @@ Options:
   --seconds N       how long one measurement under load takes (0.5 to 3,600; default ${DEFAULT_SECONDS})
   --scale X         multiplies the numbers of streams and objects (0.001 to 100; default 1)
   --json FILE       write all figures of all rounds to FILE
-  --svg FILE        write the chart to FILE (default: bench-NAME.svg); for one chart
   --etcd PATH       the etcd program to compare with (default: 'etcd' on PATH)
   --against COMMIT  the commit that 'regression' compares with (default: the last release)
   --help            show this text`;
 
 /** Throws an Error that names what is wrong and what is possible. */
-export function parseOptions(args: readonly string[], names: Names): BenchOptions {
+export function parseOptions(args: readonly string[], names: readonly string[]): BenchOptions {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
@@ -53,7 +45,6 @@ export function parseOptions(args: readonly string[], names: Names): BenchOption
       seconds: { type: 'string' },
       scale: { type: 'string' },
       json: { type: 'string' },
-      svg: { type: 'string' },
       etcd: { type: 'string' },
       against: { type: 'string' },
     },
@@ -63,35 +54,26 @@ export function parseOptions(args: readonly string[], names: Names): BenchOption
     : values.list
       ? ({ kind: 'list' } as const)
       : named(positionals, names);
-  if (
-    values.svg !== undefined &&
-    !(action.kind === 'chart' && action.names.length === 1 && action.names[0] !== 'all')
-  )
-    throw new Error("--svg names one file: use it with 'chart' and one name");
   return {
     action,
     rounds: values.rounds === undefined ? undefined : wholeNumber('--rounds', values.rounds, 1, 1_000),
     seconds: number('--seconds', values.seconds ?? String(DEFAULT_SECONDS), 0.5, 3_600),
     scale: number('--scale', values.scale ?? '1', 0.001, 100),
     json: file('--json', values.json),
-    svg: file('--svg', values.svg),
     etcd: file('--etcd', values.etcd),
     against: values.against,
   };
 }
 
-function named([first, ...rest]: readonly string[], { benches, charts }: Names): Action {
-  if (first === undefined) throw new Error("name a benchmark, or 'all'");
-  if (first === 'chart') return { kind: 'chart', names: known('chart', rest, charts) };
-  return { kind: 'measure', names: known('benchmark', [first, ...rest], benches) };
-}
-
-function known(what: string, given: readonly string[], names: readonly string[]): readonly string[] {
-  if (given.length === 0) throw new Error(`name a ${what}: ${names.join(', ')}`);
+function named(given: readonly string[], names: readonly string[]): Action {
+  if (given.length === 0) throw new Error("name a benchmark, or 'all'");
   const wrong = given.find((name) => name !== 'all' && !names.includes(name));
   if (wrong !== undefined)
-    throw new Error(`there is no ${what} '${wrong}'; there are ${names.join(', ')}, or 'all'`);
-  return given.includes('all') ? ['all'] : names.filter((name) => given.includes(name));
+    throw new Error(`there is no benchmark '${wrong}'; there are ${names.join(', ')}, or 'all'`);
+  return {
+    kind: 'measure',
+    names: given.includes('all') ? ['all'] : names.filter((name) => given.includes(name)),
+  };
 }
 
 function number(flag: string, text: string, min: number, max: number): number {

@@ -37,13 +37,7 @@ const MEASURES: readonly Measure[] = WAYS.flatMap((way) =>
   })),
 );
 
-interface WriteSettings {
-  readonly inFlight: number;
-  readonly valueBytes?: number;
-  readonly members?: number;
-}
-
-export function writeBench({ inFlight, valueBytes = VALUE_BYTES, members = 3 }: WriteSettings): Bench {
+export function writeBench(inFlight: number): Bench {
   return {
     name: `write-${inFlight}`,
     summary: `single writes from Go, ${inFlight} in flight: CreateStream, an etcd put of the same size, and a transaction that claims a name and a prefix`,
@@ -52,7 +46,7 @@ export function writeBench({ inFlight, valueBytes = VALUE_BYTES, members = 3 }: 
     usesEtcd: true,
     open: async (context) => {
       const load = await buildGoLoad(context);
-      const servers = (await startSystems(context, members)).flatMap((system): Server[] => {
+      const servers = (await startSystems(context, 3)).flatMap((system): Server[] => {
         const server = serverOf(system);
         if (system.target.system !== 'etcd') return [server];
         return [server, { ...server, name: 'etcd transaction', apis: { 'etcd-transaction': WAYS } }];
@@ -60,7 +54,7 @@ export function writeBench({ inFlight, valueBytes = VALUE_BYTES, members = 3 }: 
       return contestants(context, load, servers, () => ({
         operation: 'write',
         'in-flight': inFlight,
-        'value-bytes': valueBytes,
+        'value-bytes': VALUE_BYTES,
         prefix: newPrefix(),
       }));
     },

@@ -58,12 +58,12 @@ export const regressionBench: Bench = {
   },
 };
 
-async function earlierBuild({ against, directory }: Context): Promise<{ name: string; program: string }> {
+async function earlierBuild({ against }: Context): Promise<{ name: string; program: string }> {
   const { name, commit } =
     against === undefined
       ? assertDefined(RELEASES.at(-1), 'there is a release')
       : { name: against.replaceAll('/', '-'), commit: against };
   if (!isInHistory({ commit })) throw new Skipped(`'${commit}' is not a commit of this repository`);
-  const checkout = await buildRelease({ name, commit }, directory);
+  const checkout = await buildRelease({ commit });
   return { name, program: join(checkout, 'dist', 'cli', 'main.js') };
 }
