@@ -46,7 +46,7 @@ export function writeBench(inFlight: number): Bench {
     usesEtcd: true,
     open: async (context) => {
       const load = await buildGoLoad(context);
-      const servers = (await startSystems(context, 3)).flatMap((system): Server[] => {
+      const servers = (await startSystems(context)).flatMap((system): Server[] => {
         const server = serverOf(system);
         if (system.target.system !== 'etcd') return [server];
         return [server, { ...server, name: 'etcd transaction', apis: { 'etcd-transaction': WAYS } }];
