@@ -1,15 +1,13 @@
 /** The bucket of a running Parseable, looked into without Sexton's own code. */
-import { Agent } from 'node:https';
 import {
+  CreateBucketCommand,
   DeleteObjectsCommand,
   paginateListObjectsV2,
   type _Object,
   PutObjectCommand,
   S3Client,
-  type S3ClientConfig,
 } from '@aws-sdk/client-s3';
-import { NodeHttpHandler } from '@smithy/node-http-handler';
-import type { S3Config } from '../../../src/objectstore/s3/config.js';
+import { STORE } from './deployment/store.js';
 
 const KEYS_PER_DELETE = 1_000;
 
@@ -17,14 +15,14 @@ export class ParseableBucket {
   readonly name: string;
   readonly #client: S3Client;
 
-  constructor({ bucket, endpoint, region, pathStyle, tlsSkipVerify, credentials }: S3Config) {
-    this.name = bucket;
-    const options: S3ClientConfig = { region, forcePathStyle: pathStyle, maxAttempts: 5 };
-    if (endpoint !== undefined) options.endpoint = endpoint;
-    if (credentials !== undefined) options.credentials = credentials;
-    if (tlsSkipVerify)
-      options.requestHandler = new NodeHttpHandler({ httpsAgent: new Agent({ rejectUnauthorized: false }) });
-    this.#client = new S3Client(options);
+  constructor(name: string) {
+    const { endpoint, region, credentials } = STORE;
+    this.name = name;
+    this.#client = new S3Client({ endpoint, region, credentials, forcePathStyle: true, maxAttempts: 5 });
+  }
+
+  async create(): Promise<void> {
+    await this.#client.send(new CreateBucketCommand({ Bucket: this.name }));
   }
 
   /** All keys below a prefix. */

@@ -1,207 +1,95 @@
 /**
- * Scenarios beside a running Parseable: `npm run test:parseable`. It starts Sexton's processes by itself, and takes the
- * rest from the environment. Without it the scenarios are skipped, and the output says what is missing.
+ * Scenarios beside a real Parseable: `npm run test:parseable`. This file starts `run.ts` in namespaces of its own. When they end, the
+ * kernel removes every process, address and mount of the run.
  *
- *   P_USERNAME, P_PASSWORD                    what the Parseable nodes run with
- *   P_S3_URL, P_S3_BUCKET, P_S3_REGION, ...   their bucket; AWS_* where P_S3_* says nothing
- *   SEXTON_TEST_PARSEABLE_QUERY=http://query-1:8000
- *   SEXTON_TEST_PARSEABLE_INGEST=http://ingest-1:8000,http://ingest-2:8000
- *   SEXTON_TEST_PARSEABLE_STANDALONE=http://parseable:8000
- *   SEXTON_TEST_PARSEABLE_STANDALONE_BUCKET=logs      on the same server; default: P_S3_BUCKET, when there is no query node
- *   SEXTON_TEST_PARSEABLE_STOP_INGEST, _START_INGEST  shell commands that kill and start the last ingest node
- *   SEXTON_TEST_PARSEABLE_STOP_QUERY, _START_QUERY    the same for the query node
- *   SEXTON_TEST_PARSEABLE_START_INGEST_RENAMED        starts that ingest node with another host name (unshare --uts)
- *   SEXTON_TEST_PARSEABLE_START_INGEST_EARLIER        starts it with a clock five days behind (faketime); the store must
- *                                                     accept its requests nevertheless
- *   SEXTON_TEST_PARSEABLE_CONTROL                     a shell command that gets a verb and a node's URL: `start` (with the
- *                                                     P_PASSWORD that it is given), `stop` (SIGTERM; returns when the node is
- *                                                     gone, or was not running), `kill` (SIGKILL), `freeze` (SIGSTOP), `thaw`, and
- *                                                     `move` (gives the host name of a stopped node another IP address)
- *   SEXTON_TEST_PARSEABLE_SPARE_INGEST=http://ingest-3:8000   a further ingest node for that command, not running yet
- *   SEXTON_TEST_PARSEABLE_UPLOAD_DEADLINE=2m          of the helper (default: its own)
- *   SEXTON_TEST_PARSEABLE_SWEEP_AFTER=3m,6m           of the nodes (default)
- *   SEXTON_TEST_PARSEABLE_OBJECTS=10000               of `leader-killed` (default)
+ *   SEXTON_TEST_PARSEABLE=/path/to/parseable          the program under test
  *   SEXTON_TEST_PARSEABLE_SCENARIOS=undelete,reborn   only these
- *
- * Needs a deployment that is there to be tested: it makes streams, adopts all that it finds, and removes its own.
  */
-import { hasNginx } from '../../support/nginx.js';
-import { clientsNeverStop, discardNewWrites } from './scenarios/clients-never-stop.js';
-import {
-  createdAgain,
-  createdByParseable,
-  defaultPrefix,
-  deletedByParseable,
-  outsideAscii,
-} from './scenarios/catalog-and-parseable.js';
-import { checkDangling, checkHostname, checkUnderIngest } from './scenarios/check.js';
-import { firstLook } from './scenarios/first-look.js';
-import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './scenarios/gateway.js';
-import { gatewayHold, guardScenarios } from './scenarios/guards.js';
-import { healthyDelete } from './scenarios/healthy-delete.js';
-import { leaderKilled } from './scenarios/leader-killed.js';
-import { nameAgain } from './scenarios/name-again.js';
-import { ingestKilled, queryKilled } from './scenarios/node-outage.js';
-import { nodesComeAndGo } from './scenarios/nodes-come-and-go.js';
-import { partsAway } from './scenarios/parts-away.js';
-import { recreated } from './scenarios/reborn.js';
-import { residue, staleNode } from './scenarios/residue.js';
-import { routineWork } from './scenarios/routine-work/routine-work.js';
-import { sameAnswers } from './scenarios/same-answers.js';
-import { standalone, standaloneHelperAway } from './scenarios/standalone.js';
-import { undelete, undeleteTooLate } from './scenarios/undelete.js';
-import { readSettings, type Deployment, type Settings } from './settings.js';
-import { seconds, Stage, type Scenario } from './stage.js';
-import { say, Wrong } from './waiting.js';
-import { World } from './world.js';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { accessSync, constants, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { choose } from './plan.js';
+import { failuresFile } from './report.js';
+import type { RunOptions } from './run.js';
+import { SCENARIOS } from './scenarios/all.js';
 
-const SCENARIOS: readonly Scenario[] = [
-  firstLook,
-  healthyDelete,
-  undelete,
-  undeleteTooLate,
-  clientsNeverStop,
-  discardNewWrites,
-  recreated,
-  residue,
-  staleNode,
-  outsideAscii,
-  createdByParseable,
-  deletedByParseable,
-  defaultPrefix,
-  createdAgain,
-  gateway,
-  gatewayHold,
-  gatewayConsole,
-  sameAnswers,
-  gatewayAtRest,
-  gatewayWithoutMajority,
-  checkUnderIngest,
-  checkHostname,
-  checkDangling,
-  ingestKilled,
-  queryKilled,
-  leaderKilled,
-  partsAway('distributed'),
-  ...guardScenarios('distributed'),
-  nodesComeAndGo('discover'),
-  nodesComeAndGo('flags'),
-  routineWork,
-  nameAgain,
-  standalone,
-  standaloneHelperAway,
-  partsAway('standalone'),
-  ...guardScenarios('standalone'),
+const TOOLS = [
+  'curl',
+  'faketime',
+  'hostname',
+  'ip',
+  'jq',
+  'minio',
+  'mount',
+  'nginx',
+  'nsenter',
+  'setpriv',
+  'unshare',
 ];
+const NAMESPACES = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc'];
+/** The caller's credentials, proxies and settings must not reach the servers. */
+const ENV: NodeJS.ProcessEnv = {
+  PATH: process.env['PATH'],
+  AWS_EC2_METADATA_DISABLED: 'true',
+  // A busy machine must cause neither timeouts nor elections.
+  SEXTON_TIMEOUT: '60s',
+  SEXTON_ELECTION_TICKS: '100',
+  // Heartbeats are most of the work of an idle cluster.
+  SEXTON_HEARTBEAT_TICKS: '20',
+};
 
-type Verdict = 'PASS' | 'FAIL' | 'SKIP';
-
-interface Outcome {
-  readonly scenario: Scenario;
-  readonly verdict: Verdict;
-  readonly durationMs: number;
-  readonly text: string;
+function whatIsMissing(parseable: string): readonly string[] {
+  const missing = TOOLS.filter((tool) => spawnSync('/bin/sh', ['-c', `command -v ${tool}`]).status !== 0);
+  if (parseable === '') missing.unshift('SEXTON_TEST_PARSEABLE=/path/to/parseable');
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) missing.push('root on Linux');
+  if (missing.length > 0) return missing;
+  const probe = 'ip link add type bridge && ip link add type veth';
+  return spawnSync('unshare', [...NAMESPACES, 'sh', '-c', probe]).status === 0
+    ? []
+    : ['namespaces with virtual links'];
 }
 
-function skipped(scenario: Scenario, why: string): Outcome {
-  say(`${scenario.name}: SKIPPED: ${why}`);
-  return { scenario, verdict: 'SKIP', durationMs: 0, text: why };
-}
-
-/** Undefined: the world has all that the scenario needs. */
-function lacking({ needs = [] }: Scenario, { deployment }: World): string | undefined {
-  const { switches, oddStarts, control, spareIngestUrl } = deployment;
-  const given = {
-    'ingest switch': [switches.ingest, 'STOP_INGEST and SEXTON_TEST_PARSEABLE_START_INGEST'],
-    'query switch': [switches.query, 'STOP_QUERY and SEXTON_TEST_PARSEABLE_START_QUERY'],
-    'renamed start': [oddStarts?.renamed, 'START_INGEST_RENAMED'],
-    'earlier start': [oddStarts?.earlier, 'START_INGEST_EARLIER'],
-    'node control': [control, 'CONTROL'],
-    'spare node': [spareIngestUrl, 'SPARE_INGEST'],
-  } as const;
-  const lacked = needs.find((need) => (need === 'nginx' ? !hasNginx() : given[need][0] === undefined));
-  if (lacked === 'nginx') return "put 'nginx' on PATH";
-  return lacked && `set SEXTON_TEST_PARSEABLE_${given[lacked][1]}`;
-}
-
-async function play(world: World, scenario: Scenario): Promise<Outcome> {
-  const lack = lacking(scenario, world);
-  if (lack !== undefined) return skipped(scenario, lack);
-  const stage = new Stage(world, scenario);
-  const startMs = performance.now();
-  stage.say(scenario.about);
-  const end = (verdict: Verdict, text: string): Outcome => {
-    const durationMs = performance.now() - startMs;
-    stage.say(`${verdict} after ${seconds(durationMs)} s: ${text}`);
-    return { scenario, verdict, durationMs, text };
-  };
-  try {
-    await scenario.run(stage);
-    return end('PASS', stage.numbers);
-  } catch (error) {
-    if (!(error instanceof Wrong)) say((error as Error).stack ?? String(error));
-    const numbers = stage.numbers === '' ? '' : `; before that: ${stage.numbers}`;
-    return end('FAIL', `${(error as Error).message}${numbers}`);
-  }
-}
-
-/** Most of their time is waiting: those that do not disturb each other run side by side. */
-async function playAll(
-  settings: Settings,
-  deployment: Deployment,
-  scenarios: readonly Scenario[],
-): Promise<readonly Outcome[]> {
-  let world: World;
-  try {
-    world = await World.open(settings, deployment);
-  } catch (error) {
-    // The scenarios of the other deployment run all the same, and the report has a line for each.
-    const text = `the ${deployment.kind} deployment could not be prepared: ${(error as Error).message}`;
-    say(text);
-    return scenarios.map((scenario) => ({ scenario, verdict: 'FAIL', durationMs: 0, text }));
-  }
-  const outcomes: Outcome[] = [];
-  try {
-    const inTurn = (turn: Scenario['turn']) => scenarios.filter((scenario) => scenario.turn === turn);
-    for (const scenario of inTurn('first')) outcomes.push(await play(world, scenario));
-    outcomes.push(...(await Promise.all(inTurn('beside others').map((scenario) => play(world, scenario)))));
-    for (const scenario of inTurn('alone')) outcomes.push(await play(world, scenario));
-  } finally {
-    await world.close(outcomes.every(({ verdict }) => verdict !== 'FAIL'));
-  }
-  return outcomes;
-}
-
-function line({ scenario, verdict, durationMs, text }: Outcome): string {
-  const duration = verdict === 'SKIP' ? '' : `${seconds(durationMs)} s`;
-  return `${verdict}  ${scenario.name.padEnd(24)}${duration.padStart(7)}  ${text}\n`;
+async function runInNamespaces(options: RunOptions): Promise<'passed' | 'failed' | 'interrupted'> {
+  const run = [
+    process.execPath,
+    '--import=tsx',
+    join(import.meta.dirname, 'run.ts'),
+    JSON.stringify(options),
+  ];
+  // With `setpriv`, the namespaces end even if this process gets SIGKILL.
+  const child = spawn('setpriv', ['--pdeathsig=KILL', 'unshare', ...NAMESPACES, ...run], {
+    env: { ...ENV, HOME: options.directory },
+    stdio: ['ignore', 'pipe', 'inherit'],
+    // Otherwise Ctrl-C would also reach the servers, and scenarios would fail.
+    detached: true,
+  });
+  child.stdout.pipe(process.stdout);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill('SIGKILL'));
+  await once(child, 'close');
+  if (child.killed) return 'interrupted';
+  return child.exitCode === 0 ? 'passed' : 'failed';
 }
 
 async function main(): Promise<number> {
-  const settings = readSettings(
-    process.env,
-    SCENARIOS.map(({ name }) => name),
-  );
-  const chosen = SCENARIOS.filter(({ name }) => settings.scenarios?.includes(name) ?? true);
-  const groups = await Promise.all(
-    (['distributed', 'standalone'] as const).map(async (kind) => {
-      const scenarios = chosen.filter((scenario) => scenario.kind === kind);
-      const deployment = settings[kind];
-      if (deployment === undefined) {
-        const why = `no ${kind} Parseable: set ${settings.missing[kind]}`;
-        return scenarios.map((scenario) => skipped(scenario, why));
-      }
-      return scenarios.length === 0 ? [] : playAll(settings, deployment, scenarios);
-    }),
-  );
-  const outcomes = groups.flat();
-  const at = ({ scenario }: Outcome): number => SCENARIOS.indexOf(scenario);
-  process.stdout.write('\n');
-  for (const outcome of [...outcomes].sort((a, b) => at(a) - at(b))) process.stdout.write(line(outcome));
-  const count = (verdict: Verdict): number =>
-    outcomes.filter((outcome) => outcome.verdict === verdict).length;
-  process.stdout.write(`${count('PASS')} passed, ${count('FAIL')} failed, ${count('SKIP')} skipped\n`);
-  return count('FAIL') === 0 ? 0 : 1;
+  const { SEXTON_TEST_PARSEABLE: parseable = '', SEXTON_TEST_PARSEABLE_SCENARIOS: list = '' } = process.env;
+  const names = choose(SCENARIOS, list).map(({ name }) => name);
+  const missing = whatIsMissing(parseable);
+  if (missing.length > 0) {
+    process.stdout.write(`SKIPPED: the scenarios beside a real Parseable need ${missing.join(', ')}\n`);
+    return 0;
+  }
+  accessSync(parseable, constants.X_OK);
+  const directory = mkdtempSync(resolve(tmpdir(), 'sexton-parseable-'));
+  const end = await runInNamespaces({ parseable: resolve(parseable), directory, names });
+  if (end === 'failed' || existsSync(failuresFile(directory))) {
+    process.stdout.write(`The logs and the store are kept in ${directory}\n`);
+    return 1;
+  }
+  // After an interruption, the kernel may still be ending processes that write there.
+  rmSync(directory, { recursive: true, maxRetries: 5 });
+  return end === 'passed' ? 0 : 1;
 }
 
 process.exitCode = await main();

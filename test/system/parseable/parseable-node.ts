@@ -1,10 +1,14 @@
 /** One Parseable node, called as its own clients call it: events in, SQL, and the calls on streams. */
-import type { Credentials } from './settings.js';
 
 const CALL_TIMEOUT_MS = 60_000;
 /** SQL looks at events of this long before now: longer than any run, shorter than the life of test data. */
 const LOOK_BACK_MS = 24 * 3_600_000;
 const LOOK_AHEAD_MS = 600_000;
+
+export interface Credentials {
+  readonly username: string;
+  readonly password: string;
+}
 
 interface Answer {
   readonly status: number;
@@ -100,11 +104,6 @@ export class ParseableNode {
 
   async retention(stream: string): Promise<readonly object[]> {
     return JSON.parse((await this.#call('GET', `${pathOf(stream)}/retention`)).text) as readonly object[];
-  }
-
-  /** Makes an ingest node drop what it holds of a stream, and leaves the bucket alone. The answer's status. */
-  async forget(stream: string): Promise<number> {
-    return (await this.#call('DELETE', `${pathOf(stream)}/sync`)).status;
   }
 
   /** Whether the node knows the stream. */

@@ -1,11 +1,11 @@
-/** The built program: run to its end, or kept in the background with its output in a file. */
+/** Programs that run to their end, or stay in the background with their output in a file. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { deferred } from '../../../src/shared/deferred.js';
 import { type Ran, runProcess } from '../../support/run-process.js';
 
-const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
+export const PROGRAM = join(import.meta.dirname, '../../../dist/cli/main.js');
 const RUN_TIMEOUT_MS = 180_000;
 const STOP_TIMEOUT_MS = 15_000;
 
@@ -14,22 +14,18 @@ export function runProgram(args: readonly string[], env: NodeJS.ProcessEnv): Pro
   return runProcess(process.execPath, [PROGRAM, ...args], RUN_TIMEOUT_MS, env);
 }
 
-/** Throws what the command printed unless it ends with 0. */
-export async function runShell(command: string, env = process.env): Promise<void> {
-  const { code, stdout, stderr } = await runProcess('/bin/sh', ['-c', command], RUN_TIMEOUT_MS, env);
-  if (code !== 0) throw new Error(`'${command}' ended with ${code}: ${stdout}${stderr}`);
-}
-
-/** A process of the built program that can be killed and started again with the same arguments. */
+/** A process that can be killed and started again with the same arguments. */
 export class Background {
   readonly logFile: string;
+  readonly #command: string;
   readonly #args: readonly string[];
   readonly #env: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
   #exited: Promise<void> = Promise.resolve();
 
-  constructor(args: readonly string[], env: NodeJS.ProcessEnv, logFile: string) {
+  constructor(command: string, args: readonly string[], env: NodeJS.ProcessEnv, logFile: string) {
     this.logFile = logFile;
+    this.#command = command;
     this.#args = args;
     this.#env = env;
   }
@@ -41,7 +37,7 @@ export class Background {
   start(): void {
     if (this.#child !== undefined) return;
     const log = createWriteStream(this.logFile, { flags: 'a' });
-    const child = spawn(process.execPath, [PROGRAM, ...this.#args], {
+    const child = spawn(this.#command, this.#args, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: this.#env,
     });
@@ -54,7 +50,7 @@ export class Background {
       exited.resolve();
     };
     child.once('close', end);
-    child.once('error', end);
+    child.once('error', (error) => log.write(`${error.message}\n`));
     this.#child = child;
     this.#exited = exited.promise;
   }
@@ -69,10 +65,10 @@ export class Background {
     await this.#exited;
   }
 
-  async stop(): Promise<void> {
+  async stop(timeoutMs = STOP_TIMEOUT_MS): Promise<void> {
     const child = this.#child;
     child?.kill('SIGTERM');
-    const timer = setTimeout(() => child?.kill('SIGKILL'), STOP_TIMEOUT_MS);
+    const timer = setTimeout(() => child?.kill('SIGKILL'), timeoutMs);
     await this.#exited;
     clearTimeout(timer);
   }

@@ -1,13 +1,14 @@
 /** What one scenario plays on: the shared world, streams with names of its own, and numbers for its line of the report. */
+import type { StartOptions } from './deployment/machine.js';
 import type { ParseableNode } from './parseable-node.js';
-import { runShell } from './program.js';
-import type { OddStart, SwitchedNode } from './settings.js';
+import type { Settings } from './settings.js';
 import { TestStream } from './test-stream.js';
 import { say, untilTrue, Wrong } from './waiting.js';
 import type { World } from './world.js';
 
-const READY_WITHIN_MS = 120_000;
 const ALARM_KINDS = new Set(['INGEST_NODE_DOWN', 'HELPER_GONE', 'GATEWAY_GONE', 'PURGE_OVERDUE']);
+
+type SwitchedNode = 'ingest' | 'query';
 
 export interface Scenario {
   readonly name: string;
@@ -16,14 +17,8 @@ export interface Scenario {
   readonly kind: 'distributed' | 'standalone';
   /** `first` and `alone` have the deployment to themselves: they change what others would see. */
   readonly turn: 'first' | 'beside others' | 'alone';
-  /** What it needs beyond the deployment. */
-  readonly needs?: readonly (
-    | `${SwitchedNode} switch`
-    | `${OddStart} start`
-    | 'node control'
-    | 'spare node'
-    | 'nginx'
-  )[];
+  /** Default: `USUAL`. */
+  readonly settings?: Settings;
   /** Throws what is wrong. */
   readonly run: (stage: Stage) => Promise<void>;
 }
@@ -117,7 +112,7 @@ export class Stage {
 
   // ------------------------------------------------------------------------------------------ switches
 
-  /** The node that a switch of the settings is for: the query node, or the last ingest node. */
+  /** The node that scenarios switch off: the query node, or the last ingest node. */
   switched(which: SwitchedNode): ParseableNode {
     const node = which === 'query' ? this.world.query : this.world.ingest.at(-1);
     if (node === undefined) throw new Error('the deployment has no ingest node');
@@ -125,24 +120,20 @@ export class Stage {
   }
 
   /** Ends the node while `act` runs, and starts it again whatever becomes of that. */
-  async whileDown(which: SwitchedNode, act: () => Promise<void>, start?: string): Promise<void> {
-    const commands = this.world.deployment.switches[which];
-    if (commands === undefined)
-      throw new Error(`the scenario needs commands that stop and start the ${which} node`);
+  async whileDown(which: SwitchedNode, act: () => Promise<void>, options?: StartOptions): Promise<void> {
     const node = this.switched(which);
-    await runShell(commands.stop);
+    const machine = this.world.machine(node.url);
+    await machine.kill();
     try {
-      this.must(!(await node.isReachable()), `'${commands.stop}' left ${node.url} running`);
+      this.must(!(await node.isReachable()), `${node.url} still answers after it was killed`);
       await act();
     } finally {
-      await runShell(start ?? commands.start);
-      await untilTrue(`${node.url} is ready again`, READY_WITHIN_MS, () => node.isReady());
+      await machine.start(options);
     }
   }
 
-  /** `start`: another command than the usual one. */
-  restart(which: SwitchedNode, start?: string): Promise<void> {
-    return this.whileDown(which, () => Promise.resolve(), start);
+  restart(which: SwitchedNode, options?: StartOptions): Promise<void> {
+    return this.whileDown(which, () => Promise.resolve(), options);
   }
 }
 

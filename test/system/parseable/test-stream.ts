@@ -2,7 +2,7 @@
 import type { Purge, PurgeReceipt, Stream } from '../../../src/client/index.js';
 import { dataKeys } from './bucket.js';
 import type { ParseableNode } from './parseable-node.js';
-import { throughout, until, untilTrue, Wrong } from './waiting.js';
+import { rarely, throughout, until, untilTrue, Wrong } from './waiting.js';
 import type { World } from './world.js';
 
 /** Parseable flushes once a minute and uploads each half minute; SQL on a query node sees what is uploaded. */
@@ -27,7 +27,6 @@ export class TestStream {
     this.name = name;
     this.catalogName = name;
     this.prefix = `${encodeURIComponent(name)}/`;
-    world.willRemove(name);
   }
 
   // ---------------------------------------------------------------------------------------- Parseable
@@ -48,7 +47,7 @@ export class TestStream {
     let text = '';
     await untilTrue(
       `SQL counts ${expected} events in ${this.name} ${when}`,
-      COUNTED_WITHIN_MS,
+      rarely(COUNTED_WITHIN_MS),
       async () => {
         const answer = await this.#world.query.count(this.name);
         text = answer.events === undefined ? answer.text.slice(0, 200) : String(answer.events);

@@ -2,19 +2,34 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 1_000;
+const RARE_POLL_MS = 8_000;
+
+interface Pace {
+  readonly withinMs: number;
+  readonly everyMs: number;
+}
+
+/** For questions that cost much CPU time: SQL, and runs of the command line. */
+export function rarely(withinMs: number): Pace {
+  return { withinMs, everyMs: RARE_POLL_MS };
+}
 
 /** What is wrong, as opposed to what could not be found out. */
 export class Wrong extends Error {
   override readonly name = 'Wrong';
 }
 
-/** Polls once a second; the first answer but undefined is the result. `state` adds to the message what was seen last. */
+/**
+ * The first answer but undefined is the result. With a limit in milliseconds, it polls once a second. `state` adds to the message
+ * what was seen last.
+ */
 export async function until<T>(
   what: string,
-  withinMs: number,
+  limit: number | Pace,
   ask: () => Promise<T | undefined>,
   state: () => string = () => '',
 ): Promise<T> {
+  const { withinMs, everyMs } = typeof limit === 'number' ? { withinMs: limit, everyMs: POLL_MS } : limit;
   const untilMs = performance.now() + withinMs;
   for (;;) {
     const answer = await ask();
@@ -25,17 +40,17 @@ export async function until<T>(
         `not within ${Math.round(withinMs / 1_000)} s: ${what}${seen === '' ? '' : `; last seen: ${seen}`}`,
       );
     }
-    await sleep(POLL_MS);
+    await sleep(everyMs);
   }
 }
 
 export async function untilTrue(
   what: string,
-  withinMs: number,
+  limit: number | Pace,
   ask: () => Promise<boolean>,
   state?: () => string,
 ): Promise<void> {
-  await until(what, withinMs, async () => ((await ask()) ? true : undefined), state);
+  await until(what, limit, async () => ((await ask()) ? true : undefined), state);
 }
 
 /** Asks again and again until that wall time; `ask` throws as soon as something is wrong. */

@@ -1,27 +1,26 @@
 /**
- * What the scenarios of one deployment share: its Parseable nodes, which run already, and beside them three `serve`
- * processes on the same bucket, the helper, and the gateway. All of it is ended afterwards, and
- * what the scenarios left in Parseable is removed.
+ * What the scenarios of one deployment share: its Parseable nodes, and beside them three `serve` processes on the same bucket, the
+ * helper, and the gateway.
  */
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SextonClient, SextonError } from '../../../src/client/index.js';
 import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
 import { ParseableBucket } from './bucket.js';
+import type { Deployment } from './deployment/deployment.js';
+import type { Machine } from './deployment/machine.js';
+import { STORE } from './deployment/store.js';
 import { ParseableNode } from './parseable-node.js';
-import { Background, runProgram, runShell } from './program.js';
-import type { Deployment, Settings } from './settings.js';
+import { Background, PROGRAM, runProgram } from './program.js';
+import type { Settings } from './settings.js';
 import { say, untilTrue } from './waiting.js';
 import type { Ran } from '../../support/run-process.js';
 
 const HOST = '127.0.0.1';
-/** The same for each run: the marker that a run which was cut off left on the bucket is then no foreign one. */
 const CLUSTER_ID = 'sexton-parseable-test';
 const RESTORED_CLUSTER_ID = `${CLUSTER_ID}-restored`;
-const MARKER_PREFIX = '.sexton/';
 const BACKUP_FILE = 'sexton.backup';
-const START_WITHIN_MS = 60_000;
+const START_WITHIN_MS = 180_000;
 /** Of deletes through the gateway, which cannot say it themselves. */
 const GATEWAY_GRACE = '30s';
 /** The shortest that the helper takes. */
@@ -29,7 +28,6 @@ const MISSING_AFTER = '60s';
 /** Short, so that an outage can show that the helper's sessions outlast it. */
 export const HELPER_TTL_MS = 20_000;
 
-export type ControlVerb = 'start' | 'stop' | 'kill' | 'freeze' | 'thaw' | 'move';
 type Parts = Pick<World, 'cluster' | 'helper' | 'gateway'>;
 
 export class World {
@@ -44,7 +42,6 @@ export class World {
   helper: Background;
   gateway: { readonly process: Background; readonly node: ParseableNode };
   readonly #directory: string;
-  readonly #streams = new Set<string>();
 
   private constructor(settings: Settings, deployment: Deployment, parts: Parts, directory: string) {
     const { credentials } = deployment;
@@ -52,7 +49,7 @@ export class World {
     this.deployment = deployment;
     this.query = new ParseableNode(deployment.queryUrl, credentials);
     this.ingest = deployment.ingestUrls.map((url) => new ParseableNode(url, credentials));
-    this.bucket = new ParseableBucket(deployment.store);
+    this.bucket = new ParseableBucket(deployment.name);
     this.cluster = parts.cluster;
     this.client = clientOf(parts.cluster);
     this.helper = parts.helper;
@@ -61,14 +58,14 @@ export class World {
   }
 
   /** With a leader, a helper that has its sessions and a gateway that lets writes through. */
-  static async open(settings: Settings, deployment: Deployment): Promise<World> {
-    const directory = await mkdtemp(join(tmpdir(), `sexton-parseable-${deployment.kind}-`));
+  static async open(settings: Settings, deployment: Deployment, directory: string): Promise<World> {
     const world = new World(settings, deployment, await partsOf(settings, deployment, directory), directory);
     try {
-      await world.#start();
+      await world.#startParseable();
+      await world.#startSexton();
       await world.untilGatewayIsReady();
     } catch (error) {
-      await world.close(false);
+      await world.close();
       throw error;
     }
     return world;
@@ -84,11 +81,10 @@ export class World {
     return runProgram([...args, `--endpoints=${this.cluster.endpoints.join()}`], process.env);
   }
 
-  /** Acts on the process of a Parseable node. */
-  control(verb: ControlVerb, url: string, credentials = this.deployment.credentials): Promise<void> {
-    const { control } = this.deployment;
-    if (control === undefined) throw new Error('the scenario needs a command that controls the nodes');
-    return runShell(`${control} ${verb} ${url}`, withCredentials(credentials));
+  machine(url: string): Machine {
+    const machine = this.deployment.machines.find((each) => each.url === url);
+    if (machine === undefined) throw new Error(`the deployment has no node at ${url}`);
+    return machine;
   }
 
   async saveBackup(): Promise<void> {
@@ -115,39 +111,26 @@ export class World {
       mustSucceed('restore', await runProgram(args, process.env));
     }
     this.client = clientOf(this.cluster);
-    await this.#start();
+    await this.#startSexton();
   }
 
-  /** Removed from Parseable and from the bucket when the world is closed. */
-  willRemove(stream: string): void {
-    this.#streams.add(stream);
-  }
-
-  /** Says what could not be ended or removed, and throws nothing: the verdicts stand. */
-  async close(good: boolean): Promise<void> {
-    const attempt = async (what: string, act: () => Promise<unknown>): Promise<void> => {
-      try {
-        await act();
-      } catch (error) {
-        say(`${this.deployment.kind}: ${what}: ${(error as Error).message}`);
-      }
-    };
-    await attempt('ending the gateway', () => this.gateway.process.stop());
-    await attempt('ending the helper', () => this.helper.stop());
+  /** Leaves the bucket and the logs as they are, because they explain a failure. */
+  async close(): Promise<void> {
     this.client.close();
-    await attempt('ending the cluster', () => this.cluster.stop());
-    for (const stream of this.#streams) await attempt(`removing ${stream}`, () => this.#remove(stream));
-    await attempt('removing the ownership marker', () => this.bucket.empty(MARKER_PREFIX));
     this.bucket.close();
-    if (good) await rm(this.#directory, { recursive: true, force: true });
-    else say(`${this.deployment.kind}: logs are kept in ${this.#directory}`);
+    const parts = [this.gateway.process, this.helper, this.cluster, ...this.deployment.machines];
+    await Promise.all(parts.map((part) => part.kill()));
   }
 
-  async #start(): Promise<void> {
-    for (const node of this.nodes) {
-      const { version, mode } = await node.about();
-      say(`${this.deployment.kind}: ${node.url} is Parseable ${version}, ${mode}`);
-    }
+  async #startParseable(): Promise<void> {
+    await this.bucket.create();
+    // An ingest node starts only on a bucket that a query node has prepared.
+    for (const { url } of this.nodes) await this.machine(url).start();
+    const { version, mode } = await this.query.about();
+    say(`${this.deployment.name}: Parseable ${version}, ${mode}`);
+  }
+
+  async #startSexton(): Promise<void> {
     this.cluster.start();
     await untilTrue('the cluster has a leader', START_WITHIN_MS, async () => {
       for (const { id, isRunning, options } of this.cluster.members) {
@@ -189,13 +172,6 @@ export class World {
     for await (const { nodeId, state } of this.client.sessions.list()) if (state === 'OPEN') open.add(nodeId);
     return this.nodes.every(({ url }) => open.has(url));
   }
-
-  async #remove(stream: string): Promise<void> {
-    await this.query.remove(stream);
-    if (this.deployment.kind === 'distributed')
-      await Promise.all(this.ingest.map((node) => node.forget(stream)));
-    await this.bucket.empty(`${encodeURIComponent(stream)}/`);
-  }
 }
 
 /** Nothing is started yet. */
@@ -205,6 +181,7 @@ async function partsOf(
   directory: string,
   { isRestored = false } = {},
 ): Promise<Parts> {
+  const sweepAfter = settings.sweepsAfterMs.map((afterMs) => `${afterMs / 1_000}s`).join();
   const takeOver = isRestored ? [`--take-over-bucket-from=${CLUSTER_ID}`] : [];
   const cluster = await LocalCluster.create({
     clusterId: isRestored ? RESTORED_CLUSTER_ID : CLUSTER_ID,
@@ -212,9 +189,13 @@ async function partsOf(
     members: 3,
     basePort: 0,
     objectStore: storeUrl(deployment),
-    serveArguments: [`--sweep-after=${settings.sweepAfter}`, ...takeOver],
-    program: join(import.meta.dirname, '../../../dist/cli/main.js'),
-    env: process.env,
+    serveArguments: [`--sweep-after=${sweepAfter}`, ...takeOver],
+    program: PROGRAM,
+    env: {
+      ...process.env,
+      AWS_ACCESS_KEY_ID: STORE.credentials.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: STORE.credentials.secretAccessKey,
+    },
   });
   const endpoints = cluster.endpoints.join();
   const helper = helperOf(settings, deployment, endpoints, directory);
@@ -238,14 +219,13 @@ export async function isReady(gatewayUrl: string): Promise<boolean> {
   }
 }
 
-function storeUrl({ store }: Deployment): string {
+function storeUrl({ name }: Deployment): string {
   const parameters = new URLSearchParams({
-    region: store.region,
-    'path-style': String(store.pathStyle),
-    'tls-skip-verify': String(store.tlsSkipVerify),
-    ...(store.endpoint === undefined ? {} : { endpoint: store.endpoint }),
+    endpoint: STORE.endpoint,
+    region: STORE.region,
+    'path-style': 'true',
   });
-  return `s3://${store.bucket}?${parameters.toString()}`;
+  return `s3://${name}?${parameters.toString()}`;
 }
 
 export function helperOf(
@@ -262,7 +242,9 @@ export function helperOf(
   const nodes = discovers ? [`--discover=${queryUrl}`] : named;
   const deadline = uploadDeadline === undefined ? [] : [`--upload-deadline=${uploadDeadline}`];
   return new Background(
+    process.execPath,
     [
+      PROGRAM,
       ...['parseable', 'sync', `--endpoints=${endpoints}`, ...nodes, ...deadline, '--output=json'],
       `--missing-after=${MISSING_AFTER}`,
       `--session-ttl=${HELPER_TTL_MS / 1_000}s`,
@@ -293,7 +275,9 @@ export function gatewayProcess(
   const nodes =
     kind === 'standalone' ? [`--node=${queryUrl}`] : [`--ingest=${ingestUrls.join()}`, `--query=${queryUrl}`];
   return new Background(
+    process.execPath,
     [
+      PROGRAM,
       ...['parseable', 'gateway', `--endpoints=${endpoints}`, `--listen=${HOST}:${port}`],
       ...nodes,
       `--grace-period=${GATEWAY_GRACE}`,

@@ -4,7 +4,7 @@ import type { AuditFinding } from '../../../../src/client/index.js';
 import { RESIDUE_KINDS } from '../names.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { eventsOf, type TestStream, UPLOAD_CYCLE_MS } from '../test-stream.js';
-import { untilTrue } from '../waiting.js';
+import { rarely, untilTrue } from '../waiting.js';
 
 const ON_EACH = 50;
 const SECOND_INCARNATION_ON_EACH = 250;
@@ -147,7 +147,7 @@ export async function createAgain(stage: Stage, stream: TestStream): Promise<voi
   let seen = '';
   await untilTrue(
     `${stream.name} can be created again`,
-    REUSABLE_WITHIN_MS,
+    rarely(REUSABLE_WITHIN_MS),
     async () => {
       const ran = await stage.world.program('stream', 'create', stream.name, `--prefix=${stream.prefix}`);
       seen = ran.stderr.trim();

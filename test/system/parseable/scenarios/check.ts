@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckFinding, CheckItem, StreamCheck } from '../../../../src/client/index.js';
 import type { Scenario, Stage } from '../stage.js';
 import { UPLOAD_CYCLE_MS, type TestStream } from '../test-stream.js';
-import { throughout, until, untilTrue } from '../waiting.js';
+import { rarely, throughout, until, untilTrue } from '../waiting.js';
 
 const EVENTS = 5;
 const INGEST_FOR_MS = 600_000;
@@ -45,7 +45,7 @@ async function settled(
   stream: TestStream,
   kinds: readonly string[],
 ): Promise<readonly CheckFinding[]> {
-  const { findings } = await until('a check leaves nothing out', FOUND_WITHIN_MS, async () => {
+  const { findings } = await until('a check leaves nothing out', rarely(FOUND_WITHIN_MS), async () => {
     const result = await check(stage, stream);
     return result.leftOut.youngFiles + result.leftOut.days === 0 ? result : undefined;
   });
@@ -114,9 +114,9 @@ async function underIngest(stage: Stage): Promise<void> {
 
 /** Each upload under the new name replaces the manifest, and enters it once more. */
 async function hostname(stage: Stage): Promise<void> {
-  const { deployment, ingest } = stage.world;
+  const { ingest } = stage.world;
   const stream = await healthyStream(stage);
-  await stage.restart('ingest', deployment.oddStarts?.renamed);
+  await stage.restart('ingest', { hostName: 'renamed' });
   const keys: string[] = [];
   try {
     for (const events of [11, 12, 13]) keys.push(await uploaded(stage, stream, events));
@@ -145,9 +145,9 @@ async function hostname(stage: Stage): Promise<void> {
 
 /** Retention runs at each start of the query node. */
 async function dangling(stage: Stage): Promise<void> {
-  const { deployment, query, bucket, ingest } = stage.world;
+  const { query, bucket, ingest } = stage.world;
   const stream = await healthyStream(stage);
-  await stage.restart('ingest', deployment.oddStarts?.earlier);
+  await stage.restart('ingest', { daysBehind: 5 });
   // With its clock behind, the node takes its staged files for future ones, and uploads them only after a usual start.
   const key = await uploaded(stage, stream, 10, () =>
     sleep(FLUSHED_WITHIN_MS).then(() => stage.restart('ingest')),
@@ -204,7 +204,6 @@ export const checkHostname: Scenario = {
   about: 'a node changes its host name: the check names the hidden files and the repeated rows',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['ingest switch', 'renamed start'],
   run: hostname,
 };
 
@@ -213,6 +212,5 @@ export const checkDangling: Scenario = {
   about: 'retention runs while a node is down: the check finds the entry, and the repair heals it',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['ingest switch', 'query switch', 'earlier start'],
   run: dangling,
 };

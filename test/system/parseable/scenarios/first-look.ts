@@ -4,6 +4,7 @@
  */
 import type { AuditFinding } from '../../../../src/client/index.js';
 import { RESIDUE_KINDS } from '../names.js';
+import { DEFAULT_DEADLINE } from '../settings.js';
 import type { Scenario, Stage } from '../stage.js';
 import { eventsOf, type TestStream } from '../test-stream.js';
 
@@ -76,5 +77,6 @@ export const firstLook: Scenario = {
   about: 'an audit of a bucket that Parseable filled accuses nobody, and every stream can be adopted',
   kind: 'distributed',
   turn: 'first',
+  settings: DEFAULT_DEADLINE,
   run,
 };

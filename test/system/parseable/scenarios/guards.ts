@@ -137,19 +137,23 @@ export const gatewayHold: Scenario = {
   run: heldAtGateway,
 };
 
-export function guardScenarios(kind: Scenario['kind']): readonly Scenario[] {
-  const scenario = (name: string, about: string, run: Scenario['run']): Scenario => ({
-    name: kind === 'standalone' ? `standalone-${name}` : name,
-    about,
+const GUARDS = {
+  hold: {
+    about: 'no node forgets a draining stream while it is held',
+    run: (stage) => guarded(stage, 'hold'),
+  },
+  pause: {
+    about: 'no node forgets a draining stream while purges are paused',
+    run: (stage) => guarded(stage, 'pause'),
+  },
+  restore: { about: 'a restored catalog still drains a name that is in use again', run: restore },
+} satisfies Record<string, Pick<Scenario, 'about' | 'run'>>;
+
+export function guardScenario(kind: Scenario['kind'], guard: keyof typeof GUARDS): Scenario {
+  return {
+    name: kind === 'standalone' ? `standalone-${guard}` : guard,
     kind,
     turn: 'alone',
-    run,
-  });
-  return [
-    scenario('hold', 'no node forgets a draining stream while it is held', (stage) => guarded(stage, 'hold')),
-    scenario('pause', 'no node forgets a draining stream while purges are paused', (stage) =>
-      guarded(stage, 'pause'),
-    ),
-    scenario('restore', 'a restored catalog still drains a name that is in use again', restore),
-  ];
+    ...GUARDS[guard],
+  };
 }

@@ -1,4 +1,5 @@
 /** A delete while everything works: PURGED, no object left, no node that knows the stream, and nothing comes back. */
+import { DEFAULT_DEADLINE } from '../settings.js';
 import type { Scenario, Stage } from '../stage.js';
 
 const UPLOADED_ON_EACH = 100;
@@ -20,5 +21,6 @@ export const healthyDelete: Scenario = {
   about: 'a delete while every node works',
   kind: 'distributed',
   turn: 'beside others',
+  settings: DEFAULT_DEADLINE,
   run,
 };

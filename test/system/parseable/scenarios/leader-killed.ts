@@ -4,12 +4,13 @@ import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
 const ON_EACH = 50;
+const OBJECTS = 10_000;
 const WRITES_AT_ONCE = 32;
 
 async function killLeader(stage: Stage): Promise<void> {
-  const { bucket, client, cluster, settings } = stage.world;
+  const { bucket, client, cluster } = stage.world;
   const stream = await stage.filledStream(ON_EACH);
-  const rest = Array.from({ length: settings.objects }, (_, at) => at).values();
+  const rest = Array.from({ length: OBJECTS }, (_, at) => at).values();
   await Promise.all(
     Array.from({ length: WRITES_AT_ONCE }, async () => {
       for (const at of rest)
@@ -32,10 +33,7 @@ async function killLeader(stage: Stage): Promise<void> {
   await member.kill();
   const left = (await stream.keys()).length;
   try {
-    stage.must(
-      left > 0,
-      `nothing was left when the leader was dead; set SEXTON_TEST_PARSEABLE_OBJECTS higher`,
-    );
+    stage.must(left > 0, 'nothing was left when the leader was dead; raise OBJECTS');
     await stream.untilPurged();
   } finally {
     member.start();

@@ -20,7 +20,7 @@ async function readRecipe() {
   return { defineApi: purge.split('\n')[0], purge, create, restartAlerts };
 }
 
-/** `pauseS`: between the purge and the create. It stands in for the default upload deadline, which a test run may shorten. */
+/** `pauseS`: between the purge and the create. It stands in for the default upload deadline, which the test shortens. */
 async function replaceStream(stage: Stage, pauseS: number): Promise<void> {
   const { gateway, cluster, deployment } = stage.world;
   const recipe = await readRecipe();

@@ -3,6 +3,7 @@
  * node delays only PURGED.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { EARLY_SWEEPS } from '../settings.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';
 import { untilTrue } from '../waiting.js';
@@ -44,7 +45,7 @@ export const ingestKilled: Scenario = {
   about: 'an ingest node is killed with staged events, and comes back after the delete',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['ingest switch'],
+  settings: EARLY_SWEEPS,
   run: async (stage) => {
     const stream = await stage.filledStream(ON_EACH);
     await stageEvents(stage, stream);
@@ -75,7 +76,7 @@ export const queryKilled: Scenario = {
   about: 'the query node is down until the folder is empty, and an ingest node restarts after its drain',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['query switch', 'ingest switch'],
+  settings: EARLY_SWEEPS,
   run: async (stage: Stage) => {
     const stream = await stage.filledStream(ON_EACH);
     await stage.whileDown('query', async () => {

@@ -1,6 +1,6 @@
 /**
  * An operator adds a node, moves one, scales down and up, and restarts everything. A shipper sends throughout, and a stream is deleted
- * in each step. The scenario shows most if Parseable lists its nodes by other addresses than those in the settings.
+ * in each step. Parseable lists its nodes by IP address, while the helper's flags have host names.
  */
 import { dirname, join } from 'node:path';
 import { freePorts } from '../../../../src/demo/local-cluster.js';
@@ -8,7 +8,7 @@ import { ParseableNode } from '../parseable-node.js';
 import type { Background } from '../program.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { UPLOAD_CYCLE_MS } from '../test-stream.js';
-import { untilTrue } from '../waiting.js';
+import { rarely, untilTrue } from '../waiting.js';
 import { gatewayProcess, helperOf, isReady } from '../world.js';
 import { balanceOf, Trickle, withOutcome } from './routine-work/trickle.js';
 
@@ -33,9 +33,7 @@ class Operator {
 
   async start(url: string): Promise<void> {
     const { world } = this.#stage;
-    await world.control('start', url);
-    const node = new ParseableNode(url, world.deployment.credentials);
-    await untilTrue(`${url} is ready`, WITHIN_MS, () => node.isReady());
+    await world.machine(url).start();
     if (url !== world.query.url) this.urls = [...new Set([...this.urls, url])];
   }
 
@@ -65,7 +63,7 @@ class Operator {
 
   remove(url: string): Promise<void> {
     return this.releaseAfter(async () => {
-      await this.#stage.world.control('stop', url);
+      await this.#stage.world.machine(url).stop();
       this.urls = this.urls.filter((each) => each !== url);
     });
   }
@@ -107,7 +105,7 @@ class Operator {
 
 async function restartAll({ world }: Stage, operator: Operator, gateway: Background): Promise<void> {
   for (const url of [world.query.url, ...operator.urls]) {
-    await world.control('stop', url);
+    await world.machine(url).stop();
     await operator.start(url);
   }
   for (const member of world.cluster.members) {
@@ -146,7 +144,7 @@ async function step(stage: Stage, operator: Operator, name: string, act: () => P
   stage.note(`${name}: ${actions.join(' and ') || 'no action'} (PURGED after ${seconds(tookMs)} s)`);
 }
 
-/** The stream is removed after the run, so the evidence goes into the output. */
+/** Parseable ends with the scenario, so the evidence goes into the output. */
 async function describeLoss(stage: Stage, trickle: Trickle): Promise<void> {
   const stored = new Set(await stage.world.query.numbers(trickle.stream));
   const lost = withOutcome(await trickle.stop(), 'accepted').filter(({ number }) => !stored.has(number));
@@ -168,12 +166,15 @@ async function mustHaveEachEventOnce(stage: Stage, trickle: Trickle): Promise<vo
   const [refused, failed] = [withOutcome(events, 'refused'), withOutcome(events, 'failed')];
   stage.note(`${events.length} events: ${refused.length} refused, ${failed.length} failed`);
   stage.say(`their answers: ${[...new Set([...refused, ...failed].map(({ answer }) => answer))].join('; ')}`);
-  await untilTrue('SQL returns each accepted event once', 2 * UPLOAD_CYCLE_MS, isBalanced, () => seen).catch(
-    async (error: unknown) => {
-      await describeLoss(stage, trickle);
-      throw error;
-    },
-  );
+  await untilTrue(
+    'SQL returns each accepted event once',
+    rarely(2 * UPLOAD_CYCLE_MS),
+    isBalanced,
+    () => seen,
+  ).catch(async (error: unknown) => {
+    await describeLoss(stage, trickle);
+    throw error;
+  });
   stage.note('0 lost, 0 doubled');
 }
 
@@ -203,8 +204,8 @@ async function run(stage: Stage, mode: Mode): Promise<void> {
     await step(stage, operator, 'add', () => operator.add(spare));
     await step(stage, operator, 'move', () =>
       operator.releaseAfter(async () => {
-        await world.control('stop', moved);
-        await world.control('move', moved);
+        await world.machine(moved).stop();
+        await world.machine(moved).move();
         await operator.start(moved);
       }),
     );
@@ -220,7 +221,7 @@ async function run(stage: Stage, mode: Mode): Promise<void> {
   } finally {
     await trickle?.stop();
     await gateway.stop();
-    await world.control('stop', spare);
+    await world.machine(spare).stop();
     operator.urls = ingestUrls;
     await operator.restartHelper('flags');
   }
@@ -233,7 +234,6 @@ export function nodesComeAndGo(mode: Mode): Scenario {
     about: 'nodes are added, moved, removed and restarted, and no purge waits for a node that does not exist',
     kind: 'distributed',
     turn: 'alone',
-    needs: ['node control', 'spare node'],
     run: (stage) => run(stage, mode),
   };
 }

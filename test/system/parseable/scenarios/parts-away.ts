@@ -107,12 +107,13 @@ async function takeAway(stage: Stage, { part, fault }: Outage): Promise<BringBac
   if (part === 'helper') return takeProgramAway(helper, fault);
   if (part === 'leader')
     return takeProgramAway(cluster.member((await client.leaderStatus()).leader.memberId), fault);
-  const node = nodeOf(stage, part);
-  await stage.world.control(fault === 'killed' ? 'kill' : 'freeze', node.url);
-  return async () => {
-    await stage.world.control(fault === 'killed' ? 'start' : 'thaw', node.url);
-    await untilTrue(`${node.url} is ready again`, NOTICED_WITHIN_MS, () => node.isReady());
-  };
+  const machine = stage.world.machine(nodeOf(stage, part).url);
+  if (fault === 'killed') {
+    await machine.kill();
+    return () => machine.start();
+  }
+  machine.freeze();
+  return () => machine.thaw();
 }
 
 async function takeProgramAway(
@@ -208,7 +209,6 @@ export function partsAway(kind: Scenario['kind']): Scenario {
       'each part is killed and frozen across a purge, and the next stream of the name has only its own rows',
     kind,
     turn: 'alone',
-    needs: ['node control'],
     run,
   };
 }

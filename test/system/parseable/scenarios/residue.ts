@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EVENT_MARGIN_MS } from '../../../../src/purge/evidence/rules.js';
 import type { Scenario, Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';
-import { untilTrue } from '../waiting.js';
+import { rarely, untilTrue } from '../waiting.js';
 
 const ON_EACH = 20;
 const PLANTED = 3;
@@ -34,7 +34,7 @@ async function plant(stage: Stage, { prefix }: TestStream, withMetadata: boolean
 async function mustKeepUntilAdopted(stage: Stage, stream: TestStream): Promise<void> {
   const { world } = stage;
   const command = `sexton adopt '${stream.catalogName}' --prefix '${stream.prefix}' --wait --yes`;
-  await untilTrue('status advises to adopt the objects', SWEEP_SLACK_MS, async () =>
+  await untilTrue('status advises to adopt the objects', rarely(SWEEP_SLACK_MS), async () =>
     (await world.program('status')).stdout.includes(command),
   );
   stage.must((await stream.dataKeys()).length > 0, `the sweep must keep the objects of ${stream.name}`);

@@ -1,4 +1,5 @@
 /** A Parseable in one process: with the helper beside it, and with a helper that is away while the stream is deleted. */
+import { EARLY_SWEEPS } from '../settings.js';
 import type { Scenario, Stage } from '../stage.js';
 import { UPLOAD_CYCLE_MS } from '../test-stream.js';
 
@@ -27,6 +28,7 @@ export const standalone: Scenario = {
   about: 'a delete beside a Parseable in one process',
   kind: 'standalone',
   turn: 'alone',
+  settings: EARLY_SWEEPS,
   run: healthy,
 };
 
@@ -53,5 +55,6 @@ export const standaloneHelperAway: Scenario = {
   about: 'a delete beside a Parseable in one process while the helper is away',
   kind: 'standalone',
   turn: 'alone',
+  settings: EARLY_SWEEPS,
   run: helperAway,
 };

@@ -2,6 +2,7 @@
  * An undelete within the grace period gives back every event: those from before, those that clients sent during the
  * grace, and those sent afterwards, from each ingest node. After the point of no return it is refused.
  */
+import { DEFAULT_DEADLINE } from '../settings.js';
 import type { Scenario, Stage } from '../stage.js';
 import { UPLOAD_CYCLE_MS } from '../test-stream.js';
 
@@ -55,5 +56,7 @@ export const undeleteTooLate: Scenario = {
   about: 'an undelete after the point of no return is refused',
   kind: 'distributed',
   turn: 'beside others',
+  // On a busy machine, a short drain could end before the command line has started.
+  settings: DEFAULT_DEADLINE,
   run: refuse,
 };

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ParseableNode } from '../../parseable-node.js';
 import { seconds, type Scenario, type Stage } from '../../stage.js';
 import type { TestStream } from '../../test-stream.js';
-import { untilTrue, Wrong } from '../../waiting.js';
+import { rarely, untilTrue, Wrong } from '../../waiting.js';
 import { Site } from './site.js';
 import { stepsOf, type Step } from './steps.js';
 import { balanceOf, Trickle, withOutcome, type SentEvent } from './trickle.js';
@@ -23,7 +23,6 @@ export const routineWork: Scenario = {
   about: 'events pass through nginx and two gateways, while every part is restarted, frozen or replaced',
   kind: 'distributed',
   turn: 'alone',
-  needs: ['node control', 'spare node', 'nginx'],
   run: async (stage) => {
     const site = await Site.create(stage.world);
     const trickles: Trickle[] = [];
@@ -170,7 +169,7 @@ async function mustBeStoredOnce(stage: Stage, trickle: Trickle): Promise<void> {
     balance = balanceOf(events, await stage.world.query.numbers(trickle.stream));
     return Object.values(balance).every((count) => count === 0);
   };
-  await untilTrue('SQL has each accepted event once', STORED_WITHIN_MS, isRight, () =>
+  await untilTrue('SQL has each accepted event once', rarely(STORED_WITHIN_MS), isRight, () =>
     JSON.stringify(balance),
   );
   const count = (outcome: SentEvent['outcome']): string =>

@@ -7,11 +7,10 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../../../src/demo/local-cluster.js';
 import { siteOfManual, startNginx } from '../../../../support/nginx.js';
-import { ParseableNode } from '../../parseable-node.js';
+import type { Deployment } from '../../deployment/deployment.js';
 import type { Background } from '../../program.js';
-import type { Deployment } from '../../settings.js';
 import { untilTrue } from '../../waiting.js';
-import { gatewayProcess, helperOf, isReady, type ControlVerb, type World } from '../../world.js';
+import { gatewayProcess, helperOf, isReady, type World } from '../../world.js';
 
 const HOST = '127.0.0.1';
 const READY_WITHIN_MS = 120_000;
@@ -73,19 +72,13 @@ export class Site {
     this.#helper.start();
   }
 
-  control(verb: ControlVerb, url: string): Promise<void> {
-    return this.#world.control(verb, url, this.deployment.credentials);
-  }
-
   async startNode(url: string): Promise<void> {
-    await this.control('start', url);
-    const node = new ParseableNode(url, this.deployment.credentials);
-    await untilTrue(`${url} is ready`, READY_WITHIN_MS, () => node.isReady());
+    await this.#world.machine(url).start({ credentials: this.deployment.credentials });
     await sleep(NOTICED_MS);
   }
 
   async restartNode(url: string): Promise<void> {
-    await this.control('stop', url);
+    await this.#world.machine(url).stop();
     await this.startNode(url);
   }
 
@@ -102,7 +95,7 @@ export class Site {
     const usedSpare = this.deployment.ingestUrls.includes(this.spareUrl);
     this.deployment = world.deployment;
     const { queryUrl, ingestUrls } = world.deployment;
-    await Promise.all([queryUrl, ...ingestUrls, this.spareUrl].map((url) => this.control('stop', url)));
+    await Promise.all([queryUrl, ...ingestUrls, this.spareUrl].map((url) => this.#world.machine(url).stop()));
     await this.forgetOldPassword();
     await this.startNode(queryUrl);
     await Promise.all(ingestUrls.map((url) => this.startNode(url)));

@@ -62,14 +62,14 @@ function freeze(url: string): Step {
     name: 'freeze a node',
     stops: 0,
     causes: [url],
-    run: async ({ site, deleteStream, untilAlarm, nodeIsFrozen }) => {
-      await site.control('freeze', url);
+    run: async ({ stage, deleteStream, untilAlarm, nodeIsFrozen }) => {
+      stage.world.machine(url).freeze();
       nodeIsFrozen();
       try {
         await deleteStream();
         await Promise.all([untilAlarm('INGEST_NODE_DOWN', url), sleep(GIVES_UP_AFTER_MS)]);
       } finally {
-        await site.control('thaw', url);
+        await stage.world.machine(url).thaw();
       }
     },
   };
@@ -86,7 +86,7 @@ function replace(old: string, spare: string): Step {
       site.deployment = { ...site.deployment, ingestUrls };
       for (const at of site.gatewayUrls.keys()) await site.restartGateway(at);
       await site.restartHelper();
-      await Promise.all([deleteStream(), site.control('stop', old)]);
+      await Promise.all([deleteStream(), stage.world.machine(old).stop()]);
       await untilAlarm(`sexton parseable release ${old}`);
       const { code, stderr } = await stage.world.program('parseable', 'release', old);
       if (code !== 0) throw new Wrong(`the command that the alarm advises ended with ${code}: ${stderr}`);
