@@ -106,7 +106,7 @@ const ordinals = Array.from({ length: spec.replicas }, (_, index) => spec.ordina
 describe('deploy/kubernetes', () => {
   it('lists every manifest except the example secrets, and every document is an object with a kind', () => {
     const files = checkoutFiles(folder).filter(
-      (file) => file.endsWith('.yaml') && !['kustomization.yaml', 'secret.example.yaml'].includes(file),
+      (file) => /^[^/]+\.yaml$/.test(file) && !['kustomization.yaml', 'secret.example.yaml'].includes(file),
     );
     expect([...kustomization.resources, 'parseable.yaml'].sort()).toEqual(files.sort());
     expect(readText(`${folder}/kustomization.yaml`)).toContain('  # - parseable.yaml\n');
