@@ -1,12 +1,15 @@
 /** Builds a released commit from the history of the repository. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { createHash, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Release } from './releases.js';
 
 export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
+const BUILDS = join(REPOSITORY, '.tmp', 'released-builds');
+const CHECKOUT = 'checkout';
 
 /** False in a source archive and in a shallow clone. */
 export function isInHistory({ commit }: Pick<Release, 'commit'>): boolean {
@@ -22,21 +25,45 @@ export function isInHistory({ commit }: Pick<Release, 'commit'>): boolean {
   return status === 0;
 }
 
-/** Builds it below `directory` with the dependencies and the compiler of this version. Returns the path of the checkout. */
-export async function buildRelease(
-  { name, commit }: Pick<Release, 'name' | 'commit'>,
-  directory: string,
-): Promise<string> {
-  const checkout = join(directory, name);
+/**
+ * Builds it with the dependencies and the compiler of this version, unless that build exists already. Returns the path of the checkout,
+ * which callers share and must not change.
+ */
+export async function buildRelease({ commit }: Pick<Release, 'commit'>): Promise<string> {
+  const key = createHash('sha256')
+    // A benchmark may name a branch, which moves.
+    .update(execFileSync('git', ['rev-parse', `${commit}^{commit}`], { cwd: REPOSITORY }))
+    .update(await readFile(join(REPOSITORY, 'package-lock.json')))
+    .update(await readFile(import.meta.filename))
+    .digest('hex');
+  const directory = join(BUILDS, key.slice(0, 16));
+  if (!existsSync(directory)) {
+    // The rename keeps an interrupted build from being used.
+    const unfinished = `${directory}.${randomUUID()}`;
+    try {
+      await buildIn(unfinished, commit);
+      await rename(unfinished, directory);
+    } catch (error) {
+      // Another process may have finished the same build first.
+      if (!existsSync(directory)) throw error;
+    } finally {
+      await rm(unfinished, { recursive: true, force: true });
+    }
+  }
+  return join(directory, CHECKOUT);
+}
+
+async function buildIn(directory: string, commit: string): Promise<void> {
+  const checkout = join(directory, CHECKOUT);
   const archive = `${checkout}.tar`;
-  await mkdir(checkout);
+  await mkdir(checkout, { recursive: true });
   const parts = ['src', 'proto', 'deploy', 'package.json', 'tsconfig.json'];
   execFileSync('git', ['archive', '--output', archive, commit, ...parts], { cwd: REPOSITORY });
   execFileSync('tar', ['-xf', archive, '-C', checkout]);
-  await symlink(join(REPOSITORY, 'node_modules'), join(checkout, 'node_modules'));
+  await rm(archive);
+  await symlink(relative(checkout, join(REPOSITORY, 'node_modules')), join(checkout, 'node_modules'));
   await installDropped(checkout, directory);
   execFileSync('npm', ['run', 'build', '--silent'], { cwd: checkout, stdio: 'inherit' });
-  return checkout;
 }
 
 /** Installs the release's dependencies that this version no longer has. Node finds them in `directory`, above the checkout. */

@@ -3,7 +3,7 @@
  * This file prepares the run, and starts it in namespaces of its own, which end all its processes and mounts with it.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -11,6 +11,7 @@ import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { buildRelease, isInHistory, REPOSITORY } from '../../released/build.js';
 import { RELEASES } from '../../released/releases.js';
+import { SEED } from '../../support/suite/random-cases.js';
 import type { RunOptions } from './run.js';
 
 const TOOLS = ['bash', 'chroot', 'curl', 'ip', 'nsenter', 'openssl', 'setpriv', 'unshare', 'useradd'];
@@ -22,7 +23,11 @@ const RELEASE = assertDefined(
 );
 
 const { values: flags } = parseArgs({
-  options: { seed: { type: 'string', default: '1' }, only: { type: 'string' }, previous: { type: 'string' } },
+  options: {
+    seed: { type: 'string', default: String(SEED) },
+    only: { type: 'string' },
+    previous: { type: 'string' },
+  },
 });
 if (!/^\d{1,9}$/.test(flags.seed)) throw new Error('--seed must be a whole number of at most nine digits');
 
@@ -38,15 +43,13 @@ function whatIsMissing(): string | undefined {
 
 async function runInNamespaces(): Promise<boolean> {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'sexton-runbooks-')));
-  const builds = join(directory, 'builds');
-  mkdirSync(builds);
   const current = realpathSync(REPOSITORY);
-  const previous = realpathSync(flags.previous ?? (await buildRelease(RELEASE, builds)));
+  const previous = realpathSync(flags.previous ?? (await buildRelease(RELEASE)));
   const options: RunOptions = {
     seed: Number(flags.seed),
     only: flags.only?.split(','),
     directory,
-    programs: { current, previous, builds },
+    programs: { current, previous },
   };
   const run = [
     process.execPath,

@@ -12,8 +12,8 @@ import type { Replacements } from './page.js';
 const SUBNET = '192.0.2';
 
 export type Version = 'current' | 'previous';
-/** Built checkouts. `builds` has the packages that only the previous release needs. */
-export type Programs = Readonly<Record<Version | 'builds', string>>;
+/** Built checkouts. */
+export type Programs = Readonly<Record<Version, string>>;
 
 function ip(command: string): void {
   execFileSync('ip', command.split(' '));

@@ -2,9 +2,8 @@
  * Upgrades from every release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
  * that was acknowledged may be missing, and no member may end.
  */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { levelOf, NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
@@ -12,13 +11,7 @@ import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
 import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
 import { RELEASES } from '../../released/releases.js';
-import {
-  collect,
-  PROGRAM,
-  scratchDirectory,
-  testCluster,
-  type TestCluster,
-} from '../integration/processes.js';
+import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
 import { Load } from './load.js';
 
 const IDS = [1, 2, 3];
@@ -86,16 +79,13 @@ async function expectUpgraded(): Promise<void> {
 for (const release of RELEASES) {
   describe.skipIf(!isInHistory(release))(`from ${release.name}`, { timeout: 600_000 }, () => {
     const { featureLevel } = release;
-    let scratch: string;
     let checkout: string;
     let old: string;
 
     beforeAll(async () => {
-      scratch = await scratchDirectory();
-      checkout = await buildRelease(release, scratch);
+      checkout = await buildRelease(release);
       old = programOf(checkout);
-    }, 120_000);
-    afterAll(() => rm(scratch, { recursive: true, force: true }));
+    }, 600_000);
 
     beforeEach(async () => {
       running = await testCluster();
