@@ -1,25 +1,22 @@
 # shellcheck shell=bash
 # Runs the steps of .ci/release, which sources this file, and remembers those that have passed.
 #
-#   step NAME COMMAND --files GROUPS [--code-blocks PAGES] [--needs WORDS] [--may-skip REGEX]
+#   step NAME COMMAND --files GROUPS [--code-blocks PAGES] [--needs WORDS] [--may-skip REGEX] [--lane LANE]
 #
 #   --files        What the step depends on: groups of git pathspecs, separated by semicolons. An exclusion applies to its group.
 #   --code-blocks  Pages whose code blocks the step runs. Their other text does not count.
-#   --needs        Programs on the PATH, variables (in capitals), or anything else for which a function has_WORD exists.
+#   --needs        What must be on the machine: see print_missing in common.sh.
 #   --may-skip     A line of output that reports a skip fails the step, unless it matches this expression.
+#   --lane         The steps of one lane run one after another. The default lane, `first`, is for steps that need all cores. The other
+#                  lanes follow it side by side. Only `background` runs all the time, at the lowest priority.
+source .ci/common.sh
 
 state=.tmp/release
-skip_pattern='SKIPPED|NOT TESTED|WAS NOT CHECKED|[1-9][0-9]* skipped'
-names=() commands=() files=() code_blocks=() needs=() may_skip=()
-
-refuse() {
-  printf '%s\n' "$@" >&2
-  exit 2
-}
+names=() commands=() files=() code_blocks=() needs=() may_skip=() lanes=()
 
 step() {
   local at=${#names[@]}
-  names[at]=$1 commands[at]=$2 code_blocks[at]='' needs[at]='' may_skip[at]='^$'
+  names[at]=$1 commands[at]=$2 code_blocks[at]='' needs[at]='' may_skip[at]='' lanes[at]=first
   shift 2
   while (($# > 0)); do
     case $1 in
@@ -27,13 +24,14 @@ step() {
       --code-blocks) code_blocks[at]=$2 ;;
       --needs) needs[at]=$2 ;;
       --may-skip) may_skip[at]=$2 ;;
+      --lane) lanes[at]=$2 ;;
       *) refuse "The step ${names[at]} has the unknown option $1." ;;
     esac
     shift 2
   done
 }
 
-uncommitted() { git status --porcelain --untracked-files=normal -- "$@"; }
+uncommitted() { git --no-optional-locks status --porcelain --untracked-files=normal -- "$@"; }
 
 # The functions below take the index of a step.
 
@@ -48,68 +46,124 @@ inputs_of() (
   for page in ${code_blocks[$1]}; do sed -n '/^ *```./,/^ *```$/p' "$page" || exit; done
 )
 
-# Prints the name of the file that exists if the step has passed with its present inputs. The file holds the seconds that it took.
+# Prints the name of the file that exists if the step has passed with its present inputs. The file holds the elapsed seconds
+# and those of processor time. Beside it, NAME.failed is the log of a failure with the same inputs, and NAME.why its explanation.
 record_of() {
   local hash
   hash=$(inputs_of "$1" | git hash-object --stdin) || refuse "The files of the step ${names[$1]} cannot be read."
   echo "$state/${names[$1]}.$hash"
 }
 
-# Prints a line if the step lacks something.
-missing_for() {
-  local need missing=''
-  for need in ${needs[$1]}; do
-    if declare -F "has_$need"; then
-      "has_$need"
-    elif [[ $need =~ ^[A-Z0-9_]+$ ]]; then
-      [[ -n ${!need:-} ]]
-    else
-      command -v "$need"
-    fi >/dev/null 2>&1 || missing+=" $need"
-  done
-  [[ -z $missing ]] || echo "${names[$1]} needs:$missing"
-}
-
-# Sets `failure` to the reason if the step does not pass.
 run_step() {
-  local log=$state/${names[$1]}.log start_s=$SECONDS record skips
+  local name=${names[$1]} log=$state/${names[$1]}.log TIMEFORMAT='%0R %0U %0S' record times skips failure='' elapsed_s user_s system_s
   record=$(record_of "$1")
-  printf '\n== %s: %s\n' "${names[$1]}" "${commands[$1]}"
-  if ! (eval "${commands[$1]}") </dev/null 2>&1 | tee "$log"; then
-    failure="it has failed. Its output is in $log"
-  elif skips=$(grep -aE "$skip_pattern" "$log" | grep -avE "${may_skip[$1]}"); then
+  echo "== $name: ${commands[$1]}"
+  if ! times=$({ time { (eval "${commands[$1]}") >"$log" 2>&1; }; } 2>&1); then
+    failure="it has failed. Its output ends with:"$'\n'$(tail -n 20 "$log")
+  elif skips=$(skips_in "$log" "${may_skip[$1]}"); then
     failure="it has skipped something:"$'\n'$skips
-  elif [[ $(record_of "$1") != "$record" ]]; then
-    failure='its files have changed while it ran.'
+  fi
+  if [[ $(record_of "$1") != "$record" ]]; then
+    echo "The step $name has not passed: its files have changed while it ran."
+  elif [[ -n $failure ]]; then
+    cp "$log" "$record.failed"
+    echo "The step $name has not passed: $failure"
   else
-    echo $((SECONDS - start_s)) >"$record"
+    read -r elapsed_s user_s system_s <<<"$times"
+    echo "$elapsed_s $((user_s + system_s))" >"$record"
+    echo "The step $name has passed after $(minutes_and_seconds "$elapsed_s")."
   fi
 }
 
-print_row() { printf '%-18s %-8s %4d min %02d s\n' "$1" "$2" $(($3 / 60)) $(($3 % 60)); }
-
-# Takes the index of the step that has failed, if any. Sets `open_count` to the number of steps that have not passed.
-print_table() {
-  local at record total_s=0
-  open_count=0
-  printf '\n%-18s %-8s %13s\n' step result time
-  for at in "${!names[@]}"; do
-    record=$(record_of "$at")
-    if [[ -f $record ]]; then
-      print_row "${names[at]}" passed "$(<"$record")"
-      total_s=$((total_s + $(<"$record")))
-    else
-      open_count=$((open_count + 1))
-      printf '%-18s %s\n' "${names[at]}" "$([[ $at == "$1" ]] && echo FAILED || echo 'to do')"
-    fi
+# Takes a lane and the indexes of steps. A failure stops nothing, so that one run shows everything that is wrong.
+run_lane() {
+  local at
+  if [[ $1 == background ]]; then lower_priority; fi
+  for at in "${@:2}"; do
+    if [[ ${lanes[at]} == "$1" ]]; then run_step "$at"; fi
   done
-  print_row total '' "$total_s"
+}
+
+run_lanes() {
+  local lane
+  start_lane run_lane background "$@"
+  start_lane run_lane first "$@"
+  # The records decide. A lane that breaks leaves its steps to do.
+  wait $! || true
+  for lane in $(printf '%s\n' "${lanes[@]}" | sort -u); do
+    [[ $lane == first || $lane == background ]] || start_lane run_lane "$lane" "$@"
+  done
+  wait
+}
+
+# Takes a record.
+result_of() {
+  if [[ -f $1.failed && ! -f $1.why ]]; then
+    [[ -f $1 ]] && echo FLAKY || echo FAILED
+  else
+    [[ -f $1 ]] && echo passed || echo 'to do'
+  fi
+}
+
+print_row() { printf '%-18s %-11s %-7s %8s %8s\n' "$1" "$2" "$3" "${4:-}" "${5:-}" | sed 's/ *$//'; }
+
+# Sets `results`, by the index of the step.
+print_table() {
+  local at name record elapsed_s cpu_s total_cpu_s=0 times notes=()
+  echo
+  print_row step lane result elapsed CPU
+  for at in "${!names[@]}"; do
+    name=${names[at]} times=()
+    record=$(record_of "$at")
+    results[at]=$(result_of "$record")
+    if [[ -f $record ]]; then
+      read -r elapsed_s cpu_s <"$record"
+      total_cpu_s=$((total_cpu_s + cpu_s))
+      times=("$(minutes_and_seconds "$elapsed_s")" "$(minutes_and_seconds "$cpu_s")")
+    fi
+    print_row "$name" "${lanes[at]}" "${results[at]}" "${times[@]}"
+    case ${results[at]} in
+      FAILED) notes+=("The output of $name is in $record.failed") ;;
+      FLAKY) notes+=("$name has failed, and then passed unchanged. Find the cause in $record.failed"
+        "Mend it, or if it lies outside the repository, run: .ci/release --explain $name 'THE CAUSE'") ;;
+      passed) [[ ! -f $record.why ]] || notes+=("$name has failed before: $(<"$record.why")") ;;
+    esac
+  done
+  print_row total '' '' '' "$(minutes_and_seconds "$total_cpu_s")"
+  printf '%s\n' '' "${notes[@]}"
+}
+
+explain() {
+  local at record=''
+  [[ $# == 2 && $2 == *[![:space:]]* ]] || refuse "Usage: .ci/release --explain STEP 'THE CAUSE'"
+  for at in "${!names[@]}"; do
+    if [[ ${names[at]} == "$1" ]]; then record=$(record_of "$at"); fi
+  done
+  [[ $(result_of "$record") == FLAKY ]] || refuse "'$1' is not a step that has failed and then passed unchanged."
+  printf '%s\n' "$2" >"$record.why"
+}
+
+print_verdict() {
+  local commit result open_count=0 is_soaked=true
+  commit=$(git rev-parse --short HEAD)
+  for result in "${results[@]}"; do [[ $result == passed ]] || open_count=$((open_count + 1)); done
+  .ci/soak --status || is_soaked=false
+  if ((open_count > 0)); then
+    echo "Commit $commit may not be released yet: $open_count of ${#names[@]} steps have not passed."
+  elif $is_soaked; then
+    echo "Commit $commit may be released."
+  else
+    echo "Commit $commit has passed all steps. A release also needs the soak: run .ci/soak"
+  fi
 }
 
 # Exits with 0 if the chosen steps have passed, with 1 if not, and with 2 if it cannot begin.
 run_steps() {
-  local is_status=false at word record missing failure='' failed_at='' open_count chosen=() open=()
-  if [[ ${1:-} == --status ]]; then is_status=true && shift; fi
+  local is_status=false at word record missing chosen=() open=() results=()
+  case ${1:-} in
+    --status) is_status=true && shift ;;
+    --explain) explain "${@:2}" && is_status=true && set -- "$2" ;;
+  esac
   for word in "$@"; do
     [[ " ${names[*]} ${names[*]%-*} " == *" $word "* ]] || refuse "There is no step '$word'. The steps are: ${names[*]}"
   done
@@ -123,26 +177,19 @@ run_steps() {
     record=$(record_of "$at")
     [[ -f $record ]] || open+=("$at")
   done
-  missing=$(for at in ${open[@]+"${open[@]}"}; do missing_for "$at"; done)
+  missing=$(for at in "${open[@]}"; do print_missing "${names[at]}" "${needs[at]}"; done)
 
-  if ! $is_status; then
-    [[ -z $missing ]] || refuse "$missing" 'No step has run.'
+  if ! $is_status && ((${#open[@]} > 0)); then
+    [[ -z $missing ]] || refuse "$missing" 'No step has run. "The steps of a release" in docs/internals/testing.md says where to get these.'
     mkdir -p "$state"
-    for at in ${open[@]+"${open[@]}"}; do
-      run_step "$at"
-      if [[ -n $failure ]]; then failed_at=$at && break; fi
-    done
+    build
+    echo "The output of each step goes to $state/STEP.log"
+    run_lanes "${open[@]}"
+    echo "This run took $(minutes_and_seconds "$SECONDS")."
   fi
 
-  print_table "$failed_at"
-  echo
+  print_table
   [[ -z $missing ]] || echo "$missing"
-  [[ -z $failure ]] || echo "The step ${names[failed_at]} has not passed: $failure"
-  if ((open_count == 0)); then
-    echo "Commit $(git rev-parse --short HEAD) may be released."
-  else
-    echo "Commit $(git rev-parse --short HEAD) may not be released yet: $open_count of ${#names[@]} steps have not passed."
-  fi
-  # A later step, or a commit meanwhile, may have changed the files of an earlier one.
-  for at in "${chosen[@]}"; do [[ -f $(record_of "$at") ]] || exit 1; done
+  print_verdict
+  for at in "${chosen[@]}"; do [[ ${results[at]} == passed ]] || exit 1; done
 }

@@ -1,4 +1,4 @@
-# Every night: those steps of .ci/release that need no tool beyond the runner's image, with new seeds.
+# Every night: the random tests with new seeds, and those other steps of a release that need no tool beyond the runner's image.
 name: soak
 on:
   schedule:
@@ -7,13 +7,13 @@ on:
 permissions:
   contents: read
 jobs:
-  step:
+  check:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    timeout-minutes: 210
     strategy:
       fail-fast: false
       matrix:
-        step: [properties, mutants, sim-check, disks, seeds, page, upgrade, chaos, runbooks-1]
+        command: ['.ci/soak --minutes 180', '.ci/release mutants page upgrade']
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,5 +24,13 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci --no-audit --no-fund
-      # Namespaces need root. The output begins with the command that repeats the step.
-      - run: sudo env "PATH=$PATH" "SEXTON_RELEASE_SEED=$GITHUB_RUN_NUMBER" .ci/release ${{ matrix.step }}
+      # Namespaces need root. The output of the soak ends with the command that repeats each failure.
+      - run: sudo env "PATH=$PATH" ${{ matrix.command }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ strategy.job-index }}
+          include-hidden-files: true
+          path: |
+            .tmp/soak
+            .tmp/release

@@ -15,6 +15,7 @@
  *   npm run sim -- --seeds 1000 --recovery      each with a catalog that goes back in time
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { SEED } from '../support/suite/random-cases.js';
 import { MUTANTS } from './mutants/index.js';
 import { huntMutants, recordSeeds } from './mutants/hunt.js';
 import { failureText, Totals } from './report.js';
@@ -42,7 +43,7 @@ interface Flags {
 const program = new Command('sim')
   .description('Runs whole clusters in simulated worlds. The seed of a world determines everything in it.')
   .option('--seeds <n>', 'number of worlds (default 300)', positive)
-  .option('--from <seed>', 'first seed', positive, 1)
+  .option('--from <seed>', 'first seed; SEXTON_TEST_SEED sets the default', positive, SEED)
   .option('--seed <seed>', 'run only this seed', positive)
   .option('--trace', 'print every event')
   .option('--threads <n>', 'number of threads; default: one for each core', positive)

@@ -1,48 +1,14 @@
 /** The runner of `.ci/release` with stand-in steps, what the real steps depend on, and `.ci/set-version`. Needs bash and git. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { readText, readYaml, root } from './deploy/deploy-files.js';
+import { bash, checkout, commit, copy, git, IS_LINUX, read, useScratchCheckout } from './scratch-checkout.js';
 
-let checkout: string;
-/** Without the user's settings of git, and without the variables of a release that is running these tests. */
-const env = (): NodeJS.ProcessEnv => ({ PATH: process.env['PATH'], HOME: checkout });
-const git = (...args: string[]): string =>
-  execFileSync('git', args, { cwd: checkout, env: env() }).toString();
-const read = (file: string): string => readFileSync(join(checkout, file), 'utf8');
+useScratchCheckout();
 
-function copy(...paths: string[]): void {
-  for (const path of paths) cpSync(join(root, path), join(checkout, path), { recursive: true });
-}
-
-/** Appends each text to its file, and commits. */
-function commit(texts: Readonly<Record<string, string>> = {}): void {
-  for (const [file, text] of Object.entries(texts)) {
-    mkdirSync(dirname(join(checkout, file)), { recursive: true });
-    appendFileSync(join(checkout, file), text);
-  }
-  git('add', '--all');
-  git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--message=test');
-}
-
-function bash(...args: string[]) {
-  const { status, stdout, stderr } = spawnSync('bash', args, { cwd: checkout, env: env(), encoding: 'utf8' });
-  const ran = Array.from(stdout.matchAll(/^== (\S+):/gm), ([, name]) => name);
-  return { status, ran, output: stdout + stderr };
-}
-
-beforeEach(() => {
-  checkout = mkdtempSync(join(tmpdir(), 'sexton-release-'));
-  git('init', '--quiet');
-  copy('.ci', '.gitignore', 'package.json');
-  commit();
-});
-
-afterEach(() => rmSync(checkout, { recursive: true }));
-
-describe('the runner', () => {
+describe.runIf(IS_LINUX)('the runner', () => {
   const run = (steps: string, ...args: string[]) =>
     bash('-euo', 'pipefail', '-c', `source .ci/run-steps.sh\n${steps}\nrun_steps "$@"`, 'release', ...args);
 
@@ -69,19 +35,64 @@ describe('the runner', () => {
     expect(run(steps).status).toBe(0);
   });
 
-  it('stops at a failure, continues there, and allows the release only when all steps have passed', () => {
+  it('continues after a failure, and allows the release only when all steps and the soak have passed', () => {
+    writeFileSync(join(checkout, '.ci/soak'), 'test -f soaked.log\n');
+    commit();
     const steps = `step a true --files .ci; step b 'test -f mended' --files .; step c true --files .ci`;
     const failed = run(steps);
-    expect(failed).toMatchObject({ status: 1, ran: ['a', 'b'] });
-    expect(failed.output).toMatch(/^a +passed +\d+ min \d\d s\nb +FAILED\nc +to do$/m);
+    expect(failed).toMatchObject({ status: 1, ran: ['a', 'b', 'c'] });
+    expect(failed.output).toMatch(
+      /^a +first +passed +\d+:\d\d +\d+:\d\d\nb +first +FAILED\nc +first +passed/m,
+    );
     commit({ mended: '' });
     expect(run(steps, '--status')).toMatchObject({ status: 1, ran: [] });
-    const part = run(steps, 'c');
-    expect(part).toMatchObject({ status: 0, ran: ['c'] });
-    expect(part.output).toContain('may not be released yet');
-    const rest = run(steps);
-    expect(rest).toMatchObject({ status: 0, ran: ['b'] });
-    expect(rest.output).toContain('may be released.');
+    expect(run(steps, 'c')).toMatchObject({
+      status: 0,
+      output: expect.stringContaining('may not be released yet'),
+    });
+    expect(run(steps)).toMatchObject({
+      status: 0,
+      ran: ['b'],
+      output: expect.stringContaining('also needs the soak'),
+    });
+    writeFileSync(join(checkout, 'soaked.log'), '');
+    expect(run(steps).output).toContain('may be released.');
+  });
+
+  it('wants an explanation for a step that fails, and then passes unchanged', () => {
+    const steps = `step one 'test -f again.log || ! touch again.log' --files .`;
+    expect(run(steps).status).toBe(1);
+    expect(run(steps, '--explain', 'one', 'too early').status).toBe(2);
+    expect(run(steps)).toMatchObject({ status: 1, ran: ['one'], output: expect.stringContaining('FLAKY') });
+    expect(run(steps, '--explain', 'one', ' ').status).toBe(2);
+    expect(run(steps, '--explain', 'one', 'a full disk').status).toBe(0);
+    expect(run(steps).output).toContain('one has failed before: a full disk');
+  });
+
+  it('runs the other lanes side by side after the first, and the background all the time', () => {
+    const { status, output } = run(`
+      meet() { touch $1.log && timeout 60 sh -c "until test -f $2.log; do sleep 0.05; done"; }
+      step left 'test -f ended.log && meet left right' --files . --lane left
+      step right 'meet right left' --files . --lane right
+      step busy 'meet busy idle && touch ended.log' --files .
+      step idle 'meet idle right && test $(nice) = 19' --files . --lane background`);
+    expect(status, output).toBe(0);
+  });
+
+  it('ends its steps when it is interrupted, and does not take that for a failure', () => {
+    // The descriptor keeps the output open for as long as the step lives.
+    const steps = `exec 3>&1; step one 'kill $$; sleep 60; echo $((6 * 7)) survived >&3' --files .`;
+    expect(run(steps)).toMatchObject({ status: 130, output: expect.not.stringContaining('42 survived') });
+    expect(run(steps, '--status').output).toMatch(/^one +first +to do$/m);
+  });
+
+  it('hides the settings that would narrow a step', () => {
+    const script = 'source .ci/common.sh; env | grep -E "^(SEXTON|P)_"';
+    const { output } = bash(
+      '-c',
+      `SEXTON_TEST_CASES=0.1 SEXTON_TEST_SEED=3 P_MODE=all SEXTON_TEST_PARSEABLE=p bash -c '${script}'`,
+    );
+    expect(output).toBe('SEXTON_TEST_PARSEABLE=p\n');
   });
 
   it('chooses steps by name or by group, and repeats one whose command has changed', () => {
@@ -108,53 +119,54 @@ describe('the runner', () => {
   });
 });
 
-describe('the real steps', () => {
-  /** Runs the real list, with all tools present and every command replaced by `true`. */
-  const release = (...args: string[]) => bash('.ci/release', ...args);
-  let all: readonly (string | undefined)[];
-
-  beforeEach(() => {
-    copy('docs/parseable');
-    commit({ '.ci/run-steps.sh': 'missing_for() { :; }\neval() { :; }\n' });
-    all = release().ran;
-  });
-
-  it('repeat after a change only if they depend on it', () => {
-    const after = (file: string, text = 'more\n') => {
-      commit({ [file]: text });
-      return release().ran;
-    };
-    expect(after('docs/parseable/setup.md')).toEqual(['ci']);
-    expect(after('src/README.md')).toEqual(['ci']);
-    expect(after('docs/parseable/setup.md', '```sh\nmore\n```\n')).toEqual(['ci', 'parseable']);
-    expect(after('docs/operating/backup.md')).toEqual(['ci', ...[1, 2, 3, 4, 5].map((n) => `runbooks-${n}`)]);
-    expect(after('src/raft/core.ts')).toEqual(all);
-  });
-
-  it('do not see the variables that repeat a single case', () => {
-    commit({ '.ci/run-steps.sh': 'eval() { echo "runs: ${RAFT_RUNS:-all}"; }\n' });
-    expect(bash('-c', 'RAFT_RUNS=1 .ci/release ci').output).toContain('runs: all');
-  });
-
-  it('include those of the nightly workflow', () => {
-    const [workflow] = readYaml('.github/workflows/soak.yaml') as [
-      { jobs: { step: { strategy: { matrix: { step: string[] } } } } },
-    ];
-    const { status, output } = release(...workflow.jobs.step.strategy.matrix.step);
-    expect(status, output).toBe(0);
-  });
+it.runIf(IS_LINUX)('the real steps repeat after a change only if they depend on it', () => {
+  copy('docs/parseable');
+  writeFileSync(join(checkout, '.ci/imports'), 'echo src/shared/assert.ts\n');
+  // All tools are present, and every step passes.
+  commit({ '.ci/run-steps.sh': 'print_missing() { :; }\neval() { :; }\n' });
+  const [workflow] = readYaml('.github/workflows/soak.yaml') as [
+    { jobs: { check: { strategy: { matrix: { command: string[] } } } } },
+  ];
+  const nightly = workflow.jobs.check.strategy.matrix.command.find((command) =>
+    command.startsWith('.ci/release'),
+  );
+  const after = (texts: Record<string, string>) => {
+    commit(texts);
+    return bash('.ci/release').ran.sort();
+  };
+  const all = bash('.ci/release').ran.sort();
+  expect(all).toEqual(expect.arrayContaining(nightly!.split(' ').slice(1)));
+  expect(after({ 'docs/parseable/setup.md': 'more\n', 'src/README.md': 'more\n' })).toEqual(['ci']);
+  expect(
+    after({ 'docs/parseable/setup.md': '```sh\nmore\n```\n', 'docs/operating/backup.md': 'more\n' }),
+  ).toEqual(['ci', 'parseable', 'runbooks']);
+  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual(
+    all.filter((name) => !/^(seeds|sim-check|mutants)/.test(name!)),
+  );
+  expect(after({ 'src/shared/assert.ts': '\n' })).toEqual(all);
 });
 
-it('a step needs the packages of the lock file', () => {
-  const lock = (version: string) =>
-    JSON.stringify({ packages: { '': {}, 'node_modules/level': { version } } });
-  const status = () => bash('.ci/release', '--status', 'hostile').output;
-  commit({ 'package-lock.json': lock('2.0.0'), 'node_modules/.package-lock.json': lock('1.0.0') });
-  copy('docs/parseable');
-  commit();
-  expect(status()).toContain('hostile needs: npm-ci');
-  writeFileSync(join(checkout, 'node_modules/.package-lock.json'), lock('2.0.0'));
-  expect(status()).not.toContain('needs:');
+it('finds that the simulator loads Raft and the purger, but neither the demo nor the command line', () => {
+  const files = execFileSync(process.execPath, ['.ci/imports', 'test/sim/worker.ts'], {
+    cwd: root,
+  }).toString();
+  expect(new Set(files.match(/(?<=^src\/)(raft|purge|demo|cli|generated)(?=\/)/gm))).toEqual(
+    new Set(['raft', 'purge']),
+  );
+});
+
+it('installs the packages again unless they are exactly those of the lock file', () => {
+  const lock = (packages: object) => JSON.stringify({ packages });
+  const level = { 'node_modules/level': { version: '2.0.0' } };
+  copy('.ci/common.sh');
+  commit({ 'package-lock.json': lock({ '': {}, ...level }), 'node_modules/.package-lock.json': '' });
+  const npmAfter = (packages: object) => {
+    writeFileSync(join(checkout, 'node_modules/.package-lock.json'), lock(packages));
+    return bash('-c', 'source .ci/common.sh; npm() { echo "$1"; }; install_packages').output;
+  };
+  expect(npmAfter(level)).toBe('');
+  expect(npmAfter({ 'node_modules/level': { version: '1.0.0' } })).toBe('ci\n');
+  expect(npmAfter({ ...level, 'node_modules/surplus': { version: '1.0.0' } })).toBe('ci\n');
 });
 
 it('set-version leaves the old version only where the manual speaks of the past', () => {

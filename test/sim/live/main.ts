@@ -1,7 +1,8 @@
-/** `npm run sim:check -- [SEEDS [FIRST]]` runs worlds for the check of live streams. The default is 10,000 from seed 1. */
+/** `npm run sim:check -- [SEEDS [FIRST]]` runs worlds for the check of live streams. The default is 10,000 from `SEXTON_TEST_SEED`. */
+import { SEED } from '../../support/suite/random-cases.js';
 import { runWorld } from './world.js';
 
-const [seeds = 10_000, first = 1] = process.argv.slice(2).map(Number);
+const [seeds = 10_000, first = SEED] = process.argv.slice(2).map(Number);
 if (!Number.isSafeInteger(seeds) || !Number.isSafeInteger(first) || seeds < 1)
   throw new Error('usage: npm run sim:check -- [SEEDS [FIRST]]');
 

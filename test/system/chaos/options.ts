@@ -1,5 +1,6 @@
 /** The flags of `npm run test:chaos`. */
 import { parseArgs } from 'node:util';
+import { SEED } from '../../support/suite/random-cases.js';
 
 export interface ChaosOptions {
   /** For nemeses, of all networks together; starting, settling and checking come on top. */
@@ -20,7 +21,7 @@ export const USAGE = `npm run test:chaos -- [flags]
 
   --seconds N       how long nemeses strike, over all networks (default 150)
   --nodes N         3 to 5 members (default 3)
-  --seed N          which nemeses strike when, and what clients ask (default: random, printed)
+  --seed N          which nemeses strike when, and what clients ask (default: SEXTON_TEST_SEED, or 1)
   --only a,b        only these nemeses
   --network a,b     proxies, namespaces (default: both, namespaces where root and ip allow)
   --keep            keep the directory of a run that succeeds, too
@@ -34,7 +35,7 @@ export function parseOptions(args: readonly string[]): ChaosOptions {
     options: {
       seconds: { type: 'string', default: '150' },
       nodes: { type: 'string', default: '3' },
-      seed: { type: 'string' },
+      seed: { type: 'string', default: String(SEED) },
       only: { type: 'string', default: '' },
       network: { type: 'string', default: NETWORKS.join(',') },
       keep: { type: 'boolean', default: false },
@@ -44,10 +45,7 @@ export function parseOptions(args: readonly string[]): ChaosOptions {
   return {
     seconds: whole('--seconds', values.seconds, 1, 86_400),
     nodes: whole('--nodes', values.nodes, 3, 5),
-    seed:
-      values.seed === undefined
-        ? Math.floor(Math.random() * 2 ** 31)
-        : whole('--seed', values.seed, 0, 2 ** 32 - 1),
+    seed: whole('--seed', values.seed, 0, 2 ** 32 - 1),
     only: list(values.only),
     networks: list(values.network).map(network),
     keep: values.keep,

@@ -1,0 +1,74 @@
+/** The runner of `.ci/soak`, with stand-in jobs. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { bash, checkout, commit, IS_LINUX, read, useScratchCheckout } from './scratch-checkout.js';
+
+useScratchCheckout();
+
+function define(jobs: string): void {
+  writeFileSync(
+    join(checkout, '.ci/soak'),
+    `#!/usr/bin/env bash\nset -euo pipefail\nsource .ci/run-jobs.sh\n${jobs}\nrun_jobs "$@"\n`,
+  );
+}
+const soak = (...args: string[]) => bash('.ci/soak', ...args);
+const seeds = () => read('seeds.log').trim().split('\n');
+const NOTE_SEED = 'echo $SEXTON_TEST_SEED >>seeds.log';
+
+describe.runIf(IS_LINUX)('the soak', () => {
+  it('takes a new seed for each run', () => {
+    define(`job one foreground '${NOTE_SEED}'`);
+    expect([soak('--once').status, soak('--once').status]).toEqual([0, 0]);
+    expect(new Set(seeds()).size).toBe(2);
+  });
+
+  it('takes a new seed for each round, and prints the command that repeats a failure', () => {
+    define(`job one background '${NOTE_SEED}; test $(wc -l <seeds.log) -lt 3'`);
+    const { status, output } = soak();
+    expect([status, new Set(seeds()).size]).toEqual([1, 3]);
+    expect(bash('-c', /To repeat it: (.*)/.exec(output)![1]!).status).toBe(1);
+    expect(seeds().slice(3)).toEqual([seeds()[2]]);
+  });
+
+  it('keeps a failure until its own seed has passed, and repeats nothing else', () => {
+    define(`job good alone true; job bad foreground 'test -f mended'`);
+    expect(soak('--once')).toMatchObject({ status: 1, ran: ['good', 'bad'] });
+    commit({ mended: '' });
+    expect(soak('--once').status).toBe(1);
+    expect(soak('--failed')).toMatchObject({ status: 0, ran: ['bad'] });
+  });
+
+  it('fails a job that hangs, or that has tested nothing', () => {
+    define(`job_s_max=1; job hangs foreground 'sleep 100'; job idles background 'echo NOT TESTED'`);
+    const { output } = soak();
+    expect(output).toContain('FAILED: hangs');
+    expect(output).toContain('FAILED: idles');
+  });
+
+  it('stops a job at the time limit, and counts it as neither passed nor failed', () => {
+    define(`job long foreground 'sleep 100'; run_rounds() { end_s=$((SECONDS + 3)) && run_lane foreground 9; }`);
+    expect(soak()).toMatchObject({ status: 0, output: expect.stringMatching(/^long +0$/m) });
+  });
+
+  it('adds up the runs of all jobs across fixes, until the next release', () => {
+    define(`job one foreground true; job two foreground true
+      run_rounds() { run_lane foreground 1 && SECONDS=$((SECONDS + 1800)); }`);
+    soak();
+    soak('one');
+    expect(soak('--status').status).toBe(1);
+    commit({ fix: '' });
+    soak();
+    expect(soak('--status').status).toBe(0);
+    commit({ 'test/released/releases.ts': '\n' });
+    expect(soak('--status').status).toBe(1);
+  });
+
+  it.each([['--minutes', '1h'], ['--minutes'], ['other'], ['needy']])(
+    'refuses %s %s before it runs a job',
+    (...args) => {
+      define('job needy alone true no-such-tool');
+      expect(soak(...args)).toMatchObject({ status: 2, ran: [], output: expect.stringContaining(args[0]) });
+    },
+  );
+});
