@@ -31,6 +31,8 @@ export async function withStepProgress<T>(
   let first: Report = { ...firstStep, atMs: 0 };
   let latest = first;
   const show = (): void => {
+    // The line could become due after the time was read, and would then show "0ms".
+    if (!line.isDue) return;
     const { elapsedMs } = line;
     const elapsed = formatDuration(Math.floor(elapsedMs / 1_000) * 1_000);
     line.show(`${latest.name}: ${elapsed}${timeLeft(first, latest, elapsedMs)}`);

@@ -59,6 +59,22 @@ it('estimates from how fast the work falls, and shows the time limit while it do
   ]);
 });
 
+it('shows no time below a second, whenever the first second ends', async () => {
+  let output = '';
+  const io = testIo({ isErrorTerminal: true, stderr: (text) => (output += text) });
+  for (const stepMs of [200, 300, 400, 500, 1_000]) {
+    let nowMs = 0;
+    await withStepProgress(
+      io,
+      { name: 'one' },
+      async (report) => report({ name: 'one' }),
+      () => (nowMs += stepMs),
+    );
+  }
+  expect(output).toContain('one: 1s');
+  expect(output).not.toContain('0ms');
+});
+
 it('member promote estimates from the lag that the leader reports', async () => {
   const node = await ScriptedNode.start();
   onTestFinished(() => node.stop());
