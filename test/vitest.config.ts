@@ -15,7 +15,7 @@ import { EXPECT } from './support/suite/patience.js';
  * All projects share the workers, and start in the order below. There are more workers than a small machine has cores, because many
  * tests wait for timers. With still more, nodes that share two cores would measure the machine, not the code.
  *
- * Files with `slow` in their names run only with `--mode slow`, and the others only without it. `.ci/run` runs both, and
+ * Files with `slow` in their names run only with `--mode slow`, and the others only without it. `--mode all` runs both kinds.
  * `npm test` ends with a list of what it has left out.
  */
 
@@ -29,7 +29,6 @@ const QUICK = 'test/**/!(*.slow).test.ts';
 const ISOLATED = ['test/unit/**/*.isolated?(.slow).test.ts'];
 const SUITE = join(import.meta.dirname, 'support', 'suite');
 const LEFT_OUT = join(SUITE, 'left-out.ts');
-const PROPERTY_SEED = join(SUITE, 'property-seed.ts');
 const LATE_OPTIMIZER = pathToFileURL(join(SUITE, 'late-optimizer.js')).href;
 
 /** These scripts build first. The others run the sources, so that they never test an old build, and can measure coverage. */
@@ -37,6 +36,7 @@ const IS_BUILT = ['test', 'test:slow'].includes(process.env['npm_lifecycle_event
 const PLUGINS = IS_BUILT ? [builtSources] : [];
 
 const COMMON = {
+  setupFiles: [join(SUITE, 'property-seed.ts'), join(SUITE, 'file-costs.ts')],
   execArgv: [
     // Memory for processor time: fewer collections of garbage, and no function is compiled twice.
     '--max-semi-space-size=64',
@@ -54,15 +54,18 @@ const COMMON = {
 };
 
 // Most slow files start several processes, so fewer of them run at once.
-export default defineConfig(({ mode }) =>
-  mode === 'slow' ? configWithout(QUICK, 5) : configWithout(SLOW, 7),
-);
+export default defineConfig(({ mode }) => {
+  if (mode === 'all') return configWithout([], 5);
+  return mode === 'slow' ? configWithout([QUICK], 5) : configWithout([SLOW], 5);
+});
 
-function configWithout(excluded: string, workersMin: number): ViteUserConfig {
+function configWithout(kinds: readonly string[], workersMin: number): ViteUserConfig {
+  // Editors and macOS leave hidden files that end like the one beside them.
+  const excluded = [...kinds, 'test/**/.*'];
   return {
     test: {
       maxWorkers: Math.max(workersMin, availableParallelism()),
-      globalSetup: [LEFT_OUT],
+      globalSetup: kinds.includes(SLOW) ? [LEFT_OUT] : [],
       sequence: { sequencer: FileOrder },
       projects: [
         {
@@ -70,7 +73,7 @@ function configWithout(excluded: string, workersMin: number): ViteUserConfig {
             ...COMMON,
             name: 'sim',
             include: WORLDS,
-            exclude: [excluded],
+            exclude: excluded,
             // They take minutes on a busy machine. A world that does not end fails by its count of events.
             testTimeout: 3_600_000,
             hookTimeout: 3_600_000,
@@ -85,7 +88,7 @@ function configWithout(excluded: string, workersMin: number): ViteUserConfig {
             name: 'integration',
             include: ['test/system/**/*.test.ts'],
             // They have configurations of their own, and need a browser or the history of the repository.
-            exclude: ['test/system/page/**', 'test/system/upgrade/**', excluded],
+            exclude: ['test/system/page/**', 'test/system/upgrade/**', ...excluded],
             isolate: false,
             env: {
               NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${LATE_OPTIMIZER}`,
@@ -101,9 +104,8 @@ function configWithout(excluded: string, workersMin: number): ViteUserConfig {
             ...COMMON,
             name: 'unit',
             include: ['test/**/*.test.ts'],
-            exclude: ['test/system/**', ...WORLDS, excluded, ...ISOLATED, 'node_modules/**'],
-            setupFiles: [PROPERTY_SEED],
-            // The files of a worker share their modules: loading them anew for each file took half of the processor time.
+            exclude: ['test/system/**', ...WORLDS, ...excluded, ...ISOLATED, 'node_modules/**'],
+            // The files of a worker share their modules: loading them anew for each file would take half of the processor time.
             isolate: false,
           },
         },
@@ -112,8 +114,7 @@ function configWithout(excluded: string, workersMin: number): ViteUserConfig {
             ...COMMON,
             name: 'isolated',
             include: ISOLATED,
-            exclude: [excluded],
-            setupFiles: [PROPERTY_SEED],
+            exclude: excluded,
           },
         },
       ],

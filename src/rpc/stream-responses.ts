@@ -1,7 +1,7 @@
 /**
  * The frequent responses of StreamService, with codecs written by hand. The protobuf library spent more time on a page of streams than
  * everything else together: it makes three objects of each message, and a Long of each number. The bytes are those that
- * `stream_service.proto` defines. `test/unit/rpc/stream-responses.test.ts` compares both codecs field by field, so a new field cannot be
+ * `stream_service.proto` defines. `test/unit/rpc/stream-responses.slow.test.ts` compares both codecs field by field, so a new field cannot be
  * forgotten here.
  */
 import type { Status, Status__Output } from '../generated/google/rpc/Status.js';

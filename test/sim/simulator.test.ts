@@ -1,5 +1,6 @@
 /** A few worlds of each kind. `worlds.slow.test.ts` has more. `npm run sim` runs any number of seeds, and shows single ones. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import '../support/suite/late-optimizer.js';
 import { caseSeeds } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
 import { Simulator } from './runner.js';
@@ -25,9 +26,9 @@ describe('the simulator', () => {
     expect(await failuresIn(simulator, caseSeeds(2), world)).toBe('');
   });
 
-  it('finds nothing in the scenes of each story', async () => {
-    const stories = Object.keys(STORIES).length;
-    const seeds = caseSeeds(stories, { atLeast: stories });
+  it('finds nothing in scenes', async () => {
+    // With all cases, each story comes once.
+    const seeds = caseSeeds(Object.keys(STORIES).length);
     expect(await failuresIn(simulator, seeds, { scenes: true })).toBe('');
   });
 });

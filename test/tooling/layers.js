@@ -1,5 +1,5 @@
 /**
- * Who may import whom, as one table. `layer-fence.js` turns it into lint errors; `fences.test.ts`
+ * Who may import whom, as one table. `layer-fence.js` turns it into lint errors; `fences.slow.test.ts`
  * forges a violation of every row and expects the error.
  *
  *   cli  demo  parseable  conformance  server    API surfaces: nothing below imports them

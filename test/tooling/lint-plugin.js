@@ -1,4 +1,4 @@
-/** Our own lint rules, as `.oxlintrc.json` loads them. `fences.test.ts` proves that each bites. */
+/** Our own lint rules, as `.oxlintrc.json` loads them. `fences.slow.test.ts` proves that each bites. */
 import { bannedSyntax, impureSyntax } from './banned-syntax.js';
 import { destructionFence } from './destruction-fence.js';
 import { layerFence } from './layer-fence.js';

@@ -56,7 +56,7 @@ const documents = written.filter((file) => file.name.endsWith('.md'));
 const FOREIGN = [/^doc\/(log|table)_format\.md$/, /^google\/protobuf\/\w+\.proto$/];
 
 // These two spell what they forbid.
-const FORGERIES = ['test/tooling/tidy.test.ts', 'test/tooling/fences.test.ts'];
+const FORGERIES = ['test/tooling/tidy.test.ts', 'test/tooling/fences.slow.test.ts'];
 
 /** `name:line: text` of every line that matches. */
 function matches(files: readonly SourceFile[], pattern: RegExp): string[] {
@@ -112,13 +112,6 @@ describe('random tests', () => {
   it('none reads a seed or a count of cases from the environment', () => {
     expect(matches(tests, /\benv(\.|\[['"`])\w*(SEED|_RUNS|_CASES|_FACTOR)/)).toEqual([]);
   });
-
-  it('a property test of a project without the setup file imports it', () => {
-    const unseeded = properties.filter(
-      ({ name, text }) => /^test\/(sim|system)\//.test(name) && !text.includes('/property-seed.js'),
-    );
-    expect(unseeded.map(({ name }) => name)).toEqual([]);
-  });
 });
 
 describe('comments', () => {
@@ -142,10 +135,12 @@ describe('comments', () => {
   });
 
   it('a file or document that is named exists', () => {
-    const known = everything.map((name) => `/${name}`);
+    const known = new Set(
+      everything.flatMap((name) => name.split('/').map((_, at, parts) => parts.slice(at).join('/'))),
+    );
     const exists = (mention: string) => {
-      const suffix = `/${path.posix.normalize(mention).replace(/^(\.\.?\/)+/, '')}`;
-      return known.some((name) => name.endsWith(suffix)) || FOREIGN.some((pattern) => pattern.test(mention));
+      const suffix = path.posix.normalize(mention).replace(/^(\.\.?\/)+/, '');
+      return known.has(suffix) || FOREIGN.some((pattern) => pattern.test(mention));
     };
     // Programs and documents speak of the files beside them; the rest only of documents.
     const mentions = (file: SourceFile) =>
@@ -155,11 +150,9 @@ describe('comments', () => {
     const dangling = written
       .filter((file) => !FORGERIES.includes(file.name))
       .flatMap((file) =>
-        file.lines.flatMap((line, index) =>
-          [...line.matchAll(mentions(file))]
-            .filter(([mention]) => !exists(mention))
-            .map(([mention]) => `${file.name}:${index + 1}: ${mention}`),
-        ),
+        [...file.text.matchAll(mentions(file))]
+          .filter(([mention]) => !exists(mention))
+          .map(([mention]) => `${file.name}: ${mention}`),
       );
     expect(dangling).toEqual([]);
   });

@@ -2,8 +2,9 @@
  * Prints, at the end of `npm test`, the tests that it has not run. This is a global teardown and not a reporter, because a
  * `--reporter` flag replaces the reporters of the configuration.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { checkoutFiles } from '../checkout-files.js';
 
 const TESTS = path.join(import.meta.dirname, '..', '..');
 const SLOW_ENDING = '.slow.test.ts';
@@ -30,9 +31,7 @@ function otherScripts(): string[] {
 export function teardown(): void {
   // Other scripts use the same configuration, and nobody expects them to run everything.
   if (process.env['npm_lifecycle_event'] !== 'test') return;
-  const slowFiles = readdirSync(TESTS, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith(SLOW_ENDING),
-  );
+  const slowFiles = checkoutFiles(TESTS).filter((file) => file.endsWith(SLOW_ENDING));
   const lines = [
     `\`npm test\` has left out ${slowFiles.length} slow files. \`npm run test:slow\` runs them:`,
     ...slowFileLines(slowFiles),

@@ -12,7 +12,7 @@ import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { testCluster, type TestCluster } from './processes.js';
 
 const OBJECTS = 1_500;
-const POLL_MS = 200;
+const POLL_MS = 1_000;
 
 let endpoint: S3Endpoint | undefined;
 let running: TestCluster | undefined;
@@ -77,7 +77,7 @@ it('a leader stopped before a send wakes up to a new incarnation of the prefix, 
       ...process.env,
       ...s3.environment,
       AWS_REGION: 'us-east-1',
-      NODE_OPTIONS: stopBeforeDelete(flag),
+      NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${stopBeforeDelete(flag)}`,
     },
   }));
   cluster.start();

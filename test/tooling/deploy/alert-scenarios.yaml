@@ -1,5 +1,5 @@
 # What each alert must do, for `promtool test rules`: the metrics of a cluster over time, and every alert that must fire
-# at a moment. `alerts.test.ts` beside this file runs them, and requires a scenario for each alert. An alert that is not
+# at a moment. `alerts.slow.test.ts` beside this file runs them, and requires a scenario for each alert. An alert that is not
 # listed at a moment must not fire then.
 rule_files:
   - ../../../deploy/prometheus/alerts.yaml

@@ -1,4 +1,4 @@
-/** The guides: their commands, settings, alerts and metrics exist. `test/unit/cli/advice.test.ts` tries the commands of every page. */
+/** The guides: their commands, settings, alerts and metrics exist. `test/unit/cli/advice.slow.test.ts` tries the commands of every page. */
 import path from 'node:path';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';

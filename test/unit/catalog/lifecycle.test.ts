@@ -165,7 +165,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     forgetStream: 'FORGOTTEN',
     retryPurge: '=',
     setPurgePaused: 'PURGED (no event)',
-    // No sweep is planned here. `sweep.test.ts` tests sweeps that are due.
+    // No sweep is planned here. `sweep.slow.test.ts` tests sweeps that are due.
     beginSweep: '=',
     recordSweep: '=',
     adoptStream: 'new incarnation',

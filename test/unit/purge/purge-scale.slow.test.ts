@@ -277,3 +277,36 @@ describe('on the local store', () => {
     await store.close();
   });
 });
+
+describe('many streams and batches', () => {
+  it('P5: a thousand streams that no session drains all begin to drain, and delay no other', async () => {
+    const world = new PurgeWorld();
+    const stuck = new Set<number>();
+    for (let at = 0; at < 1_000; at++) {
+      stuck.add(world.stream(`stuck-${at}`, 1).incarnation);
+      world.catalog.markDeleted(`stuck-${at}`);
+    }
+    world.catalog.sessionsDrained = ({ incarnation }) => !stuck.has(incarnation);
+    const { purger } = world.lead({ streamConcurrency: 1 });
+    await world.clock.runUntil(() => world.catalog.count('beginDrain') === 1_000, 60_000);
+    expect(purger.status().active).toEqual([]);
+    const other = world.stream('other', 100);
+    world.catalog.markDeleted('other');
+    await world.until(other, 'PURGED', 10_000);
+    expect(world.catalog.summary().purges.DRAINING).toBe(1_000);
+    await world.assertClean();
+  });
+
+  it('P2: confirmations are shared between batches in parallel', async () => {
+    const world = new PurgeWorld({ pageKeys: 100, latencyMs: 40 });
+    const stream = world.stream('app', 8_000);
+    world.catalog.markDeleted('app');
+    const { leader } = world.lead({ deleteBatchMax: 10 });
+    leader.confirmMs = 30;
+    await world.until(stream, 'PURGED');
+    const batches = world.store.requestsOf('delete').length;
+    expect(batches).toBeGreaterThan(800);
+    expect(leader.confirmations.length).toBeLessThan(batches / 2);
+    await world.assertClean();
+  });
+});

@@ -7,6 +7,7 @@ import {
   catalog,
   clock,
   DAY_MS,
+  GRACE_MS,
   DEADLINE_MS,
   DELETED,
   MINUTE_MS,
@@ -66,7 +67,7 @@ describe('a standalone node', () => {
     const sync = run({ standaloneNodes: [logs.url] });
     await clock.runUntil(() => sync.status().revision !== undefined);
     catalog.change('DELETED', { name: 'web', ...DELETED });
-    await clock.advance(DAY_MS);
+    await clock.advance(GRACE_MS);
     expect(logs.deletes).toEqual([]);
     expect(logs.visibleEvents('web')).toBe(1);
     const revision = catalog.drain('web');

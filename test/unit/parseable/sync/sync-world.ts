@@ -17,6 +17,8 @@ import { USER, type Mode } from '../../../support/parseable/parseable-model.js';
 export const MINUTE_MS = 60_000;
 export const DEADLINE_MS = 5 * MINUTE_MS;
 export const DAY_MS = 24 * 60 * MINUTE_MS;
+/** Twelve times the longest interval of the helper. Waiting for a day would only repeat its timers, which costs seconds. */
+export const GRACE_MS = 60 * MINUTE_MS;
 
 export let clock: VirtualClock;
 export let catalog: FakeCatalog;
@@ -110,7 +112,7 @@ export function statusOf(sync: ParseableSync, fake: FakeParseable): NodeStatus {
   return found!;
 }
 
-export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + DAY_MS } as const;
+export const DELETED = { state: 'DELETED', purgeAfterMs: VIRTUAL_EPOCH_MS + GRACE_MS } as const;
 
 /** Without the fields that are no problem. */
 export function problemsOf(fake: FakeParseable) {

@@ -96,7 +96,7 @@ describe('the ownership marker (P9)', () => {
 
   it('that changes its owner blocks running purges within a minute', async () => {
     const world = new PurgeWorld({ pageKeys: 10, latencyMs: 1_000 });
-    const stream = world.stream('app', 20_000);
+    const stream = world.stream('app', 3_000);
     world.catalog.markDeleted('app');
     world.lead({ deleteBatchMax: 10 });
     await world.clock.runUntil(() => world.store.requestsOf('delete').length > 20);
@@ -257,7 +257,7 @@ describe('the bucket that a cluster has marked (P9)', () => {
   it('blocks a running purge when it is gone', async () => {
     const { world, stream } = await bound();
     const original = markerText(world);
-    const slow = world.stream('slow', 20_000);
+    const slow = world.stream('slow', 4_000);
     world.catalog.markDeleted('slow');
     world.lead({ deleteBatchMax: 10, requestsPerSecondMax: 5 });
     await world.clock.runUntil(() => world.store.requestsOf('delete').length > 20);

@@ -11,6 +11,7 @@ import {
   catalog,
   clock,
   DAY_MS,
+  GRACE_MS,
   DEADLINE_MS,
   DELETED,
   deps,
@@ -31,7 +32,7 @@ describe('an ingest node', () => {
     const sync = run({ ingestNodes: [ingest.url] });
     await clock.runUntil(() => sync.status().revision !== undefined);
     const revision = catalog.change('DELETED', { name: 'web', ...DELETED });
-    await clock.advance(DAY_MS);
+    await clock.advance(GRACE_MS);
     expect(ingest.deletes).toEqual([]);
     expect([...ingest.streams]).toEqual(['web']);
     expect(sessions.drained(ingest.url)).toBe(revision);
@@ -47,10 +48,10 @@ describe('an ingest node', () => {
     const sync = run({ ingestNodes: ingest.map(({ url }) => url) });
     await clock.runUntil(() => sync.status().revision !== undefined);
     catalog.change('DELETED', { name: 'web', ...DELETED });
-    await clock.advance(DAY_MS / 2);
+    await clock.advance(GRACE_MS / 2);
     const revision = catalog.change('UNDELETED', { name: 'web', state: 'ACTIVE' });
     await clock.runUntil(() => sync.status().revision === revision);
-    await clock.advance(DAY_MS);
+    await clock.advance(GRACE_MS);
     for (const each of ingest) {
       expect(each.deletes).toEqual([]);
       each.post('web');
@@ -87,7 +88,7 @@ describe('an ingest node', () => {
       version: 'v2.9.5',
     });
     expect(catalog.reads).toBe(1);
-    await clock.advance(DAY_MS);
+    await clock.advance(GRACE_MS);
     expect(ingest.infoRequests).toBe(11);
   });
 

@@ -20,7 +20,7 @@ function node(speed: { costMs?: number; diskMs?: number } = {}) {
   const clock = new VirtualClock();
   const calls: Call[] = [];
   const begun: Call[] = [];
-  const counts = { reported: 0, inProgress: 0, inProgressMax: 0 };
+  const counts = { ended: 0, reported: 0, inProgress: 0, inProgressMax: 0 };
   let busyUntilMs = 0;
   let workMs = 0;
   const lane = new CallLane(
@@ -36,6 +36,7 @@ function node(speed: { costMs?: number; diskMs?: number } = {}) {
     const call: Call = { caller, timeoutMs, sentMs: clock.monotonicMs() };
     calls.push(call);
     const end = (outcome: Call['outcome']): void => {
+      counts.ended++;
       Object.assign(call, { outcome, tookMs: clock.monotonicMs() - call.sentMs });
     };
     const begin = (): void => {
@@ -190,11 +191,11 @@ describe('a waiting call', () => {
   });
 
   it('is refused before its caller fills the connection, where the node would no longer see the wait', () => {
-    const { clock, calls, send } = node({ costMs: 0.25 });
+    const { clock, calls, counts, send } = node({ costMs: 0.25 });
     let hidden = 0;
     for (let atMs = 0, open = 0; atMs < 8_000; atMs++) {
       clock.advanceSync(1);
-      if (atMs % 10 === 0) open = withOutcome(calls.slice(-20_000), undefined).length;
+      if (atMs % 10 === 0) open = calls.length - counts.ended;
       for (hidden += 6; hidden > 0 && open < 4_096; hidden--)
         if (send('one', 5_000).outcome === undefined) open++;
     }
