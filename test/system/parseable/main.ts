@@ -62,8 +62,6 @@ async function runInNamespaces(options: RunOptions): Promise<'passed' | 'failed'
   const child = spawn('setpriv', ['--pdeathsig=KILL', 'unshare', ...NAMESPACES, ...run], {
     env: { ...ENV, HOME: options.directory },
     stdio: ['ignore', 'pipe', 'inherit'],
-    // Otherwise Ctrl-C would also reach the servers, and scenarios would fail.
-    detached: true,
   });
   child.stdout.pipe(process.stdout);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill('SIGKILL'));
@@ -84,7 +82,7 @@ async function main(): Promise<number> {
   const directory = mkdtempSync(resolve(tmpdir(), 'sexton-parseable-'));
   const end = await runInNamespaces({ parseable: resolve(parseable), directory, names });
   if (end === 'failed' || existsSync(failuresFile(directory))) {
-    process.stdout.write(`The logs and the store are kept in ${directory}\n`);
+    process.stdout.write(`The logs and the buckets of the failures are kept in ${directory}\n`);
     return 1;
   }
   // After an interruption, the kernel may still be ending processes that write there.

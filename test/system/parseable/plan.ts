@@ -1,5 +1,5 @@
 /** Which scenarios run, and which of them share a deployment. */
-import { USUAL, type Settings } from './settings.js';
+import { SHARED, USUAL, type Settings } from './settings.js';
 import type { Scenario } from './stage.js';
 
 /** The scenarios of one fresh deployment. */
@@ -25,7 +25,7 @@ export function choose(scenarios: readonly Scenario[], list: string): readonly S
 export function groupsOf(scenarios: readonly Scenario[]): readonly Group[] {
   const groups: Group[] = [];
   for (const scenario of scenarios) {
-    const { name, kind, settings = USUAL } = scenario;
+    const { name, kind, settings = scenario.turn === 'alone' ? USUAL : SHARED } = scenario;
     const shared = groups.find(
       (group) =>
         group.kind === kind &&

@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { createDeployment } from './deployment/deployment.js';
 import { Network } from './deployment/network.js';
 import { startSigningProxy } from './deployment/signing-proxy.js';
-import { startStore } from './deployment/store.js';
+import { keepBucket, startStore } from './deployment/store.js';
 import { groupsOf, type Group } from './plan.js';
 import { failuresFile, lineOf, reportOf, type Outcome } from './report.js';
 import { SCENARIOS } from './scenarios/all.js';
@@ -22,8 +22,8 @@ export interface RunOptions {
 }
 
 const LANES = 6;
-/** A deployment needs the most CPU time while it starts. */
-const LANES_APART_MS = 10_000;
+/** Deployments and scenarios need the most CPU time at their start. */
+const STARTS_APART_MS = 10_000;
 
 if (process.pid !== 1) throw new Error('run.ts changes the network and the mounts; start it through main.ts');
 const options = JSON.parse(process.argv[2] ?? '') as RunOptions;
@@ -66,9 +66,16 @@ async function playGroup(network: Network, group: Group): Promise<void> {
   }
   for (const scenario of group.scenarios.filter(({ turn }) => turn === 'first')) await play(world, scenario);
   await Promise.all(
-    group.scenarios.filter(({ turn }) => turn !== 'first').map((scenario) => play(world, scenario)),
+    group.scenarios
+      .filter(({ turn }) => turn !== 'first')
+      .map(async (scenario, at) => {
+        await sleep(at * STARTS_APART_MS);
+        await play(world, scenario);
+      }),
   );
   await world.close();
+  const own = outcomes.filter(({ name }) => group.scenarios.some((scenario) => scenario.name === name));
+  if (own.some(({ verdict }) => verdict === 'FAIL')) await keepBucket(group.name, directory);
 }
 
 async function playAll(network: Network): Promise<void> {
@@ -76,7 +83,7 @@ async function playAll(network: Network): Promise<void> {
   const waiting = groups.values();
   await Promise.all(
     Array.from({ length: Math.min(LANES, groups.length) }, async (_, lane) => {
-      await sleep(lane * LANES_APART_MS);
+      await sleep(lane * STARTS_APART_MS);
       for (const group of waiting) await playGroup(network, group);
     }),
   );

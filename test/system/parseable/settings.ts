@@ -9,13 +9,18 @@ export interface Settings {
   readonly collectsStatistics: boolean;
 }
 
-/** The first sweep must follow the upload in `stale-node`, which comes up to 210 s after the delete. */
 export const USUAL: Settings = {
   uploadDeadline: '10s',
   uploadDeadlineMs: 10_000,
-  sweepsAfterMs: [240_000, 360_000],
+  sweepsAfterMs: [180_000, 360_000],
   collectsStatistics: false,
 };
+
+/**
+ * For scenarios that share a deployment. Among their many streams, a busy node can need more than 10 s to take one up again. The first
+ * sweep must also follow the upload in `stale-node`, which comes up to 210 s after the delete.
+ */
+export const SHARED: Settings = { ...USUAL, uploadDeadline: '60s', uploadDeadlineMs: 60_000 };
 
 /** For scenarios that only watch an empty folder until a sweep is over. They still watch for longer than an upload cycle. */
 export const EARLY_SWEEPS: Settings = { ...USUAL, sweepsAfterMs: [60_000, 120_000] };

@@ -17,7 +17,7 @@ export interface Scenario {
   readonly kind: 'distributed' | 'standalone';
   /** `first` and `alone` have the deployment to themselves: they change what others would see. */
   readonly turn: 'first' | 'beside others' | 'alone';
-  /** Default: `USUAL`. */
+  /** Default: `USUAL` if it runs alone, and otherwise `SHARED`. */
   readonly settings?: Settings;
   /** Throws what is wrong. */
   readonly run: (stage: Stage) => Promise<void>;

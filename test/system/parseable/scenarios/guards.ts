@@ -133,7 +133,8 @@ export const gatewayHold: Scenario = {
   name: 'gateway-hold',
   about: 'through the gateway a held stream can neither be deleted nor get a retention',
   kind: 'distributed',
-  turn: 'beside others',
+  // `stream hold` gives up its look at the retention after 10 s, which a busy deployment can exceed.
+  turn: 'first',
   run: heldAtGateway,
 };
 

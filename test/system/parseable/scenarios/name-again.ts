@@ -83,7 +83,7 @@ export const nameAgain: Scenario = {
   name: 'standalone-name-again',
   about: "the manual's recipe gives a name new settings, and its alerts work afterwards",
   kind: 'standalone',
-  turn: 'beside others',
+  turn: 'alone',
   run: async (stage) => {
     await Promise.all([replaceStream(stage, 0), replaceStream(stage, ALERT_ENDS_AFTER_S)]);
   },
