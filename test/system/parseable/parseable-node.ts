@@ -32,12 +32,18 @@ export class ParseableNode {
 
   /** As clients send: Parseable makes a stream of a name that it does not know. The answer's status. */
   async ingest(stream: string, events: readonly object[]): Promise<number> {
-    return (await this.ingestWithin(stream, events, CALL_TIMEOUT_MS)).status;
+    return (await this.#call('POST', '/api/v1/ingest', events, { 'x-p-stream': stream })).status;
   }
 
-  /** The same with the whole answer. Rejects after the time limit. */
+  /** The same for a steady shipper, which keeps its connections. Rejects after the time limit. */
   ingestWithin(stream: string, events: readonly object[], timeoutMs: number): Promise<Answer> {
-    return this.#call('POST', '/api/v1/ingest', events, { 'x-p-stream': stream }, timeoutMs);
+    return this.#call(
+      'POST',
+      '/api/v1/ingest',
+      events,
+      { 'x-p-stream': stream, connection: 'keep-alive' },
+      timeoutMs,
+    );
   }
 
   /** Creates a user and a role of that name, which may send events to any stream. */
@@ -174,6 +180,8 @@ export class ParseableNode {
       redirect: 'error',
       signal: AbortSignal.timeout(timeoutMs),
       headers: {
+        // Parseable closes an idle connection after 5 s. On a busy machine, that can hit the next request.
+        connection: 'close',
         authorization: this.#authorization,
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...headers,
