@@ -31,7 +31,7 @@ const COMPACTED_TO = 120;
 const APPLIED = 480;
 const LAST = 600;
 /** Every file gets this many, the larger ones more. Only every third position is used for a cut. */
-const POSITIONS_PER_FILE = cases(10, { atLeast: 3 });
+const POSITIONS_PER_FILE = cases(15, { atLeast: 3 });
 const POSITIONS_IN_LARGE_FILES = cases(120);
 /** A trial mostly waits for the disk. */
 const TRIALS_AT_ONCE = 4;
