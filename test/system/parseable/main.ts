@@ -32,6 +32,7 @@ const NAMESPACES = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc']
 /** The caller's credentials, proxies and settings must not reach the servers. */
 const ENV: NodeJS.ProcessEnv = {
   PATH: process.env['PATH'],
+  SEXTON_TEST_SEED: process.env['SEXTON_TEST_SEED'],
   AWS_EC2_METADATA_DISABLED: 'true',
   // A busy machine must cause neither timeouts nor elections.
   SEXTON_TIMEOUT: '60s',

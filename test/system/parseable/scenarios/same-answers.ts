@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
+import { SEED } from '../../../support/suite/random-cases.js';
 import type { Scenario, Stage } from '../stage.js';
 
 const REQUESTS = 400;
-const SEED = 1;
 const AT_ONCE = 8;
 /** Longer than Parseable waits for a head, and keeps an idle connection. */
 const PAUSE_MS = 6_000;
