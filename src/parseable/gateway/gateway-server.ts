@@ -11,7 +11,7 @@ import {
   type ServerOptions,
   type ServerResponse,
 } from 'node:http';
-import { Server as NetServer, type AddressInfo, type Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
@@ -23,6 +23,7 @@ import type { Forwarded } from './attempt.js';
 import type { Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
 import { ClientConnections } from './client-connections.js';
+import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
 import { decide, notReadyBecause, type Decision } from './decide.js';
@@ -134,8 +135,8 @@ export class GatewayServer {
   /** Idempotent in its effect. */
   async stop(): Promise<void> {
     this.#isStopping = true;
-    // The HTTP server's own `close` would also close idle connections at once, under requests that are on their way.
-    const closed = new Promise((resolve) => NetServer.prototype.close.call(this.#server, resolve));
+    const closed = new Promise((resolve) => this.#server.once('close', resolve));
+    await closePort(this.#server);
     await this.#connections.drain(this.#deps.settings.drainTimeoutMs);
     this.#server.close();
     await closed;

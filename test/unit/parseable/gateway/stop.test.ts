@@ -46,7 +46,7 @@ describe('a stop', () => {
     busy.get('/slow');
     await until(() => waiting.length === 1 && kept.has('served /first'));
     const stopped = server.stop();
-    await expect(call(port, 'GET', '/')).rejects.toThrow('ECONNREFUSED');
+    await expect.poll(() => call(port, 'GET', '/').catch(String)).toContain('ECONNREFUSED');
     kept.get('/kept');
     fresh.get('/fresh');
     probe.get('/api/v1/liveness');
@@ -56,6 +56,15 @@ describe('a stop', () => {
     waiting[0]?.end('done');
     expect(await busy.closed).toMatch(/Connection: close.*done$/s);
     await stopped;
+  });
+
+  it('serves the connections that still wait to be accepted', async () => {
+    const { node } = await slowNode();
+    const { port, server } = await gateway({ node: node.url, drainTimeoutMs });
+    const clients = await Promise.all(Array.from({ length: 20 }, () => connect(port)));
+    for (const client of clients) client.get('/queued');
+    const [answers] = await Promise.all([Promise.all(clients.map(({ closed }) => closed)), server.stop()]);
+    for (const answer of answers) expect(answer).toMatch(/served \/queued$/);
   });
 
   it('waits neither for idle connections, nor for WebSockets and server-sent events', async () => {
