@@ -1,4 +1,4 @@
-/** The worlds of every run in continuous integration. The soak, `.ci/soak`, runs more. */
+/** The worlds of every run in continuous integration. A release and the soak run many more of each kind. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cases, FIRST_CASE_SEED } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
@@ -16,16 +16,10 @@ beforeAll(async () => {
 afterAll(() => simulator.close());
 
 it.each([
-  // A release runs hundreds of worlds of each of these kinds.
-  [cases(12), 'whatever their seeds draw', {}],
-  [cases(4), 'a Parseable', { parseable: true }],
-  [cases(4), 'guards', { guarded: true }],
-  [cases(6), 'parts that are away', { absences: true }],
-  [cases(4), 'an outdated catalog', { recovery: true }],
-  // No seed draws these kinds.
-  [cases(20), "Parseable's gateway", { gateway: true }],
+  // `simulator.test.ts` has two worlds of each other kind, and one scene of each story.
+  [cases(4), 'whatever their seeds draw', {}],
+  [cases(6), "Parseable's gateway", { gateway: true }],
   [cases(12), 'disks that are slow or hang', { disks: true }],
-  [cases(11), 'a story about the last look', { scenes: true }],
 ])('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');
 });

@@ -130,19 +130,18 @@ it.runIf(IS_LINUX)('the real steps repeat after a change only if they depend on 
   const nightly = workflow.jobs.check.strategy.matrix.command.find((command) =>
     command.startsWith('.ci/release'),
   );
+  // One step of each kind is enough, and each costs several calls of git.
+  const all = ['ci', 'mutants', 'parseable', 'runbooks', 'seeds-disks'];
   const after = (texts: Record<string, string>) => {
     commit(texts);
-    return bash('.ci/release').ran.sort();
+    return bash('.ci/release', ...all).ran.sort();
   };
-  const all = bash('.ci/release').ran.sort();
-  expect(all).toEqual(expect.arrayContaining(nightly!.split(' ').slice(1)));
+  expect(bash(...nightly!.split(' '), ...all).status).toBe(0);
   expect(after({ 'docs/parseable/setup.md': 'more\n', 'src/README.md': 'more\n' })).toEqual(['ci']);
   expect(
     after({ 'docs/parseable/setup.md': '```sh\nmore\n```\n', 'docs/operating/backup.md': 'more\n' }),
   ).toEqual(['ci', 'parseable', 'runbooks']);
-  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual(
-    all.filter((name) => !/^(seeds|sim-check|mutants)/.test(name!)),
-  );
+  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual(['ci', 'parseable', 'runbooks']);
   expect(after({ 'src/shared/assert.ts': '\n' })).toEqual(all);
 });
 
