@@ -11,7 +11,7 @@ const QUEUED_MAX = 512;
 /** Accepts the waiting connections, and then stops listening. Open connections stay. */
 export async function closePort(server: Server): Promise<void> {
   let accepted = 0;
-  const count = (): void => void accepted++;
+  const count = (): number => accepted++;
   server.on('connection', count);
   // The current iteration may have polled its sockets already.
   await nextIteration();
