@@ -295,6 +295,9 @@ class World {
     const [state, writer] = [this.#state, this.#writer];
     if (writer.expiring.length > 0) return;
     if (POLICY_KEY.startsWith(prefix)) writer.retentionDays = undefined;
+    // No store removes a folder in one step, so for a moment the manifests name files that are gone.
+    for (const key of state.data.keys()) if (key.startsWith(prefix)) state.remove(key);
+    this.#timeline.onStep();
     for (const key of state.writtenMs.keys()) if (key.startsWith(prefix)) state.remove(key);
     if (prefix !== PREFIX) return;
     // The names of real files grow with the time.

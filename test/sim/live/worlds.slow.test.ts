@@ -34,7 +34,7 @@ const FOUND_AT: Readonly<Record<string, number>> = {
 };
 
 /** Worlds in which the check or its oracle has been wrong. */
-const ONCE_WRONG = [263, 1206, 1263, 1944, 2113, 4040];
+const ONCE_WRONG = [263, 1206, 1263, 1944, 2113, 4040, 101_002_186];
 
 describe('the check of a stream that is being written', () => {
   let hunter: Hunter;
