@@ -56,6 +56,7 @@ async function generateInto(folder) {
       `--outDir=${folder}`,
       ...PUBLIC_SERVICES,
       'sexton/raft/v1/raft_service.proto',
+      'sexton/raft/v1/relay_service.proto',
       'google/rpc/status.proto',
       'google/rpc/error_details.proto',
     ],

@@ -69,6 +69,8 @@ export interface EngineDeps {
   /** This process took part in the first start of the cluster. */
   readonly isFirstStart: boolean;
   readonly defer: (callback: () => void) => void;
+  /** Runs a step of the watches when the process has time for clients. Default: {@link defer}. */
+  readonly deferClientWork?: (step: () => void) => void;
   /** Random id of this process, below 2^53. */
   readonly processEpoch: number;
   readonly logger: Logger;
@@ -252,7 +254,7 @@ function buildParts(deps: EngineDeps): EngineParts {
   const catalogReads = new CatalogReads(storage);
   const watches = new WatchHub({
     clock,
-    defer,
+    defer: deps.deferClientWork ?? defer,
     electionTimeoutMs: electionTimeoutMs(options),
     maxWatches: options.maxWatches,
     appliedIndex,

@@ -42,6 +42,8 @@ export interface NodeDeps {
   readonly clusterClock?: ClusterClock;
   readonly random: Random;
   readonly defer: (callback: () => void) => void;
+  /** Runs a step of the watches when the process has time for clients. Default: {@link defer}. */
+  readonly deferClientWork?: (step: () => void) => void;
   /** Random id of this process, below 2^53. It distinguishes answers to this process from those to an earlier one. */
   readonly processEpoch: number;
   readonly logger: Logger;

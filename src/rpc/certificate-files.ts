@@ -27,6 +27,7 @@ import {
   chainOf,
   problemsOf,
 } from './certificate-checks.js';
+import { MemberCredentials } from './member-credentials.js';
 
 /** Files in PEM or DER format. They may be replaced at any time. */
 export interface CertificatePaths {
@@ -147,6 +148,11 @@ export class CertificateFiles implements experimental.CertificateProvider {
   channelCredentials(verify: VerifyOptions = {}): ChannelCredentials {
     const identity = this.#context.cert === undefined ? null : this;
     return experimental.createCertificateProviderChannelCredentials(this, identity, verify);
+  }
+
+  /** The same for a connection from one member to another. */
+  memberCredentials(servername: string, verify: VerifyOptions): ChannelCredentials {
+    return new MemberCredentials(() => ({ ...this.#context, ca: this.#caUpdate().caCertificate, servername, ...verify }));
   }
 
   refresh(): Promise<void> {

@@ -25,6 +25,8 @@ import { hostOf } from '../shared/host-port.js';
 export interface ConnectionSecurity {
   /** Default: plain text. */
   readonly certificates?: CertificateFiles | undefined;
+  /** The handshake carries the mark of `member-credentials.ts`. */
+  readonly isMember?: boolean;
   /** What each call does before it is sent. */
   readonly interceptors?: readonly Interceptor[];
 }
@@ -40,7 +42,7 @@ export function openConnection<ClientType extends Client>(
   constructor: ClientConstructor<ClientType>,
   address: string,
   options: ChannelOptions,
-  { certificates, interceptors = [] }: ConnectionSecurity = {},
+  { certificates, isMember = false, interceptors = [] }: ConnectionSecurity = {},
   connectTimeoutMs = CONNECT_TIMEOUT_MS,
 ): ClientType {
   const ip = ipOf(address);
@@ -48,11 +50,13 @@ export function openConnection<ClientType extends Client>(
     ip === undefined
       ? {}
       : { checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate) };
+  const servername = ip === undefined ? hostOf(address) : NAME_OF_ADDRESSES;
+  const secure = isMember ? certificates?.memberCredentials(servername, verify) : certificates?.channelCredentials(verify);
   const attempts = new ConnectAttempts(connectTimeoutMs);
   const { target, options: limits } = attempts.settings(address);
   const client = new constructor(
     target,
-    certificates?.channelCredentials(verify) ?? credentials.createInsecure(),
+    secure ?? credentials.createInsecure(),
     {
       ...options,
       ...limits,

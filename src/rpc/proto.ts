@@ -8,6 +8,7 @@
 import { type ChannelCredentials, type ClientOptions, makeClientConstructor } from '@grpc/grpc-js';
 import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
 import type { RaftServiceDefinition as RaftProto } from '../generated/sexton/raft/v1/RaftService.js';
+import type { RelayServiceDefinition } from '../generated/sexton/raft/v1/RelayService.js';
 import type {
   ClusterServiceClient,
   ClusterServiceDefinition,
@@ -29,6 +30,7 @@ const FILES = [
   'sexton/v1/cluster_service.proto',
   'sexton/v1/storage_service.proto',
   'sexton/raft/v1/raft_service.proto',
+  'sexton/raft/v1/relay_service.proto',
   'google/rpc/status.proto',
   'google/rpc/error_details.proto',
 ];
@@ -66,6 +68,7 @@ export const storageServiceDefinition = definition(STORAGE_SERVICE) as StorageSe
  * codec.
  */
 export const raftProtoDefinition = definition(RAFT_SERVICE) as RaftProto;
+export const relayServiceDefinition = definition('sexton.raft.v1.RelayService') as RelayServiceDefinition;
 
 /** `new Client('host:port', credentials, options)`. Connects at the first call. */
 export type ClientConstructor<Client> = new (

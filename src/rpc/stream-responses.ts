@@ -10,7 +10,10 @@ import type { GetStreamResponse__Output } from '../generated/sexton/v1/GetStream
 import type { ListStreamsResponse__Output } from '../generated/sexton/v1/ListStreamsResponse.js';
 import type { MutateStreamsResponse__Output } from '../generated/sexton/v1/MutateStreamsResponse.js';
 import type { Stream__Output } from '../generated/sexton/v1/Stream.js';
+import type { StreamEvent__Output } from '../generated/sexton/v1/StreamEvent.js';
 import type { StreamMutationResult__Output } from '../generated/sexton/v1/StreamMutationResult.js';
+import type { WatchStreamsResponse__Output } from '../generated/sexton/v1/WatchStreamsResponse.js';
+import { memoize } from '../shared/memoize.js';
 import { messageType, streamServiceDefinition } from './proto.js';
 import { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
 import { readStream, readTimestamp, writeStream, writeTimestamp } from './stream-codec.js';
@@ -22,7 +25,7 @@ export interface MutationAnswer {
   readonly error?: Status__Output;
 }
 
-const { CreateStream, GetStream, ListStreams, MutateStreams } = streamServiceDefinition;
+const { CreateStream, GetStream, ListStreams, MutateStreams, WatchStreams } = streamServiceDefinition;
 
 /** StreamService as grpc-js needs it. Unlike the library, these encoders need every field of a response. */
 export const streamMethods = {
@@ -31,6 +34,7 @@ export const streamMethods = {
   GetStream: { ...GetStream, responseSerialize: encodeFound, responseDeserialize: decodeFound },
   ListStreams: { ...ListStreams, responseSerialize: encodePage, responseDeserialize: decodePage },
   MutateStreams: { ...MutateStreams, responseSerialize: encodeResults, responseDeserialize: decodeResults },
+  WatchStreams: { ...WatchStreams, responseSerialize: encodeWatched },
 };
 
 const rpcStatus = messageType<Status, Status__Output>('google.rpc.Status');
@@ -38,13 +42,34 @@ const rpcStatus = messageType<Status, Status__Output>('google.rpc.Status');
 /** A stream without long labels. */
 const STREAM_BYTES = 256;
 
-function encodePage({ streams, nextPageToken, revision, clusterTime }: ListStreamsResponse__Output): Buffer {
+const streamEvent = messageType<StreamEvent__Output, StreamEvent__Output>('sexton.v1.StreamEvent');
+
+/** A whole fleet gets the same events, and lists the same streams when it starts. */
+const encodedEvent = memoize((event: StreamEvent__Output) => streamEvent.serialize(event));
+const encodedStreams = memoize((streams: readonly Stream__Output[]) => {
   const writer = new ReverseProtoWriter((streams.length + 1) * STREAM_BYTES);
+  for (let at = streams.length - 1; at >= 0; at--) writeStream(writer, 1, streams[at]);
+  return writer.finish();
+});
+
+function encodeWatched(message: WatchStreamsResponse__Output): Buffer {
+  if (!message.events) return WatchStreams.responseSerialize(message);
+  const { events } = message.events;
+  const writer = new ReverseProtoWriter((events.length + 1) * STREAM_BYTES);
+  writeTimestamp(writer, 5, message.clusterTime);
+  const mark = writer.length;
+  for (const event of events.toReversed()) writer.message(1, encodedEvent(event));
+  writer.endMessage(3, mark);
+  writer.uint(1, message.revision);
+  return writer.finish();
+}
+
+function encodePage({ streams, nextPageToken, revision, clusterTime }: ListStreamsResponse__Output): Buffer {
+  const writer = new ReverseProtoWriter(STREAM_BYTES);
   writeTimestamp(writer, 4, clusterTime);
   writer.uint(3, revision);
   writer.string(2, nextPageToken);
-  for (let at = streams.length - 1; at >= 0; at--) writeStream(writer, 1, streams[at]);
-  return writer.finish();
+  return Buffer.concat([encodedStreams(streams), writer.finish()]);
 }
 
 function decodePage(bytes: Buffer): ListStreamsResponse__Output {

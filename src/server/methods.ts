@@ -51,7 +51,7 @@ const METHODS = {
   CreateStream: { permission: 'create', limits: requirePrefix },
   GetStream: { permission: 'read', limits: requireStream },
   ListStreams: { permission: 'read', limits: requireListedTenant, lane: 'list' },
-  WatchStreams: { permission: 'read', limits: requireListedTenant, lane: 'control' },
+  WatchStreams: { permission: 'read', limits: requireListedTenant, lane: 'watch' },
   DeleteStream: { permission: 'delete', limits: requireStream },
   UndeleteStream: { permission: 'delete', limits: requireStream, lane: 'control' },
   // Each mutation and each call in these two is also authorised like a single call.
@@ -70,7 +70,7 @@ const METHODS = {
   },
 
   OpenSession: { permission: 'upload', limits: inHandler, needsLeader: true },
-  // Its handler forwards the whole call to the leader.
+  // Its handler relays each frame to the leader.
   KeepAlive: { permission: 'upload', limits: inHandler, lane: 'lease' },
   CloseSession: { permission: 'upload', limits: inHandler, needsLeader: true, lane: 'control' },
   ListSessions: { permission: 'read', limits: inHandler, needsLeader: true, lane: 'list' },

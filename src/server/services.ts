@@ -18,11 +18,12 @@ import { purgeHandlers } from './purges/handlers.js';
 import { recoveryHandlers } from './recovery/finish.js';
 import { withRulesForWriters, type WriterDeps } from './recovery/writers.js';
 import { sessionHandlers, type SessionHandlersDeps } from './sessions/handlers.js';
+import { relayHandler } from './sessions/relay-call.js';
 import { streamHandlers, type StreamHandlersDeps } from './streams/handlers.js';
 import { type CurrentScans, usageHandlers } from './usage/handlers.js';
 
 export interface ServicesDeps
-  extends StreamHandlersDeps, WriterDeps, Pick<SessionHandlersDeps, 'admission'>, Pick<NodeApi, 'purges'> {
+  extends StreamHandlersDeps, WriterDeps, Pick<SessionHandlersDeps, 'admission' | 'members'>, Pick<NodeApi, 'purges'> {
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;
@@ -38,7 +39,7 @@ type BucketMethod =
   | keyof ReturnType<typeof checkHandlers>
   | 'FinishRecovery';
 
-/** The methods of all public services, by name. */
+/** The methods of all public services and of RelayService, by name. */
 export function createServices(deps: ServicesDeps): UntypedServiceImplementation {
   const { calls, clock, limits, audits } = deps;
   // A method without a handler does not compile.
@@ -64,6 +65,7 @@ export function createServices(deps: ServicesDeps): UntypedServiceImplementation
   const handlers = multiplexedHandlers(services, limits.requestBytesMax);
   return {
     ...services,
+    RelayKeepAlives: relayHandler(deps),
     MultiplexCalls: calls.bidi<readonly CallItem[], readonly AnswerItem[]>(
       SERVED_METHODS.MultiplexCalls,
       (call, scope) => new MultiplexedCalls({ handlers, clock, limits }, call, scope).run(),

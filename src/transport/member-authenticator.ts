@@ -93,6 +93,7 @@ export class MemberAuthenticator {
     const interceptors: Interceptor[] = proof === undefined ? [] : [proof.interceptor];
     const client = openConnection(constructor, address, options, {
       certificates: certificate,
+      isMember: true,
       interceptors,
     });
     proof?.bind(client);

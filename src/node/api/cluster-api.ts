@@ -180,6 +180,8 @@ export interface ClusterApi {
   leaderHint(): LeaderHint | undefined;
   /** Why no leader is known, as a clause; undefined: this node knows no reason. */
   whyNoLeader(): string | undefined;
+  /** The running members with which this node has not exchanged messages yet. Empty from a minute after its start. */
+  unlinkedMembers(): readonly MemberId[];
   /** An undefined `target`: the most up-to-date voter. */
   transferLeadership(
     target: MemberId | undefined,

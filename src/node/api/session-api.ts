@@ -118,8 +118,10 @@ export interface LeaderSessions {
   /**
    * Takes a report, and grants another TTL once a majority has confirmed that this node leads. SESSION_EXPIRED,
    * PERMISSION_DENIED, INVALID_ARGUMENT for the revision; NOT_LEADER or NO_LEADER when it is not confirmed.
+   *
+   * `heldMs`: how long ago a member received the report. UNREACHABLE if a newer one has overtaken it.
    */
-  keepAlive(report: SessionReport): Promise<SessionLease>;
+  keepAlive(report: SessionReport, heldMs?: number): Promise<SessionLease>;
   /** Grants a TTL without a report, and returns the session's record. Rejects as {@link keepAlive} does. */
   renew(sessionId: SessionId): Promise<SessionRecord>;
   /** Ordered by node id, then session id. */

@@ -1,4 +1,5 @@
 /** Streams and the prefixes that they own, as any node serves them. */
+import type { StreamScope } from '../../catalog/sessions/scope.js';
 import type { PrefixOwnership } from '../../catalog/streams/ownership.js';
 import type { Incarnation, Revision, StreamEvent, StreamRecord, StreamState } from '../../catalog/types.js';
 import type { CallContext, CommandsApi, Consistency } from './calls.js';
@@ -18,6 +19,8 @@ export interface ListStreamsQuery {
   readonly isWholeName?: boolean;
   /** Empty = no filter. */
   readonly states: readonly StreamState[];
+  /** The streams that the caller may see. Default: all. */
+  readonly scope?: StreamScope | undefined;
   /** A further filter. Default: none. */
   readonly select?: ((record: StreamRecord) => boolean) | undefined;
   readonly pageSize: number;
@@ -54,12 +57,13 @@ export interface PurgeProgressed {
   readonly stream: StreamRecord;
 }
 
+export type WatchedChange = StreamEvent | PurgeProgressed;
+
 export type WatchItem =
   /** Always first. `oldestRevision`: the oldest revision after which a watch may start on this node. */
   | { readonly kind: 'header'; readonly revision: Revision; readonly oldestRevision: Revision }
-  | { readonly kind: 'event'; readonly event: StreamEvent }
-  /** Only with `includePurgeProgress`. */
-  | { readonly kind: 'purgeProgress'; readonly progress: PurgeProgressed }
+  /** Never empty, in ascending revision. All watches that keep up get the same object for a change. */
+  | { readonly kind: 'changes'; readonly changes: readonly WatchedChange[] }
   /** Everything up to `revision` has been delivered. */
   | { readonly kind: 'progress'; readonly revision: Revision };
 

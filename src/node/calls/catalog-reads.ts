@@ -16,12 +16,14 @@ import {
   streamListRange,
 } from '../../catalog/keys.js';
 import { decodeEvent, decodeStream, readCurrent, readStream, readSummary } from '../../catalog/queries.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import { prefixesBelow, readPrefix } from '../../catalog/streams/ownership.js';
 import type { CatalogReader, Incarnation, Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
 import { asRevision } from '../../shared/ids.js';
 import { Semaphore } from '../../shared/semaphore.js';
+import { SharedRound } from '../../shared/shared-round.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
 import type {
   PurgeListPage,
@@ -80,6 +82,8 @@ export class CatalogReads {
   readonly #lookUps = new Semaphore(LISTS);
   /** The answers of {@link get} since the last entry was applied. Many ingest nodes ask for the same streams, and entries are rare. */
   #found = { appliedIndex: 0, reads: new Map<string, StreamRead>() };
+  /** The pages that are being read, by their query. */
+  readonly #pages = new Map<string, { callers: number; readonly round: SharedRound<StreamPage> }>();
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -126,7 +130,20 @@ export class CatalogReads {
     return read;
   }
 
+  /** A fleet that starts asks for the same pages. Equal queries share a read that begins after each of them has arrived. */
   list(query: ListStreamsQuery): Promise<StreamPage> {
+    // Functions cannot be compared.
+    if (query.select !== undefined) return this.#readPage(query);
+    const key = JSON.stringify(query);
+    const shared = this.#pages.get(key) ?? { callers: 0, round: new SharedRound(() => this.#readPage(query)) };
+    this.#pages.set(key, shared);
+    shared.callers++;
+    return shared.round.answer().finally(() => {
+      if (--shared.callers === 0) this.#pages.delete(key);
+    });
+  }
+
+  #readPage(query: ListStreamsQuery): Promise<StreamPage> {
     return this.#listed(async (view) => ({
       ...(await this.#scan(view, streamScan(query))),
       revision: asRevision(view.appliedIndex),
@@ -276,6 +293,7 @@ function streamScan({
   after,
   pageSize,
   bytesMax,
+  scope,
   select,
 }: ListStreamsQuery): Scan {
   return {
@@ -288,6 +306,6 @@ function streamScan({
       tenant === undefined && namePrefix !== '' && !decodeStreamListKey(key).name.startsWith(namePrefix)
         ? undefined
         : incarnationOfListKey(key),
-    matches: (record) => (states.length === 0 || states.includes(record.state)) && (select?.(record) ?? true),
+    matches: (record) => (states.length === 0 || states.includes(record.state)) && isInScope(scope, record) && (select?.(record) ?? true),
   };
 }

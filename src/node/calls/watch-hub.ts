@@ -6,8 +6,9 @@
  * A node that no longer keeps up with the cluster ends its watches, and their clients continue on another node.
  */
 import type { Revision, StreamEvent, StreamRecord } from '../../catalog/types.js';
+import { sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import type { PurgeProgressed, WatchItem, WatchOptions } from '../api/streams-api.js';
+import type { PurgeProgressed, WatchedChange, WatchItem, WatchOptions } from '../api/streams-api.js';
 import { Condition } from '../../shared/condition.js';
 import { Freshness, type FreshnessDeps } from './freshness.js';
 
@@ -19,8 +20,15 @@ const UNWATCHED_EVENTS = 256;
 const RECENT_PROGRESS = 1_024;
 /** Events read from the history in one step, for a watch that does not keep up. */
 const HISTORY_PAGE = 500;
-/** Watches that continue in one turn of the event loop. Heartbeats wait for one turn, and a write for several. */
-const WATCHES_PER_TURN = 32;
+/** Watches that continue in one step of the work for clients. */
+export const WATCHES_PER_STEP = 16;
+/**
+ * A message costs far more than an event in it, and may cause a report of a session. After a message, a watch therefore rests for this
+ * long for each open watch beyond the first few, and collects events meanwhile.
+ */
+const REST_MS_PER_WATCH = 3;
+const UNRESTED_WATCHES = 100;
+const REST_MS_MAX = 3_000;
 const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
 
 export interface WatchHubDeps extends FreshnessDeps {
@@ -131,12 +139,14 @@ export class WatchHub {
       if (freshness.isStaleSince(firstCheck)) throw freshness.refusal();
       // Read before the events: what is applied afterwards belongs to the next round.
       const upTo = this.#deps.appliedIndex();
+      const keepsUp = cursor >= this.#recentFloor;
       const news = upTo > cursor ? await this.#newsAfter(cursor, options) : [];
-      for (const { revision, stream, item } of news) {
-        cursor = revision;
-        if (!matches(stream, options)) continue;
-        yield item;
+      cursor = news.at(-1)?.revision ?? cursor;
+      const changes = news.filter(({ stream }) => matches(stream, options));
+      if (changes.length > 0) {
+        yield { kind: 'changes', changes };
         lastSentMs = this.#deps.clock.monotonicMs();
+        if (keepsUp && this.#open > UNRESTED_WATCHES) await this.#rest(progressMs, options.signal);
       }
       if (news.length > 0) continue;
       cursor = Math.max(cursor, upTo);
@@ -158,13 +168,19 @@ export class WatchHub {
         maxMs: isFresh ? Math.max(1, lastSentMs + progressMs - this.#deps.clock.monotonicMs()) : Infinity,
         signal: options.signal,
       });
-      if (this.#open > WATCHES_PER_TURN) await this.#turn();
+      if (this.#open > WATCHES_PER_STEP) await this.#turn();
     }
+  }
+
+  async #rest(progressMs: number, signal: AbortSignal): Promise<void> {
+    const restMs = Math.min((this.#open - UNRESTED_WATCHES) * REST_MS_PER_WATCH, REST_MS_MAX, progressMs);
+    await sleep(this.#deps.clock, restMs, signal);
+    await this.#turn();
   }
 
   #turn(): Promise<void> {
     const release = (): void => {
-      for (const resume of this.#waitingForTurn.splice(0, WATCHES_PER_TURN)) resume();
+      for (const resume of this.#waitingForTurn.splice(0, WATCHES_PER_STEP)) resume();
       if (this.#waitingForTurn.length > 0) this.#deps.defer(release);
     };
     return new Promise((resolve) => {
@@ -182,13 +198,12 @@ export class WatchHub {
   }
 
   /** In ascending revision. Progress exists only in memory: a watch that still reads the history gets only events. */
-  async #newsAfter(revision: Revision, options: WatchOptions): Promise<readonly News[]> {
-    if (revision < this.#recentFloor) return (await this.#historyAfter(revision)).map(newsOf);
+  async #newsAfter(revision: Revision, options: WatchOptions): Promise<readonly WatchedChange[]> {
+    if (revision < this.#recentFloor) return this.#historyAfter(revision);
     // Both lists are read in one step. Progress that is newer than the events would move the cursor past an event.
-    const news = after(this.#recent, revision).map(newsOf);
+    const news: WatchedChange[] = after(this.#recent, revision);
     if (options.includePurgeProgress !== true) return news;
-    for (const progress of after(this.#progressed, revision))
-      news.push({ ...progress, item: { kind: 'purgeProgress', progress } });
+    news.push(...after(this.#progressed, revision));
     // One entry makes an event or progress, never both.
     return news.sort((a, b) => a.revision - b.revision);
   }
@@ -218,7 +233,7 @@ function after<Item extends { readonly revision: Revision }>(
   return items.slice(items.findLastIndex((item) => item.revision <= revision) + 1);
 }
 
-function matchesAfter(items: readonly Change[], revision: Revision, options: WatchOptions): boolean {
+function matchesAfter(items: readonly WatchedChange[], revision: Revision, options: WatchOptions): boolean {
   const found = items.findLast((item) => item.revision <= revision || matches(item.stream, options));
   return found !== undefined && found.revision > revision;
 }
@@ -231,19 +246,6 @@ function neverReached(startRevision: Revision, confirmed: number): SextonError {
     violations: [{ field: 'start_revision', description }],
     metadata: { confirmed_revision: String(confirmed) },
   });
-}
-
-interface Change {
-  readonly revision: Revision;
-  readonly stream: StreamRecord;
-}
-
-interface News extends Change {
-  readonly item: WatchItem;
-}
-
-function newsOf(event: StreamEvent): News {
-  return { revision: event.revision, stream: event.stream, item: { kind: 'event', event } };
 }
 
 function matches(stream: StreamRecord, options: WatchOptions): boolean {

@@ -10,6 +10,7 @@
  * Drained revisions exist only in the memory of the leader. A new leader waits until each session has reported to it or has
  * ended. A report to the previous leader may never have had an effect, and a new one costs only a keep-alive.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { readLostRevisions } from '../../catalog/cluster/after-restore.js';
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { sessionRange } from '../../catalog/keys.js';
@@ -85,8 +86,8 @@ export class SessionService implements LeaderSessions {
   readonly #waits: PurgeWaits;
   /** The last report of each session to this leader. */
   readonly #reports = new Map<SessionId, SessionReport>();
-  /** From the last keep-alive, also one that only renewed the lease. */
-  readonly #versions = new Map<SessionId, Pick<SessionReport, 'libraryLevel' | 'nodeVersion'>>();
+  /** The last keep-alive of each session, also one that only renewed the lease, and when a member received it. */
+  readonly #latest = new Map<SessionId, { readonly report: SessionReport; readonly receivedMs: number }>();
   /**
    * Quorum round trips that many keep-alives share. A lease may be granted only by a node that leads *after* the request arrived: a
    * deposed leader that does not know it yet would promise time beyond what its successor waits. The same holds for a refusal, which
@@ -175,7 +176,8 @@ export class SessionService implements LeaderSessions {
     return this.#waits.waitingFor(stream);
   }
 
-  async keepAlive(report: SessionReport): Promise<SessionLease> {
+  async keepAlive(report: SessionReport, heldMs = 0): Promise<SessionLease> {
+    const receivedMs = this.#nowMs() - heldMs;
     const { sessionId } = report;
     const record = await this.#judged(() => {
       const held = this.#held(sessionId);
@@ -186,9 +188,12 @@ export class SessionService implements LeaderSessions {
         throw mustReopen(sessionId, 'with narrower limits than its caller has now');
       if (isOutdatedSession(this.#deps.storage.catalog, held))
         throw mustReopen(sessionId, 'before the catalog was found outdated');
+      const latest = this.#latest.get(sessionId) ?? { report, receivedMs };
+      // Each report replaces the last. An older one would withdraw an objection, or a stream that the node has taken up since.
+      if (receivedMs < latest.receivedMs && !isDeepStrictEqual(report, latest.report)) throw overtaken(sessionId);
       if (!report.renewOnly) this.#take(held, report);
       this.#nodes.heard(held, report);
-      this.#versions.set(sessionId, { libraryLevel: report.libraryLevel, nodeVersion: report.nodeVersion });
+      this.#latest.set(sessionId, { report, receivedMs: Math.max(receivedMs, latest.receivedMs) });
       return held;
     });
     await this.#nodes.replaceOthers(record, report);
@@ -247,13 +252,14 @@ export class SessionService implements LeaderSessions {
     const confirmations = this.#waits.awaitedConfirmations();
     const views: SessionView[] = [];
     for (const record of this.#leases.all) {
+      const latest = this.#latest.get(record.id)?.report;
       views.push({
         record,
         drainedRevision: this.#reports.get(record.id)?.drainedRevision,
         leaseRemainingMs: this.#leases.remainingMs(record.id, nowMs),
         waitingPurges: this.#barrier.waitingOn(record.id) + (confirmations.get(record.id) ?? 0),
         takenUpStreams: this.#barrier.takenUpBy(record.id),
-        ...this.#versions.get(record.id),
+        ...(latest && { libraryLevel: latest.libraryLevel, nodeVersion: latest.nodeVersion }),
       });
     }
     return views.sort((a, b) => compareSessions(a.record, b.record));
@@ -322,7 +328,7 @@ export class SessionService implements LeaderSessions {
       this.#leases.forget(id);
       this.#barrier.delete(id);
       this.#reports.delete(id);
-      this.#versions.delete(id);
+      this.#latest.delete(id);
       return;
     }
     this.#leases.learn(record, this.#nowMs(), this.#deps.clock.wallMs());
@@ -394,6 +400,11 @@ function isOutdatedSession(reader: CatalogReader, session: SessionRecord): boole
   return (
     readSummary(reader).pausedByRestore || readLostRevisions(reader).some(({ upTo }) => session.id <= upTo)
   );
+}
+
+/** Clients of every version answer this reason with a new call. */
+function overtaken(sessionId: SessionId): SextonError {
+  return new SextonError('UNREACHABLE', `a newer frame of session ${sessionId} has reached the leader first; send a new one`);
 }
 
 function mustReopen(sessionId: SessionId, opened: string): SextonError {

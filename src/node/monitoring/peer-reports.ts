@@ -2,7 +2,7 @@
  * Finds out which members receive messages from each other, and how far their clocks are apart. About once per election
  * timeout, every member sends a report to every other one. It contains the time since the last message from each member and
  * the measurements of their clocks. The leader combines the reports into a matrix. A node without a leader still shows its
- * own row. Link states are only for status displays. The cluster's time is computed from the clock measurements
+ * own row. Link states are only for status displays and readiness. The cluster's time is computed from the clock measurements
  * (`node/time/cluster-clock.ts`, C3). A report also has the feature level that its sender accepts (`feature-levels.ts`), and
  * the sender's alarms about itself (`own-alarms.ts`).
  *
@@ -39,6 +39,8 @@ const MEASUREMENTS_MAX = 8;
 const TIME_ERROR_MS_MAX = 500;
 /** A new access file reaches the members one after the other, and each looks for it every ten seconds. */
 const ACCESS_DIFFERS_AFTER_MS = 30_000;
+/** A link that is still missing this long after the start is broken, and has an alarm. */
+const LINKING_MS_MAX = 60_000;
 
 export interface PeerReportsDeps {
   readonly memberId: MemberId;
@@ -80,6 +82,8 @@ interface Peer {
   /** Its last report, and when it arrived. */
   report: { readonly report: PeerReport; readonly atMs: number } | undefined;
   measurements: Measurement[];
+  /** It has answered a report of this process, so both directions have worked. */
+  wasLinked: boolean;
   isFar: boolean;
   /** It already got one extra report since the last regular one. More could become a storm. */
   isAnswered: boolean;
@@ -274,6 +278,16 @@ export class PeerReports implements ClockReadings {
       : 0;
   }
 
+  /** See `ClusterApi.unlinkedMembers`. A member runs if anybody hears it, and may run until the first report says otherwise. */
+  unlinkedMembers(): readonly MemberId[] {
+    if (this.#deps.clock.monotonicMs() - this.#startedMs > LINKING_MS_MAX) return [];
+    const hasReport = [...this.#peers.values()].some(({ report }) => report !== undefined);
+    const heard = new Set(this.links().flatMap(({ to, state }) => (state === 'heard' ? to : [])));
+    return this.ownLinks()
+      .filter(({ to, state }) => heard.has(to) || (state === 'unknown' && !hasReport))
+      .flatMap(({ to }) => (this.#peers.get(to)?.wasLinked === true ? [] : to));
+  }
+
   /** This node's own row. */
   ownLinks(): readonly LinkView[] {
     const { memberId, members, clock } = this.#deps;
@@ -343,6 +357,7 @@ export class PeerReports implements ClockReadings {
       heardSinceMs: heardAtMs,
       report: undefined,
       measurements: [],
+      wasLinked: false,
       isFar: false,
       isAnswered: false,
     });
@@ -417,6 +432,7 @@ export class PeerReports implements ClockReadings {
   #measure(from: MemberId, peer: Peer, report: PeerReport, nowMs: number): void {
     const sentMs = report.echo === undefined ? undefined : this.#departures.get(report.echo);
     if (sentMs === undefined) return;
+    peer.wasLinked = true;
     const roundTripMs = nowMs - sentMs - report.echoHeldMs;
     // Negative: an answer to a report of an earlier process, or from a machine with an inaccurate monotonic clock.
     if (roundTripMs < 0) return;

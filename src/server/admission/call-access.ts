@@ -101,11 +101,14 @@ export class CallAccess {
     this.#rateLimits.count(principal);
   }
 
+  /** Throws CREDENTIALS_EXPIRED: a member that has connected again proves itself on the new connection before its next call. */
+  requireMember(call: ConnectedCall, what: string): void {
+    if (!this.#memberAuthenticator.isMember(call))
+      throw new SextonError('CREDENTIALS_EXPIRED', `'${what}' is for members of the cluster`);
+  }
+
   #forwarded(call: AccessedCall): Principal {
-    if (!this.#memberAuthenticator.isMember(call)) {
-      // The member connected again and has not proved itself on the new connection. It will before the next call.
-      throw new SextonError('CREDENTIALS_EXPIRED', `'${FORWARDED_KEY}' is for members of the cluster`);
-    }
+    this.requireMember(call, FORWARDED_KEY);
     const [, role, name] = /^(\S+) (.*)$/.exec(String(call.metadata.get(PRINCIPAL_KEY)[0] ?? '')) ?? [];
     if (!isRole(role) || name === undefined) return ANYONE;
     const [limits] = call.metadata.get(LIMITS_KEY);

@@ -6,18 +6,20 @@ import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { CallLane, type LaneDeps, type LaneLimits } from './call-lane.js';
+import type { LoopBudget } from './loop-budget.js';
 
 const LANES = {
   /** Keep-alives. Even with slow turns and slow answers, these limits renew all possible leases in time. */
-  lease: { callsPerTurn: 128, inProgressMin: 512, inProgressMax: 4_096 },
-  /** What follows the catalog, saves data, or changes the members. */
-  control: { callsPerTurn: 32, inProgressMin: 64, inProgressMax: 2_048 },
+  lease: { inProgressMin: 512, inProgressMax: 4_096 },
+  watch: { inProgressMin: 64, inProgressMax: 64 },
+  /** What saves data, or changes the members. */
+  control: { inProgressMin: 64, inProgressMax: 2_048 },
   /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
-  status: { callsPerTurn: 16, inProgressMin: 16, inProgressMax: 32 },
+  status: { inProgressMin: 16, inProgressMax: 32 },
   /** Reads and changes of one stream. */
-  ordinary: { callsPerTurn: 128, inProgressMin: 64, inProgressMax: 4_096 },
+  ordinary: { inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
-  list: { callsPerTurn: 4, inProgressMin: 4, inProgressMax: 32 },
+  list: { inProgressMin: 32, inProgressMax: 32 },
 } as const satisfies Readonly<Record<string, LaneLimits>>;
 
 export type Lane = keyof typeof LANES;
@@ -42,11 +44,11 @@ export interface AdmissionDeps extends Omit<LaneDeps, 'onRefused'> {
 }
 
 /** The admission of a node that runs on this process's event loop. */
-export function processAdmission(clock: Clock, onRefused: AdmissionDeps['onRefused']): CallAdmission {
+export function processAdmission(clock: Clock, { defer }: LoopBudget, onRefused: AdmissionDeps['onRefused']): CallAdmission {
   return new CallAdmission({
     clock,
     onRefused,
-    defer: (callback) => void setImmediate(callback),
+    defer,
     idleMs: () => performance.eventLoopUtilization().idle,
   });
 }
@@ -64,6 +66,7 @@ export class CallAdmission {
       new CallLane({ ...deps, onRefused: (caller) => this.#refused(name, caller) }, LANES[name]);
     this.lanes = {
       lease: lane('lease'),
+      watch: lane('watch'),
       control: lane('control'),
       status: lane('status'),
       ordinary: lane('ordinary'),

@@ -25,10 +25,7 @@ export interface ArrivingCall {
   readonly refuse?: () => void;
 }
 
-export interface LaneLimits extends WindowLimits {
-  /** The calls that begin in one turn of the event loop. Messages of members and timers wait for one turn. */
-  readonly callsPerTurn: number;
-}
+export type LaneLimits = WindowLimits;
 
 export interface LaneDeps extends WindowDeps {
   /** Runs the callback in the next turn of the event loop. */
@@ -80,13 +77,13 @@ export class CallLane {
 
   constructor(deps: LaneDeps, limits: LaneLimits) {
     this.#deps = deps;
-    this.#callsPerTurn = limits.callsPerTurn;
+    this.#callsPerTurn = 16;
     this.#window = new CallWindow(deps, limits);
   }
 
   /** More calls wait than the next turn can begin. */
   get isBehind(): boolean {
-    return this.#queue.size > this.#callsPerTurn;
+    return this.#queue.size > 128;
   }
 
   /** Whether to refuse a call that has just arrived. It is asked first, so that nothing is built for such a call. */

@@ -2,34 +2,38 @@
  * Counts TLS connections against the limit of their listener during the handshake. An HTTP server reports a connection only after
  * the handshake. Clients that never finish one could otherwise use up all file descriptors.
  *
- * It also paces handshakes. The answer to a client's first message needs a key exchange and a signature, about a millisecond. Node
- * answers all that have arrived in one turn of the event loop: 500 at once cost the leader of a busy machine its leadership. A connection
- * therefore reaches TLS only after its first bytes, and only a few do in each turn.
+ * It also paces handshakes. Each costs as much as ten calls, and Node would answer all that have arrived without a break. A connection
+ * therefore reaches TLS only after its first bytes, as a step of the loop's budget:
+ *
+ * - Members have a queue of their own, so they wait for one client's handshake at most.
+ * - The newest connection goes first. In a long queue the oldest ones are about to give up, and their handshakes would be wasted.
+ * - A connection whose client has left is closed without a handshake.
  */
 import type { Server, Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
+import { MEMBER_MARK } from '../../rpc/member-credentials.js';
 import { assertDefined } from '../../shared/assert.js';
 import type { ConnectionLimit } from './connection-limit.js';
 
-/**
- * Beyond this, the oldest one is closed. A real handshake takes two round trips. Thousands of waiting connections that all
- * continue or end at the same moment would occupy one turn of the event loop, and a leader would miss its heartbeats.
- */
-export const UNFINISHED_MAX = 1_024;
-export const BEGUN_PER_TURN = 4;
-/** For a connection that sends nothing. Node has the same limit for the handshake itself. */
+/** Beyond this, the oldest one is closed. Its client would only come back at once, so the limit has room for a large fleet. */
+export const UNFINISHED_MAX = 4_096;
+/** A client sends only its first message before it gets an answer, and that has one or two KiB. */
+const HELLO_BYTES_MAX = 32 * 1024;
+/** For a connection that sends nothing, or never gets its turn. Node has the same limit for the handshake itself. */
 const SILENCE_MS_MAX = 120_000;
 
 export class TlsHandshakes {
   readonly #limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>;
   /** By the addresses of both ends: a TLS socket does not expose its TCP socket. */
   readonly #unfinished = new Map<string, Socket>();
-  /** Those of them that have sent something and wait for their turn, with the function that begins their handshake. */
-  readonly #ready = new Map<Socket, () => void>();
-  #isTurnAsked = false;
+  readonly #members: HandshakeQueue;
+  readonly #clients: HandshakeQueue;
 
-  constructor(limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>) {
+  /** `defer`: see `LoopBudget`. */
+  constructor(limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>, defer: (step: () => void) => void) {
     this.#limit = limit;
+    this.#members = new HandshakeQueue(defer);
+    this.#clients = new HandshakeQueue(defer);
   }
 
   /** Does nothing for a server without TLS. */
@@ -64,28 +68,22 @@ export class TlsHandshakes {
     // A connection that breaks before its handshake concerns only its client.
     socket.on('error', () => socket.destroy());
     socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy());
-    // The bytes stay in the socket, and TLS reads them from there.
-    socket.once('readable', () => {
-      socket.setTimeout(0);
-      if (socket.readableLength === 0) socket.destroy();
-      else this.#ready.set(socket, begin);
-      this.#askForTurn();
-    });
-  }
-
-  #askForTurn(): void {
-    if (this.#isTurnAsked || this.#ready.size === 0) return;
-    this.#isTurnAsked = true;
-    setImmediate(() => {
-      this.#isTurnAsked = false;
-      let begun = 0;
-      for (const [socket, begin] of this.#ready) {
-        this.#ready.delete(socket);
-        if (!socket.destroyed) begin();
-        if (++begun === BEGUN_PER_TURN) break;
-      }
-      this.#askForTurn();
-    });
+    // The socket is read while it waits, because only that shows when its client leaves.
+    const chunks: Buffer[] = [];
+    const leave = (): void => void socket.destroy();
+    const handOver = (): void => {
+      socket.pause().off('data', collect).off('end', leave).setTimeout(0);
+      // TLS reads these bytes from the socket's buffer.
+      socket.unshift(Buffer.concat(chunks.splice(0)));
+      begin();
+    };
+    const collect = (chunk: Buffer): void => {
+      chunks.push(chunk);
+      if (socket.bytesRead > HELLO_BYTES_MAX) socket.destroy();
+      if (chunks.length > 1) return;
+      (chunk.includes(MEMBER_MARK) ? this.#members : this.#clients).add(socket, handOver);
+    };
+    socket.on('data', collect).on('end', leave);
   }
 
   #closeOldest(): void {
@@ -97,8 +95,31 @@ export class TlsHandshakes {
 
   #release(ends: string, socket: Socket): void {
     if (this.#unfinished.get(ends) === socket) this.#unfinished.delete(ends);
-    this.#ready.delete(socket);
     this.#limit.closed(socket);
+  }
+}
+
+/** Begins one handshake in each step, the newest first. */
+class HandshakeQueue {
+  readonly #defer: (step: () => void) => void;
+  #waiting: { readonly socket: Socket; readonly begin: () => void }[] = [];
+
+  constructor(defer: (step: () => void) => void) {
+    this.#defer = defer;
+  }
+
+  add(socket: Socket, begin: () => void): void {
+    if (this.#waiting.length === 0) this.#defer(() => this.#step());
+    // Under a lasting overload, no step reaches the closed connections at the bottom.
+    if (this.#waiting.length >= 2 * UNFINISHED_MAX) this.#waiting = this.#waiting.filter((each) => !each.socket.destroyed);
+    this.#waiting.push({ socket, begin });
+  }
+
+  #step(): void {
+    let next = this.#waiting.pop();
+    while (next?.socket.destroyed === true) next = this.#waiting.pop();
+    if (this.#waiting.length > 0) this.#defer(() => this.#step());
+    next?.begin();
   }
 }
 

@@ -52,12 +52,11 @@ export interface CallsDeps {
   readonly newErrorId?: () => string;
 }
 
-type Entrance = Pick<CallLane, 'refuses' | 'admit' | 'enter'>;
+type Entrance = Pick<CallLane, 'refuses' | 'admit'>;
 
 const OPEN_ENTRANCE: Entrance = {
   refuses: () => false,
   admit: (_caller, call) => call.begin(0),
-  enter: () => () => undefined,
 };
 
 export interface StreamScope<Response> {
@@ -154,6 +153,23 @@ export class Calls {
           if (scope.span !== undefined) endCallSpan(scope.span, 'server', error);
           callback(ended);
         },
+      );
+    };
+  }
+
+  /** A call that only members make. It has no principal, and is neither limited nor counted. */
+  fromMember<Request, Response>(
+    name: string,
+    handle: (request: Request) => Promise<Response>,
+  ): handleUnaryCall<Request, Response> {
+    return (call, callback) => {
+      const answer = async (): Promise<Response> => {
+        this.#deps.access.requireMember(call, name);
+        return handle(call.request);
+      };
+      answer().then(
+        (response) => callback(null, response),
+        (error: unknown) => callback(this.#statusOf(error, { name })),
       );
     };
   }
@@ -291,7 +307,7 @@ export class Calls {
     };
   }
 
-  #statusOf(error: unknown, method: ServedMethod): CallStatus {
+  #statusOf(error: unknown, method: Pick<ServedMethod, 'name'>): CallStatus {
     if (error instanceof SextonError && error.reason !== 'INTERNAL') return toCallStatus(error);
     const errorId = this.#deps.newErrorId?.() ?? randomUUID();
     this.#deps.logger.error(

@@ -12,7 +12,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { ingestServiceDefinition, RAFT_SERVICE, streamServiceDefinition } from '../../rpc/proto.js';
+import { ingestServiceDefinition, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
 import { requestFullCollection } from '../../shared/full-collection.js';
@@ -25,6 +25,7 @@ import { CallMemory } from '../admission/call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
 import { FloodControl } from '../admission/flood-control.js';
 import { Inflater } from '../admission/inflater.js';
+import type { LoopBudget } from '../admission/loop-budget.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
 import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
@@ -75,6 +76,7 @@ export class GrpcConnections {
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission;
+  readonly #budget: LoopBudget;
   readonly #flood: FloodControl<ServerHttp2Session>;
   /** The calls of this turn that are refused, and not answered yet. */
   readonly #refused: ServerHttp2Stream[] = [];
@@ -90,7 +92,9 @@ export class GrpcConnections {
     memberAuthenticator: MemberAuthenticator,
     { openCallBytesMax, requestBytesMax }: ServerLimits,
     admission: CallAdmission,
+    budget: LoopBudget,
   ) {
+    this.#budget = budget;
     this.#admission = admission;
     this.#inflater = new Inflater(clock, requestBytesMax);
     this.interceptor = decompression(this.#expanders, requestBytesMax);
@@ -104,7 +108,7 @@ export class GrpcConnections {
       close: (connection) => connection.destroy(),
       onPressure: () => logger.warn({ event: 'connections.full', connectionsMax }, closedForOthers('gRPC')),
     });
-    this.#handshakes = new TlsHandshakes(this.#limit);
+    this.#handshakes = new TlsHandshakes(this.#limit, budget.defer);
     let warnedMs = -Infinity;
     let collectedMs = -Infinity;
     const collect = (everyMs: number): void => {
@@ -140,6 +144,7 @@ export class GrpcConnections {
     for (const listener of listenersOf(server)) {
       this.#handshakes.watch(listener);
       this.sockets.watch(listener);
+      listener.on('connection', () => this.#budget.noteAccepted());
       const handle = takeCallHandler(listener);
       listener.on('session', (session) => this.#opened(session, handle));
     }
@@ -204,7 +209,8 @@ export class GrpcConnections {
           if (isKnownEncoding(headers['grpc-encoding'])) this.#expectCompressed(session, stream, headers);
         }
         if (this.#expelled.has(session)) return;
-        lane.admit(caller.getPeer(), {
+        // Each forwarded call stands for another client, so it takes its turn as a caller of its own.
+        lane.admit(isMembers ? stream : caller.getPeer(), {
           timeoutMs,
           isGone: () => isClosed(stream),
           begin: (waitedMs) => {
@@ -350,7 +356,7 @@ function claimsMembership(headers: IncomingHttpHeaders): boolean {
 }
 
 function isRaft({ ':path': path }: IncomingHttpHeaders): boolean {
-  return typeof path === 'string' && path.startsWith(`/${RAFT_SERVICE}/`);
+  return typeof path === 'string' && path.startsWith('/sexton.raft.v1.');
 }
 
 /**

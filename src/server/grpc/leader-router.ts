@@ -3,22 +3,21 @@
  * forwards the call to the leader. A call is forwarded only once: while leadership moves, forwarding again
  * could go in circles. Instead the call is refused, and the caller tries again.
  */
-import type { ClientDuplexStream, MethodDefinition } from '@grpc/grpc-js';
+import type { MethodDefinition } from '@grpc/grpc-js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import { noLeader, notLeader } from '../../node/driver/refusals.js';
 import { SextonError } from '../../shared/errors.js';
-import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import type { ServedMethod } from '../methods.js';
-import { type CallScope, forwardingMetadata } from './call-scope.js';
-import { MemberCalls } from './member-calls.js';
+import type { CallScope } from './call-scope.js';
+import type { MemberCalls } from './member-calls.js';
 
 export class LeaderRouter {
   readonly #cluster: ClusterApi;
-  readonly #members: MemberCalls;
+  readonly #members: Pick<MemberCalls, 'unary'>;
 
-  constructor(cluster: ClusterApi, memberAuthenticator: MemberAuthenticator) {
+  constructor(cluster: ClusterApi, members: Pick<MemberCalls, 'unary'>) {
     this.#cluster = cluster;
-    this.#members = new MemberCalls(cluster.memberId, memberAuthenticator);
+    this.#members = members;
   }
 
   /** True when this node believes that it leads. To be certain, confirm it with a majority. */
@@ -45,25 +44,6 @@ export class LeaderRouter {
     });
   }
 
-  /**
-   * Opens the same bidirectional call at the leader for a call that this node received. It has no deadline,
-   * so the code that opens it must cancel it. Throws NO_LEADER, or NOT_LEADER for a call that was already
-   * forwarded.
-   */
-  openAtLeader<Request, Response>(
-    { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
-    call: CallScope,
-  ): ClientDuplexStream<Request, Response> {
-    return this.#members
-      .connection(this.#otherLeader(call))
-      .makeBidiStreamRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        forwardingMetadata(this.#cluster.memberId, call.principal, call.span),
-      );
-  }
-
   /** The address to forward a call to. */
   #otherLeader(call: CallScope): string {
     const leader = this.#cluster.leaderHint();
@@ -72,10 +52,6 @@ export class LeaderRouter {
     }
     if (call.isForwarded || leader.address === undefined) throw notLeader(leader.id, leader.address);
     return leader.address;
-  }
-
-  close(): void {
-    this.#members.close();
   }
 }
 

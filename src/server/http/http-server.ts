@@ -3,7 +3,7 @@
  *
  *   /          the status page (`server/page/status-page.ts`); its data are below /status/
  *   /livez     200 while the process answers
- *   /readyz    200 when a linearizable read succeeds within its timeout, otherwise 503 with the reason
+ *   /readyz    200 when the node is ready (`server/process/read-probe.ts`), otherwise 503 with the reason
  *   /metrics   Prometheus text
  *
  * With access control, metrics and the data of the page are for principals that may read. The rest is open to everybody.
@@ -26,6 +26,7 @@ import { AcceptedSockets } from '../admission/accepted-sockets.js';
 import { type AccessLog, isRefusal } from '../admission/access-log.js';
 import { CallAccess } from '../admission/call-access.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
+import { LoopBudget } from '../admission/loop-budget.js';
 import type { Security } from '../admission/security.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, SERVER_LIMITS } from '../limits.js';
@@ -48,6 +49,8 @@ export interface HttpServerOptions {
   readonly connectionsMax?: number;
   /** Default: plain text, and everybody may read the metrics. Probes are open to everybody, because the kubelet sends no credentials. */
   readonly security?: Pick<Security, 'certificate' | 'memberAuthenticator' | 'authenticator'>;
+  /** Default: one for this listener alone. */
+  readonly loopBudget?: LoopBudget;
   /** Records refused callers. Default: none. */
   readonly accessLog?: AccessLog | undefined;
 }
@@ -188,7 +191,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     close: (socket) => socket.destroy(),
     onPressure: () => logger.warn({ event: 'connections.full' }, closedForOthers('HTTP')),
   });
-  const handshakes = new TlsHandshakes(limit);
+  const handshakes = new TlsHandshakes(limit, (options.loopBudget ?? new LoopBudget(clock)).defer);
   handshakes.watch(server);
   const sockets = new AcceptedSockets();
   sockets.watch(server);

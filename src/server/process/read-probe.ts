@@ -1,7 +1,9 @@
 /**
- * Can this node serve a linearizable read now? Readiness depends on nothing else, because a node can consider
- * itself healthy while every read hangs (etcd #22214: health was green). At most one probe runs at a time.
- * Callers that ask meanwhile get its result.
+ * Can this node serve a linearizable read now? Readiness needs a real one, because a node can consider itself healthy while every read
+ * hangs (etcd #22214: health was green). A node that has just started must also be linked with every running member: a rolling restart
+ * stops the next one as soon as this one is ready, and the rest must then form a majority.
+ *
+ * At most one probe runs at a time. Callers that ask meanwhile get its result.
  */
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { Clock } from '../../shared/clock.js';
@@ -13,14 +15,14 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 
 export class ReadProbe {
   readonly #deps: {
-    readonly cluster: Pick<ClusterApi, 'linearizableRead'>;
+    readonly cluster: Pick<ClusterApi, 'linearizableRead' | 'unlinkedMembers'>;
     readonly clock: Clock;
     readonly timeoutMs: number;
   };
   #underWay: Promise<Readiness> | undefined;
 
   constructor(deps: {
-    readonly cluster: Pick<ClusterApi, 'linearizableRead'>;
+    readonly cluster: Pick<ClusterApi, 'linearizableRead' | 'unlinkedMembers'>;
     readonly clock: Clock;
     readonly timeoutMs: number;
   }) {
@@ -43,7 +45,8 @@ export class ReadProbe {
       await withTimeLimit({ clock, limitMs: timeoutMs, error }, (signal) =>
         cluster.linearizableRead({ signal, deadlineMs: timeoutMs }),
       );
-      return { ready: true };
+      const [unlinked] = cluster.unlinkedMembers();
+      return unlinked === undefined ? { ready: true } : { ready: false, cause: `this member is still connecting with member ${unlinked}` };
     } catch (failure) {
       return { ready: false, cause: errorText(failure) };
     }

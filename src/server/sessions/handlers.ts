@@ -15,10 +15,10 @@ import { sessionScopeOf } from '../admission/principal-limits.js';
 import { toWrite, type WriteRequest } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
-import type { LeaderRouter } from '../grpc/leader-router.js';
 import { propose } from '../streams/write.js';
 import { admitWriter, type WriterDeps } from '../recovery/writers.js';
 import { KeepAliveCall } from './keep-alive-call.js';
+import { KeepAliveRelay } from './keep-alive-relay.js';
 import {
   fromListSessions,
   fromOpenSession,
@@ -26,10 +26,11 @@ import {
   sessionIdOf,
   toSession,
 } from './messages.js';
+import type { RelayMembers } from './relay-call.js';
 
 export interface SessionHandlersDeps extends WriterDeps {
   readonly cluster: ClusterApi;
-  readonly leader: LeaderRouter;
+  readonly members: RelayMembers;
   /** Undefined: sessions are not refused for load. */
   readonly admission?: Pick<CallAdmission, 'admitSession'> | undefined;
 }
@@ -37,9 +38,10 @@ export interface SessionHandlersDeps extends WriterDeps {
 export function sessionHandlers(
   deps: SessionHandlersDeps,
 ): HandlersOf<'OpenSession' | 'KeepAlive' | 'CloseSession' | 'ListSessions'> {
+  const relaying = { ...deps, relay: new KeepAliveRelay(deps) };
   return {
     OpenSession: (request, call) => openSession(deps, fromOpenSession(request), call),
-    KeepAlive: (call, scope) => new KeepAliveCall(deps, call, scope).run(),
+    KeepAlive: (call, scope) => new KeepAliveCall(relaying, call, scope).run(),
     CloseSession: (request, call) => closeSession(deps, request, call),
     ListSessions: (request, call) => listSessions(deps, fromListSessions(request), call.principal),
   };

@@ -1,6 +1,7 @@
 /** The lifecycle of streams, as `stream_service.proto` defines and documents it. */
 import type { ClusterApi } from '../../node/api/cluster-api.js';
-import type { StreamsApi } from '../../node/api/streams-api.js';
+import type { StreamPage, StreamsApi } from '../../node/api/streams-api.js';
+import { memoize } from '../../shared/memoize.js';
 import { toTimestamp } from '../convert/time.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { ServerLimits } from '../limits.js';
@@ -17,6 +18,9 @@ export interface StreamHandlersDeps extends StreamWritesDeps {
   readonly cluster: ClusterApi;
   readonly limits: ServerLimits;
 }
+
+/** Callers that share a read also share its messages, which the codec then encodes only once. */
+const toStreams = memoize((records: StreamPage['streams']) => records.map((record) => toStream(record)));
 
 export function streamHandlers(
   deps: StreamHandlersDeps,
@@ -50,7 +54,7 @@ export function streamHandlers(
       const page = await listVisibleStreams(streams, query, list.consistency, call);
       const revision = list.revision ?? page.revision;
       return {
-        streams: page.streams.map((stream) => toStream(stream)),
+        streams: toStreams(page.streams),
         nextPageToken: page.next === undefined ? '' : list.nextToken(page.next, revision),
         revision,
         clusterTime: toTimestamp(cluster.clusterTimeMs() ?? 0),

@@ -6,7 +6,6 @@ import type { StreamLimits } from '../../access/roles.js';
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
 import { tenantViolations } from '../../catalog/names.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
-import type { StreamRecord } from '../../catalog/types.js';
 import type { Consistency } from '../../node/api/calls.js';
 import type { ListStreamsQuery, StreamPage, StreamsApi } from '../../node/api/streams-api.js';
 import type { Caller } from '../grpc/call-scope.js';
@@ -20,15 +19,14 @@ export async function listVisibleStreams(
 ): Promise<StreamPage> {
   const limits = caller.principal.streams;
   if (limits === undefined) return streams.listStreams(query, consistency, caller);
-  const select = (record: StreamRecord): boolean =>
-    isInScope(limits, record) && (query.select?.(record) ?? true);
+  const scope = { tenants: limits.tenants, namePrefixes: limits.namePrefixes };
   const namePrefix = narrowed(query.namePrefix, limits);
   const tenants = tenantsToRead(query, limits);
   let { after } = query;
   let revision: StreamPage['revision'] | undefined;
   for (let at = 0; ;) {
     caller.signal.throwIfAborted();
-    const step = { ...query, tenant: tenants[at], namePrefix, after, select };
+    const step = { ...query, tenant: tenants[at], namePrefix, after, scope };
     const page = await streams.listStreams(step, revision === undefined ? consistency : 'local', caller);
     revision ??= page.revision;
     if (page.next === undefined) at++;

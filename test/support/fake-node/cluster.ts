@@ -43,6 +43,10 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
     return this.node.openSnapshot();
   }
 
+  unlinkedMembers(): readonly MemberId[] {
+    return [];
+  }
+
   whyNoLeader(): string | undefined {
     return undefined;
   }

@@ -1,0 +1,58 @@
+/**
+ * The one limit on the work for clients in an iteration of the event loop: a time. Calls, watches and handshakes do their work in short
+ * steps, and each queue has at most one step waiting here, so the queues take turns. Raft's messages and timers never pass through here,
+ * and wait for one budget at most.
+ *
+ * Accepting connections goes first. Node accepts only one in each iteration (libuv #3696), and other members wait in the same queue of
+ * the kernel as clients. While connections arrive, the work therefore pauses for as long as a budget between two budgets.
+ */
+import type { Clock } from '../../shared/clock.js';
+
+export const BUDGET_MS = Number(process.env['X_BUDGET'] ?? 10);
+
+export class LoopBudget {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #steps: (() => void)[] = [];
+  #isPlanned = false;
+  #hasAccepted = false;
+  #spentAtMs = -Infinity;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  /** Runs the step when the sockets have been read, in this iteration or a later one. */
+  readonly defer = (step: () => void): void => {
+    this.#steps.push(step);
+    if (!this.#isPlanned) this.#plan();
+  };
+
+  /** A listener has accepted a connection, so more may be waiting. */
+  noteAccepted(): void {
+    this.#hasAccepted = true;
+  }
+
+  #plan(): void {
+    this.#isPlanned = true;
+    setImmediate(() => {
+      const nowMs = this.#clock.monotonicMs();
+      const isAccepting = this.#hasAccepted && nowMs - this.#spentAtMs < BUDGET_MS;
+      this.#hasAccepted = false;
+      if (isAccepting) this.#plan();
+      else this.#work(nowMs + BUDGET_MS);
+    });
+  }
+
+  #work(untilMs: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#steps.length === 0) this.#isPlanned = false;
+    else if (nowMs >= untilMs) {
+      this.#spentAtMs = nowMs;
+      this.#plan();
+    } else {
+      // Most of a step's work is in the ticks and promises that it starts. A tick that a promise asks for runs after all of those.
+      queueMicrotask(() => process.nextTick(() => this.#work(untilMs)));
+      this.#steps.shift()?.();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/** The leader's answer to one frame of a keep-alive, whichever member has received it. */
+import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { SessionReport, SessionsApi } from '../../node/api/session-api.js';
+import { noLeader } from '../../node/driver/refusals.js';
+import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
+import { SextonError } from '../../shared/errors.js';
+import { ALLOWED } from '../../shared/history-knowledge.js';
+import type { HistoryCheck } from '../process/history-check.js';
+import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';
+
+export interface Renewal extends Pick<SessionReport, 'by' | 'scope'> {
+  readonly frame: RequestOf<'KeepAlive'>;
+  /** How long ago a member received the frame. */
+  readonly heldMs: number;
+}
+
+/** A refusal is a value, because it must not fail the other frames of its batch. */
+export type RenewalOutcome = ResponseOf<'KeepAlive'> | SextonError;
+
+export interface RenewalDeps {
+  readonly sessions: SessionsApi;
+  readonly cluster: ClusterApi;
+  /** Undefined: everything is allowed. */
+  readonly history?: Pick<HistoryCheck, 'knowledge'> | undefined;
+}
+
+/** Made once: thousands of frames can reach a member that has only begun to lead. */
+const NOT_LEADING = noLeader('the leader is changing');
+
+/** Rejects only for bugs. */
+export async function renewAsLeader(
+  deps: RenewalDeps,
+  { frame, heldMs, by, scope }: Renewal,
+): Promise<RenewalOutcome> {
+  const sessions = deps.sessions.asLeader();
+  if (sessions === undefined) return NOT_LEADING;
+  try {
+    const sessionId = sessionIdOf(frame.sessionId, deps.cluster.clusterUid());
+    if (sessionId === undefined) return neverExisted(frame.sessionId);
+    const lease = await sessions.keepAlive({ sessionId, ...fromKeepAlive(frame, 0), by, scope }, heldMs);
+    return toKeepAliveResponse(frame.sequence, lease, Math.min(doubtedUpTo(deps), lease.revision));
+  } catch (error) {
+    if (error instanceof SextonError) return error;
+    throw error;
+  }
+}
+
+export function neverExisted(sessionId: string): SextonError {
+  return new SextonError('SESSION_EXPIRED', `session ${sessionId} never existed; open one first`, {
+    metadata: { session_id: sessionId },
+  });
+}
+
+/** A gateway's refusal of events is a discard too. A leader that has not looked for lost history cannot vouch for any tombstone. */
+function doubtedUpTo({ history, sessions }: RenewalDeps): number {
+  return ALLOWED[history?.knowledge ?? 'recent'].discard ? (sessions.recovery()?.inheritedUpTo ?? 0) : Infinity;
+}
