@@ -122,6 +122,11 @@ export class GrpcTransport implements Transport {
     return this.#links.get(member)?.isConnected ?? false;
   }
 
+  /** The established connection to the member at this address, for small calls that must work whenever Raft does. */
+  linkTo(address: string): RaftClient | undefined {
+    return [...this.#links.values()].find(({ member }) => member.address === address)?.client;
+  }
+
   async handshake(member: Member, request: HandshakeInfo): Promise<HandshakeOutcome> {
     const client = this.#connect(member.address);
     const answer = deferred<HandshakeOutcome>();

@@ -94,6 +94,11 @@ export class PeerLink {
     return this.#state.kind === 'connected';
   }
 
+  /** Undefined: there is no connection now. */
+  get client(): RaftClient | undefined {
+    return this.#state.kind === 'connected' ? this.#state.client : undefined;
+  }
+
   send(item: PeerItem): void {
     const bytes = estimateItemBytes(item);
     if (this.#state.kind !== 'connected' || this.#queuedBytes + bytes > QUEUE_BYTES) {

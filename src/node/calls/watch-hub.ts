@@ -28,7 +28,7 @@ export const WATCHES_PER_STEP = 16;
  */
 const REST_MS_PER_WATCH = 3;
 const UNRESTED_WATCHES = 100;
-const REST_MS_MAX = 3_000;
+const REST_MS_MAX = 1_000;
 const DEFAULT_PROGRESS_INTERVAL_MS = 10_000;
 
 export interface WatchHubDeps extends FreshnessDeps {

@@ -4,18 +4,21 @@
  * and wait for one budget at most.
  *
  * Accepting connections goes first. Node accepts only one in each iteration (libuv #3696), and other members wait in the same queue of
- * the kernel as clients. While connections arrive, the work therefore pauses for as long as a budget between two budgets.
+ * the kernel as clients. While connections arrive, the work therefore pauses between two budgets.
  */
 import type { Clock } from '../../shared/clock.js';
 
 export const BUDGET_MS = Number(process.env['X_BUDGET'] ?? 10);
+/** A pause ends at either limit. It accepts several times more connections than a budget can serve, so the kernel's queue stays short. */
+export const PAUSE_ACCEPTS_MAX = 48;
+export const PAUSE_MS_MAX = 100;
 
 export class LoopBudget {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #steps: (() => void)[] = [];
   #isPlanned = false;
   #hasAccepted = false;
-  #spentAtMs = -Infinity;
+  #pause = { accepts: 0, untilMs: -Infinity };
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
@@ -36,7 +39,7 @@ export class LoopBudget {
     this.#isPlanned = true;
     setImmediate(() => {
       const nowMs = this.#clock.monotonicMs();
-      const isAccepting = this.#hasAccepted && nowMs - this.#spentAtMs < BUDGET_MS;
+      const isAccepting = this.#hasAccepted && this.#pause.accepts++ < PAUSE_ACCEPTS_MAX && nowMs < this.#pause.untilMs;
       this.#hasAccepted = false;
       if (isAccepting) this.#plan();
       else this.#work(nowMs + BUDGET_MS);
@@ -45,14 +48,15 @@ export class LoopBudget {
 
   #work(untilMs: number): void {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#steps.length === 0) this.#isPlanned = false;
-    else if (nowMs >= untilMs) {
-      this.#spentAtMs = nowMs;
-      this.#plan();
-    } else {
-      // Most of a step's work is in the ticks and promises that it starts. A tick that a promise asks for runs after all of those.
-      queueMicrotask(() => process.nextTick(() => this.#work(untilMs)));
-      this.#steps.shift()?.();
+    const step = nowMs < untilMs ? this.#steps.shift() : undefined;
+    if (step === undefined) {
+      this.#pause = { accepts: 0, untilMs: nowMs + PAUSE_MS_MAX };
+      this.#isPlanned = false;
+      if (this.#steps.length > 0) this.#plan();
+      return;
     }
+    // Most of a step's work is in the ticks and promises that it starts. A tick that a promise asks for runs after all of those.
+    queueMicrotask(() => process.nextTick(() => this.#work(untilMs)));
+    step();
   }
 }

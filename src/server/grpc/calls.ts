@@ -89,11 +89,13 @@ export class Calls {
   readonly #deps: CallsDeps;
   /** The open streaming calls. One listener on `stopping` serves all of them. */
   readonly #streams = new Map<AbortController, OpenStream>();
+  #streamRefusal: unknown;
 
   constructor(deps: CallsDeps) {
     this.#deps = deps;
     const { stopping } = deps;
     onAbort(stopping, () => {
+      this.refuseStreams(stopping.reason);
       for (const stream of this.#streams.keys()) stream.abort(stopping.reason);
     });
   }
@@ -115,6 +117,22 @@ export class Calls {
         },
       );
     }
+  }
+
+  /** New streaming calls end at once from now on. */
+  refuseStreams(reason: unknown): void {
+    this.#streamRefusal = reason;
+  }
+
+  /** What ends the open streaming calls, for each connection that has some. */
+  streamsByConnection(): readonly (readonly AbortController[])[] {
+    const byPeer = new Map<string, AbortController[]>();
+    for (const [ending, { scope }] of this.#streams) {
+      const others = byPeer.get(scope.peer);
+      if (others === undefined) byPeer.set(scope.peer, [ending]);
+      else others.push(ending);
+    }
+    return [...byPeer.values()];
   }
 
   unary(
@@ -207,13 +225,13 @@ export class Calls {
   ): void {
     const done = this.#observe(method);
     const scope = new CallScope(call);
-    const { clock, limits, stopping, tracer } = this.#deps;
+    const { clock, limits, tracer } = this.#deps;
     if (tracer !== undefined && !method.carriesCalls) scope.span = startSpan(tracer, method, call);
     // AbortSignal.any would leak: Node 20 keeps its signal for as long as one of the sources lives
     // (nodejs/node#64476).
     const ending = new AbortController();
     const { signal } = ending;
-    if (stopping.aborted) ending.abort(stopping.reason);
+    if (this.#streamRefusal !== undefined) ending.abort(this.#streamRefusal);
     const open = { method, call, scope, isAdmitted: false };
     this.#streams.set(ending, open);
     onAbort(scope.signal, () => ending.abort(scope.signal.reason));

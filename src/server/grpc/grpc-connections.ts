@@ -10,7 +10,7 @@ import {
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from 'node:http2';
-import type { Socket } from 'node:net';
+import { type Socket, Server as TcpServer } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { ingestServiceDefinition, streamServiceDefinition } from '../../rpc/proto.js';
 import { assert } from '../../shared/assert.js';
@@ -76,6 +76,7 @@ export class GrpcConnections {
   readonly #handshakes: TlsHandshakes;
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission;
+  readonly #listeners: Http2Server[] = [];
   readonly #budget: LoopBudget;
   readonly #flood: FloodControl<ServerHttp2Session>;
   /** The calls of this turn that are refused, and not answered yet. */
@@ -142,6 +143,7 @@ export class GrpcConnections {
   /** Call this after `server` has started to listen. */
   watch(server: Server): void {
     for (const listener of listenersOf(server)) {
+      this.#listeners.push(listener);
       this.#handshakes.watch(listener);
       this.sockets.watch(listener);
       listener.on('connection', () => this.#budget.noteAccepted());
@@ -150,8 +152,10 @@ export class GrpcConnections {
     }
   }
 
-  /** Call this when the server begins to shut down. */
-  closeHandshakes(): void {
+  /** Accepts no more connections, and leaves the established ones alone. */
+  closePort(): void {
+    // HTTP/2's own `close` would send GOAWAY, after which grpc-js drops a connection at its next ping.
+    for (const listener of this.#listeners.splice(0)) TcpServer.prototype.close.call(listener);
     this.#handshakes.closeAll();
   }
 

@@ -23,13 +23,17 @@ export interface MemberMethod<Request, Response> {
   readonly readOnly: boolean;
 }
 
+export type LinkTo = (address: string) => Client | undefined;
+
 export class MemberCalls {
   readonly #memberId: MemberId;
   readonly #memberAuthenticator: MemberAuthenticator;
+  readonly #linkTo: LinkTo | undefined;
   readonly #connections = new Map<string, Client>();
 
-  /** `memberId`: this node's. */
-  constructor(memberId: MemberId, memberAuthenticator: MemberAuthenticator) {
+  /** `memberId`: this node's. `linkTo`: a connection of another owner, which is preferred to a new one. */
+  constructor(memberId: MemberId, memberAuthenticator: MemberAuthenticator, linkTo?: LinkTo) {
+    this.#linkTo = linkTo;
     this.#memberId = memberId;
     this.#memberAuthenticator = memberAuthenticator;
   }
@@ -88,7 +92,7 @@ export class MemberCalls {
   }
 
   #connection(address: string): Client {
-    const known = this.#connections.get(address);
+    const known = this.#linkTo?.(address) ?? this.#connections.get(address);
     if (known !== undefined) return known;
     if (this.#connections.size >= CONNECTIONS_MAX) {
       for (const [oldest, connection] of this.#connections) {
