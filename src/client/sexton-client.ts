@@ -105,6 +105,7 @@ export class SextonClient {
   readonly #routing: LeaderRouting;
   readonly #opener = new SessionOpener();
   readonly #calls: UnaryCaller;
+  readonly #callsOfSessions: UnaryCaller;
   readonly #unseenOfSessions = new Set<UnseenStreams>();
 
   /** Connects at the first call. Throws INVALID_ARGUMENT, which names the option. */
@@ -119,6 +120,7 @@ export class SextonClient {
       ...COOLDOWN,
     });
     this.#calls = new UnaryCaller(this.#deps);
+    this.#callsOfSessions = this.#calls.forSessions();
   }
 
   /** The `host:port` addresses in the client's options. */
@@ -189,17 +191,7 @@ export class SextonClient {
 
   /** Returns one page, ordered by tenant, name, incarnation. */
   async listStreamsPage(input: ListStreamsInput = {}, options: ReadOptions = {}): Promise<Timed<StreamPage>> {
-    const consistency = options.consistency ?? 'linearizable';
-    const request = listStreamsRequest(input, consistency);
-    const answer = await this.#calls.read('ListStreams', request, options, routeOf(consistency));
-    return {
-      streams: answer.streams
-        .map((wire) => this.#shown(toStream(wire)))
-        .filter((stream) => matchesGuardFilters(stream, input)),
-      nextPageToken: answer.nextPageToken,
-      revision: answer.revision,
-      clusterTimeMs: timeMs(answer.clusterTime),
-    };
+    return this.#listPage(this.#calls, input, options);
   }
 
   /**
@@ -222,13 +214,7 @@ export class SextonClient {
     input: ListStreamsInput = {},
     options: ReadOptions = {},
   ): AsyncGenerator<Timed<StreamPage>, void, undefined> {
-    const { pageSize = PAGE_SIZE_MAX, pageToken: from } = input;
-    return this.#lifetime.yielding(options.signal, ({ signal }) =>
-      pagesOf(
-        (pageToken) => this.listStreamsPage({ ...input, pageSize, pageToken }, { ...options, signal }),
-        { from, readsAhead: true },
-      ),
-    );
+    return this.#listPages(this.#calls, input, options);
   }
 
   /**
@@ -274,15 +260,7 @@ export class SextonClient {
    * and failovers. REVISION_COMPACTED unless `onCompacted` is 'relist'.
    */
   watchStreams(options: WatchOptions = {}): AsyncGenerator<Timed<WatchItem>, void, undefined> {
-    const { tenant, namePrefix } = options;
-    const filter = {
-      ...(tenant === undefined ? {} : { tenant }),
-      ...(namePrefix === undefined ? {} : { namePrefix }),
-      showDeleted: true,
-    };
-    const listPages = (signal: AbortSignal): AsyncIterable<Timed<StreamPage>> =>
-      this.listStreamPages(filter, { signal });
-    return watchStreams({ ...this.#deps, listPages }, options);
+    return this.#watch(this.#calls, options);
   }
 
   /**
@@ -313,10 +291,10 @@ export class SextonClient {
    * one session; close it at the end. DEADLINE_EXCEEDED: the first listing took longer than `openTimeoutMs`.
    */
   openIngestSession(options: IngestSessionOptions): Promise<IngestSession> {
-    const watch = (given: WatchOptions) => this.watchStreams(given);
+    const watch = (given: WatchOptions) => this.#watch(this.#callsOfSessions, given);
     const read = async (name: StreamName, call: CallOptions) => {
       const request = { ...selector(name), consistency: WIRE_CONSISTENCY.linearizable, forWriter: true };
-      const answer = await this.#calls.read('GetStream', request, call, routeOf('linearizable'));
+      const answer = await this.#callsOfSessions.read('GetStream', request, call, routeOf('linearizable'));
       return this.#shown(toStream(present(answer.stream)));
     };
     const streams = { watch, read, unseenOfSessions: this.#unseenOfSessions };
@@ -326,7 +304,7 @@ export class SextonClient {
   /** The sessions of all nodes: lists them, closes them, and holds a session for a node that cannot do this itself. */
   get sessions(): SessionCalls {
     const list: SessionCallsDeps['list'] = (request, options) =>
-      this.#calls.read('ListSessions', request, options, 'leader');
+      this.#callsOfSessions.read('ListSessions', request, options, 'leader');
     return new SessionCalls({ ...this.#deps, ...this.#sessionWrites, list });
   }
 
@@ -526,11 +504,55 @@ export class SextonClient {
         this.#opener.open(
           request,
           () => this.#requestId({}),
-          (requestId) => this.#calls.write('OpenSession', { ...request, requestId }, options),
+          (requestId) => this.#callsOfSessions.write('OpenSession', { ...request, requestId }, options),
         ),
       close: (request: CloseSessionRequest, options: CallOptions = {}) =>
-        this.#calls.write('CloseSession', { ...request, requestId: this.#requestId({}) }, options),
+        this.#callsOfSessions.write('CloseSession', { ...request, requestId: this.#requestId({}) }, options),
     };
+  }
+
+  async #listPage(
+    calls: UnaryCaller,
+    input: ListStreamsInput,
+    options: ReadOptions,
+  ): Promise<Timed<StreamPage>> {
+    const consistency = options.consistency ?? 'linearizable';
+    const request = listStreamsRequest(input, consistency);
+    const answer = await calls.read('ListStreams', request, options, routeOf(consistency));
+    return {
+      streams: answer.streams
+        .map((wire) => this.#shown(toStream(wire)))
+        .filter((stream) => matchesGuardFilters(stream, input)),
+      nextPageToken: answer.nextPageToken,
+      revision: answer.revision,
+      clusterTimeMs: timeMs(answer.clusterTime),
+    };
+  }
+
+  #listPages(
+    calls: UnaryCaller,
+    input: ListStreamsInput,
+    options: ReadOptions,
+  ): AsyncGenerator<Timed<StreamPage>, void, undefined> {
+    const { pageSize = PAGE_SIZE_MAX, pageToken: from } = input;
+    return this.#lifetime.yielding(options.signal, ({ signal }) =>
+      pagesOf(
+        (pageToken) => this.#listPage(calls, { ...input, pageSize, pageToken }, { ...options, signal }),
+        { from, readsAhead: true },
+      ),
+    );
+  }
+
+  #watch(calls: UnaryCaller, options: WatchOptions): AsyncGenerator<Timed<WatchItem>, void, undefined> {
+    const { tenant, namePrefix } = options;
+    const filter = {
+      ...(tenant === undefined ? {} : { tenant }),
+      ...(namePrefix === undefined ? {} : { namePrefix }),
+      showDeleted: true,
+    };
+    const listPages = (signal: AbortSignal): AsyncIterable<Timed<StreamPage>> =>
+      this.#listPages(calls, filter, { signal });
+    return watchStreams({ ...this.#deps, listPages }, options);
   }
 
   /** The sessions of this client know a stream no later than its program does. Otherwise the program would discard its data. */

@@ -55,23 +55,29 @@ export class CallRunner {
     options.signal?.throwIfAborted();
     if (lifetime.closed) throw new SextonError('CANCELLED', 'the client is closed');
     const plan = new RetryPlan(call, limits, random);
-    const scope = lifetime.begin(options.signal);
+    // A scope is costly, and a burst has thousands of waiting calls. A call needs one for its wait only if it can be aborted.
+    let scope = options.signal && lifetime.begin(options.signal);
     const timeoutMs = options.timeoutMs ?? requestTimeoutMs;
     const deadlineMs = clock.monotonicMs() + timeoutMs;
+    let hasSlot = false;
     let hasBegun = false;
     try {
-      const slot = call.slots?.take(timeoutMs, scope.signal);
+      const slot = call.slots?.take(timeoutMs, scope?.signal);
       if (slot !== undefined) await slot;
+      hasSlot = true;
+      scope ??= lifetime.begin();
+      // Closing the client frees all slots, so each waiting call ends here.
+      scope.signal.throwIfAborted();
       hasBegun = true;
       return await this.#tryUntilDone(call, plan, { timeoutMs, deadlineMs }, scope.signal);
     } catch (error) {
-      if (scope.closed)
+      if (scope?.closed)
         throw hasBegun ? plan.closed() : new SextonError('CANCELLED', 'the client was closed');
-      if (scope.signal.aborted) throw scope.signal.reason;
+      if (scope?.signal.aborted) throw scope.signal.reason;
       throw error;
     } finally {
-      if (hasBegun) call.slots?.giveBack();
-      scope.end();
+      if (hasSlot) call.slots?.giveBack();
+      scope?.end();
     }
   }
 

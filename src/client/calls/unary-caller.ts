@@ -1,6 +1,9 @@
 /**
  * Calls one unary method of the API. It decides where the call goes and whether it may be repeated, and updates the
  * known leader. {@link CallRunner} makes the tries; the caller provides the messages.
+ *
+ * The calls of a session never queue behind a burst of its program. They have their own slots here, and the transport takes them
+ * past a crowded connection.
  */
 import type { Tracer } from '../../shared/tracing.js';
 import { CallRunner, type Call, type CallOptions, type CallRunnerDeps } from './call-runner.js';
@@ -14,9 +17,6 @@ import type { Consistency } from '../types.js';
 /** How long a failed endpoint is not used while others answer. */
 export const COOLDOWN = { cooldownInitialMs: 100, cooldownMaxMs: 2_000 };
 
-/** The calls that programs make in bursts. Others, such as holds and undeletes, never wait behind them. */
-const BURST_METHODS: ReadonlySet<UnaryMethod> = new Set(['CreateStream', 'GetStream', 'DeleteStream']);
-
 type Request<Method extends UnaryMethod> = UnaryCalls[Method]['request'];
 type Answer<Method extends UnaryMethod> = Promise<UnaryCalls[Method]['response']>;
 type Kind = Omit<Call<never>, 'attempt'>;
@@ -26,21 +26,25 @@ export type UnaryCallerDeps = CallRunnerDeps &
     readonly transport: ClientTransport;
     /** Undefined: calls are not traced. */
     readonly tracer: Tracer | undefined;
+    /** True if this caller makes the calls of sessions. */
+    readonly isForSession?: boolean;
   };
 
 export class UnaryCaller {
   readonly #deps: UnaryCallerDeps;
   readonly #runner: CallRunner;
-  /** Writes, and reads by their route. Apart, because each kind can be answered while the one before it is stuck. */
-  readonly #slots: Readonly<Record<'write' | Route, CallSlots>>;
+  readonly #slots = new Map<string, CallSlots>();
   readonly #discovery: LeaderDiscovery;
 
-  constructor(deps: UnaryCallerDeps) {
+  constructor(deps: UnaryCallerDeps, discovery = new LeaderDiscovery(deps)) {
     this.#deps = deps;
     this.#runner = new CallRunner(deps);
-    const slots = (): CallSlots => new CallSlots(deps.clock);
-    this.#slots = { write: slots(), leader: slots(), any: slots() };
-    this.#discovery = new LeaderDiscovery(deps);
+    this.#discovery = discovery;
+  }
+
+  /** Returns a caller that shares the search for the leader with this one, but no slots. */
+  forSessions(): UnaryCaller {
+    return new UnaryCaller({ ...this.#deps, isForSession: true }, this.#discovery);
   }
 
   read<Method extends UnaryMethod>(
@@ -90,17 +94,29 @@ export class UnaryCaller {
     options: CallOptions,
     span?: CallSpan,
   ): Answer<Method> {
-    const { transport } = this.#deps;
+    const { transport, isForSession = false } = this.#deps;
     let answeredBy = '';
-    const attempt: Call<UnaryCalls[Method]['response']>['attempt'] = (endpoint, settings) => {
+    const attempt: Call<UnaryCalls[Method]['response']>['attempt'] = (endpoint, limits) => {
       answeredBy = endpoint;
+      const settings = isForSession ? { ...limits, isForSession } : limits;
       if (span === undefined) return transport.unary(endpoint, method, request, settings);
       return span.attempt(endpoint, settings, (traced) => transport.unary(endpoint, method, request, traced));
     };
-    const slots = BURST_METHODS.has(method) ? this.#slots[kind.write ? 'write' : kind.route] : undefined;
+    const slots = this.#slotsOf(method, kind.route);
     const answer = await this.#runner.run({ ...kind, slots, attempt }, options);
     if (kind.route === 'leader') this.#discovery.afterAnswer(answeredBy);
     return answer;
+  }
+
+  /** Each method and route has its own slots, so that an undelete or a local read is sent while other calls are stuck. */
+  #slotsOf(method: UnaryMethod, route: Route): CallSlots {
+    const key = `${method} ${route}`;
+    let slots = this.#slots.get(key);
+    if (slots === undefined) {
+      slots = new CallSlots(this.#deps.clock);
+      this.#slots.set(key, slots);
+    }
+    return slots;
   }
 
   /** Makes a single try on one endpoint. It fails with the same errors as other calls. */

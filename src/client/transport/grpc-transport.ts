@@ -2,6 +2,9 @@
  * The default transport: gRPC over HTTP/2, with one channel for each endpoint. It is the only file of the client that
  * uses gRPC.
  *
+ * A member serves connections in turn, and the calls of one connection in order. While the program crowds a connection, the calls of
+ * its sessions therefore use a spare one. Keep-alives and watches stay, because a member queues them apart from such calls.
+ *
  * The retries of gRPC are switched off, because only `client/calls/retry.ts` decides about another try. The reconnect
  * backoff of gRPC is short, so that a node that comes back is used within a second. The cooldown in the routing
  * prevents too many connection attempts to a node that is down.
@@ -69,6 +72,9 @@ import { onAbort } from '../../shared/abort.js';
 /** More than the limit of configured endpoints, because hints can name leaders at other addresses. */
 const CHANNELS_MAX = 64;
 
+/** A connection is crowded from this number of open calls. Waiting behind fewer is cheaper than another handshake. */
+export const CROWDED_CALLS_MIN = 32;
+
 const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
@@ -102,11 +108,10 @@ const UNARY: Definitions = {
 };
 
 export class GrpcTransport implements ClientTransport {
-  readonly #pool = new ChannelPool<Client>({
-    channelsMax: CHANNELS_MAX,
-    open: (endpoint) => openConnection(Client, endpoint, CHANNEL_OPTIONS, this.#credentials),
-    close: (channel) => channel.close(),
-  });
+  readonly #pool = this.#newPool();
+  readonly #sparePool = this.#newPool();
+  /** The number of the program's open calls, for each endpoint that has any. Calls of sessions do not count. */
+  readonly #programCalls = new Map<string, number>();
   readonly #streams = new CallStreams({
     clock: systemClock,
     // The answer to a single call names the cluster. The stream is then bound to it from its beginning.
@@ -136,13 +141,30 @@ export class GrpcTransport implements ClientTransport {
     return this.#clusterUid;
   }
 
-  unary<Method extends UnaryMethod>(
+  async unary<Method extends UnaryMethod>(
     endpoint: string,
     method: Method,
     request: UnaryCalls[Method]['request'],
     settings: TrySettings,
   ): Promise<UnaryCalls[Method]['response']> {
-    return this.#streams.unary(endpoint, method, request, settings);
+    if (settings.isForSession === true) {
+      const isCrowded = (this.#programCalls.get(endpoint) ?? 0) >= CROWDED_CALLS_MIN;
+      return isCrowded
+        ? this.#single(endpoint, method, request, settings, this.#sparePool)
+        : this.#streams.unary(endpoint, method, request, settings);
+    }
+    this.#countProgramCall(endpoint, 1);
+    try {
+      return await this.#streams.unary(endpoint, method, request, settings);
+    } finally {
+      this.#countProgramCall(endpoint, -1);
+    }
+  }
+
+  #countProgramCall(endpoint: string, change: 1 | -1): void {
+    const count = (this.#programCalls.get(endpoint) ?? 0) + change;
+    if (count === 0) this.#programCalls.delete(endpoint);
+    else this.#programCalls.set(endpoint, count);
   }
 
   #single<Method extends UnaryMethod>(
@@ -150,9 +172,10 @@ export class GrpcTransport implements ClientTransport {
     method: Method,
     request: UnaryCalls[Method]['request'],
     settings: TrySettings,
+    pool = this.#pool,
   ): Promise<UnaryCalls[Method]['response']> {
     return new Promise((resolve, reject) => {
-      const { channel, release } = this.#acquire(endpoint);
+      const { channel, release } = this.#acquire(endpoint, pool);
       const { path, requestSerialize, responseDeserialize } = UNARY[method];
       const metadata = this.#binding(settings.traceparent);
       const call = channel.makeUnaryRequest(
@@ -295,6 +318,7 @@ export class GrpcTransport implements ClientTransport {
     this.#closed = true;
     this.#streams.close();
     this.#pool.closeAll();
+    this.#sparePool.closeAll();
     this.#credentials.close();
   }
 
@@ -344,9 +368,17 @@ export class GrpcTransport implements ClientTransport {
     });
   }
 
-  #acquire(endpoint: string): { readonly channel: Client; readonly release: Release } {
+  #newPool(): ChannelPool<Client> {
+    return new ChannelPool({
+      channelsMax: CHANNELS_MAX,
+      open: (endpoint) => openConnection(Client, endpoint, CHANNEL_OPTIONS, this.#credentials),
+      close: (channel) => channel.close(),
+    });
+  }
+
+  #acquire(endpoint: string, pool = this.#pool): { readonly channel: Client; readonly release: Release } {
     if (this.#closed) throw new TransportError('unreachable', endpoint, 'the client is closed');
-    const acquired = this.#pool.acquire(endpoint);
+    const acquired = pool.acquire(endpoint);
     if (acquired !== undefined) return acquired;
     throw new TransportError(
       'unreachable',

@@ -57,6 +57,8 @@ export interface TrySettings {
   readonly signal: AbortSignal;
   /** Names the span of the call, for the node. Undefined: the call is not traced. */
   readonly traceparent?: string | undefined;
+  /** True if a session needs this call. A transport should not let it wait behind the program's other calls. */
+  readonly isForSession?: boolean | undefined;
 }
 
 /**

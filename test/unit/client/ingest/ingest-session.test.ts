@@ -1,5 +1,5 @@
 /** Tests a session from its opening to its end: what `guard` admits and aborts, and what is reported. Time is simulated. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   SextonClient,
   SextonError,
@@ -8,6 +8,7 @@ import {
   type IngestSessionOptions,
   type UploadContext,
 } from '../../../../src/client/index.js';
+import { CALLS_AT_ONCE_MAX } from '../../../../src/client/calls/call-slots.js';
 import { FRAME_GAP_MS } from '../../../../src/client/ingest/keeper.js';
 import { settle, VirtualClock } from '../../../support/clocks.js';
 import { wireStream } from '../../../support/scripted-node.js';
@@ -611,4 +612,19 @@ describe('a machine that sleeps, or whose clock is set forward', () => {
     await clock.advance(DEADLINE_MS / 2);
     expect(drained()).toBe(19);
   });
+});
+
+it('opens, reads and closes while the calls of its program fill their slots', async () => {
+  const { client, clock, transport, open } = cluster();
+  const unary = vi.spyOn(transport, 'unary').mockReturnValue(new Promise(() => undefined));
+  for (let nth = 0; nth <= CALLS_AT_ONCE_MAX; nth++)
+    void Promise.allSettled([client.getStream(WEB), client.listStreamsPage()]);
+  expect(unary).toHaveBeenCalledTimes(2 * CALLS_AT_ONCE_MAX);
+  unary.mockReset();
+
+  const session = await open();
+  expect(await clock.run(session.lookUp(WEB))).toMatchObject(WEB);
+  await session.close();
+  const marked = unary.mock.calls.filter((call) => call[3].isForSession).map(([, method]) => method);
+  expect(marked).toEqual(['OpenSession', 'ListStreams', 'GetStream', 'CloseSession']);
 });

@@ -1,6 +1,10 @@
 /** A client's own burst waits in the client, in order, and does not delay its urgent calls. The test controls the time. */
 import { expect, it } from 'vitest';
-import { CALLS_AT_ONCE_MAX, CallSlots } from '../../../../src/client/calls/call-slots.js';
+import {
+  CALLS_AT_ONCE_MAX,
+  CallSlots,
+  REFUSALS_AT_ONCE_MAX,
+} from '../../../../src/client/calls/call-slots.js';
 import { SextonClient, SextonError } from '../../../../src/client/index.js';
 import type { ClientTransport, TrySettings } from '../../../../src/client/transport/transport.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -66,6 +70,18 @@ it('sends reads while all writes are stuck, and local reads while the others are
   expect(sent.filter(({ name }) => name === 'read')).toHaveLength(CALLS_AT_ONCE_MAX);
   expect(sent.at(-1)).toMatchObject({ name: 'local' });
   client.close();
+});
+
+it('lets other work run while it refuses a burst', async () => {
+  const clock = new VirtualClock();
+  const slots = new CallSlots(clock, 0);
+  const events: unknown[] = [];
+  for (let nth = 0; nth <= REFUSALS_AT_ONCE_MAX; nth++)
+    void slots.take(1_000)?.catch(() => events.push('refusal'));
+  const other = new Promise<void>((resolve) => void clock.setTimer(900, () => clock.setTimer(0, resolve)));
+  void other.then(() => events.push('other'));
+  await clock.advance(900);
+  expect(events.slice(REFUSALS_AT_ONCE_MAX)).toEqual(['other', 'refusal']);
 });
 
 it('gives no slot to a call whose time is up, even if its timer is late', async () => {
