@@ -1,17 +1,22 @@
 /**
  * Gives every call of a client to the lane of its method (`server/methods.ts`), and reports refusals. Each lane applies the rule of
- * `call-lane.ts` by itself, so a flood in one lane costs the others only its share of each turn. Raft passes through no lane.
+ * `call-lane.ts` by itself, so a flood in one lane costs the others only its share of the loop's budget. Raft passes through no lane.
  */
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { CallLane, type LaneDeps, type LaneLimits } from './call-lane.js';
+import { CallLane, type LaneDeps } from './call-lane.js';
+import type { WindowLimits } from './call-window.js';
 import type { LoopBudget } from './loop-budget.js';
 
+/** A streaming call waits for its turn, but never counts as in progress. */
+const NO_WINDOW = { inProgressMin: Infinity, inProgressMax: Infinity };
+
 const LANES = {
-  /** Keep-alives. Even with slow turns and slow answers, these limits renew all possible leases in time. */
-  lease: { inProgressMin: 512, inProgressMax: 4_096 },
-  watch: { inProgressMin: 64, inProgressMax: 64 },
+  /** Keep-alives, and each of their frames. */
+  lease: NO_WINDOW,
+  /** Thousands of them open after a failover. */
+  watch: NO_WINDOW,
   /** What saves data, or changes the members. */
   control: { inProgressMin: 64, inProgressMax: 2_048 },
   /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
@@ -19,8 +24,8 @@ const LANES = {
   /** Reads and changes of one stream. */
   ordinary: { inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
-  list: { inProgressMin: 32, inProgressMax: 32 },
-} as const satisfies Readonly<Record<string, LaneLimits>>;
+  list: { inProgressMin: 4, inProgressMax: 32 },
+} as const satisfies Readonly<Record<string, WindowLimits>>;
 
 export type Lane = keyof typeof LANES;
 
@@ -36,6 +41,8 @@ export const OVERLOAD_REFUSAL = new SextonError(
   { retryAfterMs: RETRY_AFTER_MS },
 );
 
+/** Beyond so many waiting keep-alives, the leader opens no session. */
+const FRAMES_BEHIND_MAX = 128;
 /** The alarm ends this long after the last refusal. */
 const ALARM_MS = 30_000;
 
@@ -76,7 +83,7 @@ export class CallAdmission {
 
   /** Throws TOO_MANY_REQUESTS. A session is a promise to answer its keep-alives, and those of the open sessions come first. */
   admitSession(): void {
-    if (!this.lanes.lease.isBehind) return;
+    if (this.lanes.lease.waitingCount <= FRAMES_BEHIND_MAX) return;
     this.#refused('lease');
     const text =
       'the leader is behind with the keep-alives of the open sessions, and did not open another one';

@@ -18,6 +18,9 @@ export interface WindowDeps {
   readonly idleMs: () => number;
 }
 
+/** `early`: the call continues, so its time says nothing about the node's speed. */
+export type LeaveWindow = (how?: 'answered' | 'early') => void;
+
 /** An answer is slow if it takes this long, or this share of its call's timeout. */
 const SLOW_MS = 150;
 const SLOW_SHARE = 1 / 4;
@@ -53,15 +56,19 @@ export class CallWindow {
     return this.#answerMs;
   }
 
-  /** Counts a call until the result is called. */
-  enter(timeoutMs: number): () => void {
+  /** Counts a call until the result is first called. */
+  enter(timeoutMs: number): LeaveWindow {
     const { clock } = this.#deps;
     const beganMs = clock.monotonicMs();
     this.#inProgress++;
     this.#wasFull ||= this.room === 0;
-    return () => {
-      const tookMs = clock.monotonicMs() - beganMs;
+    let hasLeft = false;
+    return (how = 'answered') => {
+      if (hasLeft) return;
+      hasLeft = true;
       this.#inProgress--;
+      if (how === 'early') return;
+      const tookMs = clock.monotonicMs() - beganMs;
       this.#answerMs += (tookMs - this.#answerMs) * ANSWER_WEIGHT;
       this.#slowLead += tookMs > Math.min(SLOW_MS, timeoutMs * SLOW_SHARE) ? 1 : -1;
     };

@@ -1,11 +1,11 @@
 /**
- * A queue in which callers take turns, and the items of each caller keep their order. Every second turn goes to the *light* callers:
- * those that had nothing waiting, or have recently asked for less than half of the average. They are therefore served almost at once,
- * however many others have a backlog. Pure.
+ * A queue in which callers take turns, and the items of each caller keep their order. Every second turn goes to the *new* callers,
+ * which had nothing waiting. They are therefore served almost at once, however many others have a backlog. Pure.
  */
 
-export interface Backlog {
-  readonly length: number;
+export interface Backlog<Item> {
+  /** The oldest first. */
+  readonly items: readonly Item[];
   /** Since when the caller has had items waiting without a break. */
   readonly sinceMs: number;
 }
@@ -19,13 +19,10 @@ interface Entry<Item> {
 
 export class FairQueue<Item> {
   readonly #entries = new Map<unknown, Entry<Item>>();
-  #light: Entry<Item>[] = [];
-  #heavy: Entry<Item>[] = [];
-  #isLightTurn = true;
+  #new: Entry<Item>[] = [];
+  #backlogged: Entry<Item>[] = [];
+  #isTurnOfNew = true;
   #size = 0;
-  /** The items that each caller has recently asked for, whether they were added or not. */
-  readonly #demands = new Map<unknown, number>();
-  #totalDemand = 0;
 
   get size(): number {
     return this.#size;
@@ -35,19 +32,11 @@ export class FairQueue<Item> {
     return this.#entries.size;
   }
 
-  backlogOf(caller: unknown): Backlog | undefined {
-    const entry = this.#entries.get(caller);
-    return entry && { length: entry.items.length, sinceMs: entry.sinceMs };
-  }
-
-  /** About how many items are taken from one turn of this caller to its next, if no other caller runs out of items. */
-  roundOf(caller: unknown): number {
-    const isLight = !this.#entries.has(caller) || this.#asksLittle(caller);
-    return isLight ? Math.min(this.callers, 2 * (this.#light.length + 1)) : this.callers;
+  backlogOf(caller: unknown): Backlog<Item> | undefined {
+    return this.#entries.get(caller);
   }
 
   add(caller: unknown, item: Item, nowMs: number): void {
-    this.countDemand(caller);
     this.#size++;
     const known = this.#entries.get(caller);
     if (known !== undefined) {
@@ -56,56 +45,37 @@ export class FairQueue<Item> {
     }
     const entry = { caller, items: [item], sinceMs: nowMs };
     this.#entries.set(caller, entry);
-    this.#light.push(entry);
-  }
-
-  /** For an item that is not added. */
-  countDemand(caller: unknown): void {
-    this.#demands.set(caller, (this.#demands.get(caller) ?? 0) + 1);
-    this.#totalDemand++;
-  }
-
-  /** Lets earlier demands count less. 0 forgets them. */
-  fadeDemands(factor: number): void {
-    this.#totalDemand = 0;
-    for (const [caller, demand] of this.#demands) {
-      const faded = demand * factor;
-      if (faded < 0.5) this.#demands.delete(caller);
-      else {
-        this.#demands.set(caller, faded);
-        this.#totalDemand += faded;
-      }
-    }
+    this.#new.push(entry);
   }
 
   take(): Item | undefined {
     const entry =
-      (this.#isLightTurn ? this.#light.shift() : undefined) ?? this.#heavy.shift() ?? this.#light.shift();
+      (this.#isTurnOfNew ? this.#new.shift() : undefined) ?? this.#backlogged.shift() ?? this.#new.shift();
     if (entry === undefined) return undefined;
-    this.#isLightTurn = !this.#isLightTurn;
+    this.#isTurnOfNew = !this.#isTurnOfNew;
     this.#size--;
     if (entry.items.length === 1) this.#entries.delete(entry.caller);
-    else (this.#asksLittle(entry.caller) ? this.#light : this.#heavy).push(entry);
+    else this.#backlogged.push(entry);
     return entry.items.shift();
   }
 
-  /** Removes the oldest items of each caller for as long as they match, and returns them. */
+  /** Removes the oldest items of each caller for as long as they match, and returns them. That counts as the caller's turn. */
   takeOldestWhile(matches: (item: Item) => boolean): readonly Item[] {
     const taken: Item[] = [];
-    for (const { caller, items } of this.#entries.values()) {
+    const served = new Set<Entry<Item>>();
+    for (const entry of this.#entries.values()) {
+      const { caller, items } = entry;
       const kept = items.findIndex((item) => !matches(item));
       if (kept === 0) continue;
+      served.add(entry);
       for (const item of items.splice(0, kept < 0 ? items.length : kept)) taken.push(item);
       if (items.length === 0) this.#entries.delete(caller);
     }
     if (taken.length === 0) return taken;
     this.#size -= taken.length;
-    this.#light = this.#light.filter(({ items }) => items.length > 0);
-    this.#heavy = this.#heavy.filter(({ items }) => items.length > 0);
+    this.#new = this.#new.filter((entry) => !served.has(entry));
+    this.#backlogged = this.#backlogged.filter((entry) => !served.has(entry));
+    for (const entry of served) if (entry.items.length > 0) this.#backlogged.push(entry);
     return taken;
-  }
-
-  #asksLittle(caller: unknown): boolean {
-    return (this.#demands.get(caller) ?? 0) < this.#totalDemand / this.#demands.size / 2;
   }
 }

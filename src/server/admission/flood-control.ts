@@ -2,7 +2,7 @@
  * Limits how many calls arrive in one turn of the event loop. Node reads up to 2 MiB from each socket in a turn, and cannot stop reading
  * from an HTTP/2 connection. Even refusing so many calls would stall a leader for longer than an election timeout.
  *
- * - The connections that crowd two turns in a row get a lower limit of open calls: those that they have, and some headroom.
+ * - The connections that crowd a turn get a lower limit of open calls: those that they have, and some headroom.
  *   Further calls wait in the client. The headroom grows again while no turn is crowded.
  * - A client obeys a new limit only after a round trip, or never. A connection that adds much to an overfull turn is closed.
  */
@@ -23,13 +23,11 @@ export interface FloodControlDeps<Connection> {
 
 /** Ordinary work brings fewer calls in one turn. */
 const FLOODED_TURN_CALLS = 1_024;
-/** A turn is crowded if it refuses more calls. */
-const CROWDED_TURN_REFUSALS = 160;
+/** A turn is crowded if it refuses more calls. The connections that crowd it share so much headroom. */
+const CROWDED_TURN_REFUSALS = 512;
 /** So many calls of a connection do not crowd a turn, and it always has room for them. */
 const FEW_CALLS = 4;
 const REVIEW_EVERY_MS = 500;
-/** Of a connection's calls in a crowded turn. HTTP/2 resets the calls that are already on their way beyond a new limit, so the steps are small. */
-const HEADROOM_SHARE = 0.9;
 const HEADROOM_GROWTH = 1.5;
 /** Beyond it, the limit is lifted. */
 const HEADROOM_MAX = 1_024;
@@ -46,7 +44,6 @@ export class FloodControl<Connection> {
   readonly #arrivals = new Map<Connection, number>();
   #turnCalls = 0;
   #turnRefusals = 0;
-  #wasCrowded = false;
   #review: Timer | undefined;
 
   constructor(deps: FloodControlDeps<Connection>) {
@@ -67,14 +64,12 @@ export class FloodControl<Connection> {
   }
 
   #endTurn(): void {
-    const isCrowded = this.#turnRefusals > CROWDED_TURN_REFUSALS;
-    // One crowded turn may only follow a pause, such as a garbage collection.
-    const crowding =
-      isCrowded && this.#wasCrowded ? [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS) : [];
-    for (const [connection, calls] of crowding)
-      this.#limit(connection, Math.max(FEW_CALLS, calls * HEADROOM_SHARE));
+    if (this.#turnRefusals > CROWDED_TURN_REFUSALS) {
+      const crowding = [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS);
+      const headroom = Math.max(FEW_CALLS, CROWDED_TURN_REFUSALS / crowding.length);
+      for (const [connection] of crowding) this.#limit(connection, headroom);
+    }
     if (this.#turnCalls > FLOODED_TURN_CALLS) this.#deps.onFlood();
-    this.#wasCrowded = isCrowded;
     this.#turnCalls = 0;
     this.#turnRefusals = 0;
     this.#arrivals.clear();

@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../shared/clock.js';
 
-export const BUDGET_MS = Number(process.env['X_BUDGET'] ?? 10);
+export const BUDGET_MS = 10;
 /** A pause ends at either limit. It accepts several times more connections than a budget can serve, so the kernel's queue stays short. */
 export const PAUSE_ACCEPTS_MAX = 48;
 export const PAUSE_MS_MAX = 100;

@@ -8,6 +8,7 @@ import type { Span } from '../../shared/tracing.js';
 import { TRACEPARENT_HEADER } from '../../rpc/call-span.js';
 import { CLUSTER_UID_HEADER } from '../../rpc/cluster-uid.js';
 import { type AccessedCall, FORWARDED_KEY, setForwarding } from '../admission/call-access.js';
+import type { LeaveWindow } from '../admission/call-window.js';
 
 /**
  * Answers are due a little before the caller's deadline. At the deadline gRPC ends the call with
@@ -38,6 +39,8 @@ export class CallScope implements Caller {
   principal: Principal = ANYONE;
   /** Undefined: tracing is off, or the call only carries other calls. */
   span: Span | undefined;
+  /** Frees the call's place among those in progress. Undefined: it has none. */
+  leaveWindow: LeaveWindow | undefined;
   /** Created on demand: most calls end before anything asks for it. */
   #controller: AbortController | undefined;
   #cancelled = false;

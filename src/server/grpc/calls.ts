@@ -142,7 +142,8 @@ export class Calls {
     return (call, callback) => {
       const scope = new CallScope(call);
       const { cluster, access, admission, tracer } = this.#deps;
-      const done = this.#observe(method, admission?.lanes[method.lane].enter(scope.deadlineMs));
+      scope.leaveWindow = admission?.lanes[method.lane].enter(scope.deadlineMs);
+      const done = this.#observe(method, scope.leaveWindow);
       if (tracer !== undefined) scope.span = startSpan(tracer, method, call);
       const answer = async (): Promise<unknown> => {
         const principal = access.admit(method, call);

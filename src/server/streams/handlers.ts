@@ -2,9 +2,11 @@
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { StreamPage, StreamsApi } from '../../node/api/streams-api.js';
 import { memoize } from '../../shared/memoize.js';
+import { limitsText } from '../admission/call-access.js';
 import { toTimestamp } from '../convert/time.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { ServerLimits } from '../limits.js';
+import { EqualLists } from './equal-lists.js';
 import { fromGetStream, fromListStreams, fromUndeleteStream, toStream } from './messages.js';
 import { MutationPipeline } from './mutation-pipeline.js';
 import { createStream, deleteStream, type StreamWritesDeps } from './stream-writes.js';
@@ -35,6 +37,7 @@ export function streamHandlers(
 > {
   const { streams, cluster, limits } = deps;
   const watches = new WatchQuota(limits.watchesMax);
+  const equalLists = new EqualLists();
   return {
     CreateStream: async (request, call) => {
       const { record, note } = await createStream(deps, request, call);
@@ -51,7 +54,9 @@ export function streamHandlers(
     ListStreams: async (request, call) => {
       const list = fromListStreams(request);
       const query = { ...list.query, bytesMax: limits.pageBytesMax };
-      const page = await listVisibleStreams(streams, query, list.consistency, call);
+      const read = (): Promise<StreamPage> => listVisibleStreams(streams, query, list.consistency, call);
+      const key = JSON.stringify(query) + limitsText(call.principal);
+      const page = await (query.select ? read() : equalLists.run(key, () => call.leaveWindow?.('early'), read));
       const revision = list.revision ?? page.revision;
       return {
         streams: toStreams(page.streams),
