@@ -13,3 +13,14 @@ it('runs every step once, the last one first, even if one fails', async () => {
   await cleanup.run();
   expect(ended).toEqual(['client', 'directory']);
 });
+
+it('a second run waits for the step that the first has begun', async () => {
+  const cleanup = new Cleanup();
+  let hasEnded = false;
+  cleanup.add(async () => {
+    await new Promise((resolve) => setImmediate(resolve));
+    hasEnded = true;
+  });
+  await Promise.race([cleanup.run(), cleanup.run()]);
+  expect(hasEnded).toBe(true);
+});
