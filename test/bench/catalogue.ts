@@ -12,7 +12,7 @@ import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
 import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { PURGE_BENCHES } from './benches/purges.js';
 import { regressionBench } from './benches/regression.js';
-import { sessionsBench, sessionsFailoverBench } from './benches/sessions.js';
+import { SESSION_BENCHES } from './benches/sessions.js';
 import { watchesBench } from './benches/watches.js';
 import type { Bench } from './suite/bench.js';
 
@@ -36,8 +36,7 @@ export const BENCHES: readonly Bench[] = [
   ...DISTURBED_WRITE_BENCHES,
   compactionBench,
   watchesBench,
-  sessionsBench,
-  sessionsFailoverBench,
+  ...SESSION_BENCHES,
   gatewayBench,
   ...PURGE_BENCHES,
   largePurgeBench,

@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: measures Sexton beside its peers, in turns on the same machine. `npm run bench -- --help` shows how to
- * use it, and docs/reference/performance.md has the results. Nothing here asserts a time.
+ * use it, and docs/reference/performance.md has the results. A slow result is no failure, but a fleet that is hurt is one.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -37,13 +37,15 @@ async function settingsFor(options: BenchOptions): Promise<RunSettings> {
   const etcd = await findEtcd(options.etcd);
   if (etcd === undefined)
     console.error(`NO ETCD: only Sexton is measured. To compare, ${HOW_TO_GET_ETCD}.\n`);
-  const { rounds, seconds, scale, against } = options;
+  const { rounds, seconds, scale, against, nodes, form } = options;
   return {
     rounds,
     seconds,
     scaled: (count) => Math.max(1, Math.round(count * scale)),
     etcd,
     against,
+    nodes,
+    form,
     unfinished,
     // Progress does not belong to the results: `npm run bench > FILE` keeps only these.
     say: (text) => console.error(`[${(performance.now() / 1_000).toFixed(0).padStart(4)} s] ${text}`),
@@ -92,7 +94,6 @@ async function run(options: BenchOptions): Promise<void> {
   }
   const settings = await settingsFor(options);
   const benches = await measure(action.names, settings);
-  if (options.json === undefined) return;
   const environment = {
     date: new Date().toISOString(),
     node: process.version,
@@ -101,7 +102,13 @@ async function run(options: BenchOptions): Promise<void> {
     seconds: options.seconds,
     scale: options.scale,
   };
-  await writeFile(options.json, `${JSON.stringify({ environment, benches }, undefined, 2)}\n`);
+  if (options.json !== undefined)
+    await writeFile(options.json, `${JSON.stringify({ environment, benches }, undefined, 2)}\n`);
+  // The first contestant is this checkout. The failure of another one is only a result.
+  const failed = benches.filter(({ contestants, failures }) =>
+    failures.some(({ contestant }) => contestant === contestants[0]),
+  );
+  if (failed.length > 0) throw new Error(`see the results of ${failed.map(({ name }) => name).join(', ')}`);
 }
 
 let options: BenchOptions;
@@ -111,9 +118,9 @@ try {
   console.error(`${errorText(error)}\n\n${USAGE}`);
   process.exit(2);
 }
-// Otherwise an interrupted run would leave its processes and its directory behind.
+// Otherwise an interrupted run would leave its processes and its directory behind. `timeout` sends its signal twice.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => {
+  process.on(signal, () => {
     void Promise.allSettled([...unfinished].map((cleanup) => cleanup.run())).then(() => process.exit(130));
   });
 }

@@ -28,12 +28,13 @@ describe('options', () => {
   it('have defaults', () => {
     const { action: _, ...options } = parse('idle');
     const unset = { rounds: undefined, json: undefined, etcd: undefined };
-    expect(options).toEqual({ seconds: 5, scale: 1, ...unset });
+    expect(options).toEqual({ seconds: 5, scale: 1, form: 'watch', ...unset });
   });
 
   it('are read', () => {
     const given = parse('idle', '--rounds=2', '--seconds', '0.5', '--scale=0.01', '--json=a.json');
     expect(given).toMatchObject({ rounds: 2, seconds: 0.5, scale: 0.01, json: 'a.json' });
+    expect(parse('idle', '--nodes=30', '--form=simple')).toMatchObject({ nodes: 30, form: 'simple' });
   });
 
   it.each([
@@ -43,6 +44,8 @@ describe('options', () => {
     ['--seconds=-1', "--seconds: '-1' is not a number"],
     ['--scale=1e3', "--scale: '1e3' is not a number"],
     ['--scale=', "--scale: '' is not a number"],
+    ['--nodes=0', "--nodes: '0' is not a whole number"],
+    ['--form=easy', "--form: 'easy' is not watch or simple"],
     ['--json=', '--json needs the name of a file'],
     ['--round=2', "Unknown option '--round'"],
   ])('%s is refused', (flag, message) => {

@@ -7,6 +7,9 @@ export type Action =
   /** In the order in which they are listed. */
   | { readonly kind: 'measure'; readonly names: readonly string[] };
 
+/** How an ingest node learns which streams it may write: see proto/INGEST_CLIENT.md. */
+export type IngestForm = 'watch' | 'simple';
+
 export interface BenchOptions {
   readonly action: Action;
   /** Undefined: each benchmark has its own default. */
@@ -16,6 +19,9 @@ export interface BenchOptions {
   readonly json: string | undefined;
   readonly etcd: string | undefined;
   readonly against: string | undefined;
+  /** Undefined: each scene has its own default. */
+  readonly nodes: number | undefined;
+  readonly form: IngestForm;
 }
 
 export const DEFAULT_SECONDS = 5;
@@ -30,7 +36,9 @@ Options:
   --scale X         multiplies the numbers of streams and objects (0.001 to 100; default 1)
   --json FILE       write all figures of all rounds to FILE
   --etcd PATH       the etcd program to compare with (default: 'etcd' on PATH)
-  --against COMMIT  the commit that 'regression' compares with (default: the last release)
+  --against COMMIT  the commit that 'regression' compares with (default: the last release); 'sessions*' play their scene on it too
+  --nodes N         the ingest nodes of 'sessions*' (1 to 100,000; default: see --list, times --scale)
+  --form FORM       their form: watch or simple (default watch)
   --help            show this text`;
 
 /** Throws an Error that names what is wrong and what is possible. */
@@ -47,6 +55,8 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
       json: { type: 'string' },
       etcd: { type: 'string' },
       against: { type: 'string' },
+      nodes: { type: 'string' },
+      form: { type: 'string' },
     },
   });
   const action = values.help
@@ -62,6 +72,8 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
     json: file('--json', values.json),
     etcd: file('--etcd', values.etcd),
     against: values.against,
+    nodes: values.nodes === undefined ? undefined : wholeNumber('--nodes', values.nodes, 1, 100_000),
+    form: form(values.form ?? 'watch'),
   };
 }
 
@@ -86,6 +98,11 @@ function wholeNumber(flag: string, text: string, min: number, max: number): numb
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   throw new Error(`${flag}: '${text}' is not a whole number from ${min} to ${max}`);
+}
+
+function form(text: string): IngestForm {
+  if (text === 'watch' || text === 'simple') return text;
+  throw new Error(`--form: '${text}' is not watch or simple`);
 }
 
 function file(flag: string, text: string | undefined): string | undefined {

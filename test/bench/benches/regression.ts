@@ -1,10 +1,7 @@
 /** This checkout beside an earlier commit: the same calls from the same Go program, in alternating rounds. */
-import { join } from 'node:path';
-import { assertDefined } from '../../../src/shared/assert.js';
-import { buildRelease, isInHistory } from '../../released/build.js';
-import { RELEASES } from '../../released/releases.js';
 import { buildGoLoad } from '../load/go-load.js';
-import { Skipped, type Bench, type Context, type Figures } from '../suite/bench.js';
+import type { Bench, Figures } from '../suite/bench.js';
+import { earlierBuild } from '../systems/builds.js';
 import { SextonSystem } from '../systems/sexton-system.js';
 import { serverOf, writeRecords } from './calls.js';
 import { measureLoad, newPrefix } from './sides.js';
@@ -28,7 +25,7 @@ export const regressionBench: Bench = {
   usesEtcd: false,
   open: async (context) => {
     const load = await buildGoLoad(context);
-    const build = await earlierBuild(context);
+    const build = await earlierBuild(context.against);
     const systems = [await SextonSystem.start(context), await SextonSystem.start(context, { build })];
     const servers = systems.map((system) => serverOf(system));
     const records = await writeRecords(load, servers);
@@ -57,13 +54,3 @@ export const regressionBench: Bench = {
     return contestants;
   },
 };
-
-async function earlierBuild({ against }: Context): Promise<{ name: string; program: string }> {
-  const { name, commit } =
-    against === undefined
-      ? assertDefined(RELEASES.at(-1), 'there is a release')
-      : { name: against.replaceAll('/', '-'), commit: against };
-  if (!isInHistory({ commit })) throw new Skipped(`'${commit}' is not a commit of this repository`);
-  const checkout = await buildRelease({ commit });
-  return { name, program: join(checkout, 'dist', 'cli', 'main.js') };
-}

@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"math"
 	"net"
@@ -21,15 +20,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-)
-
-const (
-	// The flag and the length before each gRPC message.
-	messageHeaderBytes = 5
-	// HTTP/2's defaults.
-	initialWindowBytes = 65_535
-	headerTableBytes   = 4096
-	receiveWindowBytes = 1 << 30
 )
 
 var errClosed = status.Error(codes.Unavailable, "connection closed before the call was sent")
@@ -95,9 +85,8 @@ func connectLean(endpoint string) *leanConn {
 }
 
 func (c *leanConn) call(ctx context.Context, path string, request message, response *message) error {
-	body := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(request)))
 	call := &leanCall{ended: make(chan error, 1)}
-	id, err := c.begin(ctx, path, append(body, request...), call)
+	id, err := c.begin(ctx, path, withMessageHeader(request), call)
 	if err != nil {
 		return err
 	}
@@ -135,12 +124,8 @@ func (c *leanConn) begin(ctx context.Context, path string, body []byte, call *le
 		return 0, context.DeadlineExceeded
 	}
 	c.block.Reset()
-	for _, header := range [][2]string{
-		{":method", "POST"}, {":scheme", "http"}, {":path", path}, {":authority", c.endpoint},
-		{"content-type", "application/grpc"}, {"te", "trailers"}, {"grpc-timeout", fmt.Sprint(leftMs, "m")},
-	} {
-		check(c.encoder.WriteField(hpack.HeaderField{Name: header[0], Value: header[1]}))
-	}
+	encodeHeaders(c.encoder, callHeaders("http", c.endpoint, path))
+	encodeHeaders(c.encoder, []header{{"grpc-timeout", fmt.Sprint(leftMs, "m")}})
 	id := c.nextID
 	c.nextID += 2
 	c.open[id] = call

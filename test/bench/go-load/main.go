@@ -1,6 +1,7 @@
 // The load program of the benchmarks: one client for Sexton and for etcd, so that a ratio compares the servers.
 // It keeps a number of calls in flight on one connection, checks every answer, and prints its figures as JSON.
 // A call that fails ends the program with status 1. With -rate it is a fleet instead: see fleet.go.
+// With -ingest-nodes it imitates ingest nodes: see ingest.go.
 package main
 
 import (
@@ -8,7 +9,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"os"
 	"runtime"
@@ -36,7 +36,6 @@ var (
 	valueBytes = flag.Int("value-bytes", 100, "the size of a record's contents")
 	inFlight   = flag.Int("in-flight", 64, "calls at the same time")
 	warmUp     = flag.Duration("warm-up", time.Second, "not counted in the rate and the latencies")
-	sessions   = flag.Int("sessions", 0, "instead of calls, hold so many ingest sessions; -endpoint lists all members, the leader first")
 	duration   = flag.Duration("duration", 5*time.Second, "how long to measure")
 
 	rate        = flag.Float64("rate", 0, "begin so many calls a second, instead of keeping some in flight; -endpoint lists all members")
@@ -63,6 +62,10 @@ type result struct {
 func main() {
 	log.SetFlags(0)
 	flag.Parse()
+	if *ingestNodes > 0 {
+		runIngestNodes(strings.Split(*endpoint, ","))
+		return
+	}
 	// With one thread, its CPU time shows whether the client was the limit.
 	runtime.GOMAXPROCS(1)
 	if *endpoint == "" || *inFlight < 1 {
@@ -70,13 +73,6 @@ func main() {
 	}
 	if *lean && (*api == "multiplexed" || *authority != "") {
 		log.Fatal("-lean excludes -api=multiplexed and -ca-file")
-	}
-	if *sessions > 0 {
-		holdSessions(strings.Split(*endpoint, ","), *sessions)
-		fmt.Println("open")
-		_, err := io.Copy(io.Discard, os.Stdin) // Until the benchmark has ended.
-		check(err)
-		return
 	}
 	if *rate > 0 {
 		check(json.NewEncoder(os.Stdout).Encode(offer(strings.Split(*endpoint, ","))))

@@ -1,6 +1,5 @@
 /** Builds and runs the load program in `go-load/`, which calls Sexton and etcd in the same way. */
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Skipped, type Context } from '../suite/bench.js';
@@ -25,23 +24,6 @@ export async function buildGoLoad(context: Context): Promise<GoLoad> {
     const { stdout } = await run(command, rest, { signal: ended.signal });
     return JSON.parse(stdout) as LoadSummary;
   };
-}
-
-/**
- * Resolves with the process that holds the sessions, when all are open. It ends with the benchmark, or when a session
- * is lost. `endpoints`: all members, the leader first.
- */
-export async function holdGoSessions(
-  context: Context,
-  endpoints: readonly string[],
-  count: number,
-): Promise<ChildProcess> {
-  const args = [`-endpoint=${endpoints.join(',')}`, `-sessions=${count}`];
-  const child = spawn(await buildGoProgram(context, '.'), args, { stdio: ['pipe', 'pipe', 'inherit'] });
-  context.cleanup.add(() => child.kill());
-  await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
-  if (child.exitCode !== null) throw new Error('the sessions could not be opened');
-  return child;
 }
 
 /** `folder`: below `go-load/`. Resolves to the path of the program. Throws {@link Skipped} if Go is not installed. */

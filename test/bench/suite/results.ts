@@ -31,12 +31,33 @@ export interface BenchResult {
   /** A peer that was not found, and was therefore not measured. */
   readonly missing: readonly string[];
   readonly measures: readonly MeasureResult[];
+  readonly failures: readonly Failure[];
+}
+
+export interface Failure {
+  readonly contestant: string;
+  /** Counted from 1. */
+  readonly round: number;
 }
 
 /** The rounds of one contestant, in order. */
 export interface Rounds {
   readonly contestant: string;
   readonly figures: readonly Figures[];
+}
+
+/** The warnings that the figures of one round cause. */
+export function warningsIn(
+  measures: readonly Measure[],
+  figures: Figures,
+): NonNullable<Measure['warning']>[] {
+  return measures.flatMap(({ key, warning }) =>
+    warning !== undefined && (figures[key] ?? -Infinity) > warning.above ? [warning] : [],
+  );
+}
+
+export function hasFailed(measures: readonly Measure[], figures: Figures): boolean {
+  return warningsIn(measures, figures).some(({ isFailure }) => isFailure);
 }
 
 export function evaluate(measures: readonly Measure[], all: readonly Rounds[]): MeasureResult[] {

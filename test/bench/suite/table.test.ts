@@ -22,6 +22,7 @@ const RESULT: BenchResult = {
   rounds: 3,
   contestants: ['Sexton', 'etcd'],
   missing: [],
+  failures: [],
   measures: [
     {
       measure: 'per second',

@@ -1,5 +1,6 @@
 /** Prints results as text. Pure. */
-import type { BenchResult, MeasureResult } from './results.js';
+import type { Figures, Measure } from './bench.js';
+import { warningsIn, type BenchResult, type MeasureResult } from './results.js';
 import type { Summary } from './statistics.js';
 
 /** Three digits are enough to compare: the noise of a shared machine is larger. */
@@ -54,7 +55,19 @@ export function formatResult(result: BenchResult): string {
     '',
     formatTable([heading, ...result.measures.map(row)], 2),
     ...result.measures.flatMap(warningsOf),
+    ...result.failures.map(
+      ({ contestant, round }) => `${contestant} HAS FAILED in round ${round}, and played no further round`,
+    ),
   ].join('\n');
+}
+
+/** One line with the figures of a round, and one for each warning. */
+export function formatRound(measures: readonly Measure[], figures: Figures): string {
+  const measured = measures.flatMap(({ key, label }) => {
+    const value = figures[key];
+    return value === undefined ? [] : [`${label}: ${formatNumber(value)}`];
+  });
+  return [measured.join(' | '), ...warningsIn(measures, figures).map(({ text }) => text)].join('\n');
 }
 
 function warningsOf({ measure, outcomes, warning }: MeasureResult): string[] {
