@@ -49,7 +49,7 @@ export interface MethodRow<Request = unknown, Response = unknown> {
 
 const METHODS = {
   CreateStream: { permission: 'create', limits: requirePrefix },
-  GetStream: { permission: 'read', limits: requireStream },
+  GetStream: { permission: 'read', limits: requireStream, lane: 'read' },
   ListStreams: { permission: 'read', limits: requireListedTenant, lane: 'list' },
   WatchStreams: { permission: 'read', limits: requireListedTenant, lane: 'watch' },
   DeleteStream: { permission: 'delete', limits: requireStream },

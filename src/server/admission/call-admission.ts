@@ -21,7 +21,9 @@ const LANES = {
   control: { inProgressMin: 64, inProgressMax: 2_048 },
   /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
   status: { inProgressMin: 16, inProgressMax: 32 },
-  /** Reads and changes of one stream. */
+  /** Reads of one stream, which uploads wait for. Any number of them share one round trip to the majority, so a small window only idles. */
+  read: { inProgressMin: 512, inProgressMax: 2_048 },
+  /** Changes of one stream. */
   ordinary: { inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
   list: { inProgressMin: 4, inProgressMax: 32 },
@@ -76,6 +78,7 @@ export class CallAdmission {
       watch: lane('watch'),
       control: lane('control'),
       status: lane('status'),
+      read: lane('read'),
       ordinary: lane('ordinary'),
       list: lane('list'),
     };

@@ -45,12 +45,12 @@ export const CALLS_PER_STEP = 16;
 export const WAITING_MAX = 10_000;
 /** Near the limit of a connection. Beyond that limit calls wait in the client, where the node cannot see their deadlines pass. */
 const CONNECTION_BACKLOG_MAX = (OPEN_CALLS_PER_CONNECTION_MAX * 3) / 4;
-/** A caller may always have so many calls waiting. */
-const FEW_CALLS = 4;
 /** The share of its timeout in which a call must be answered. The rest is for the network. */
 const USABLE_SHARE = 0.9;
 /** A shorter wait is no sign of overload. It is also the interval at which waiting calls are reviewed. */
 const SHORT_WAIT_MS = 100;
+/** Under overload, a caller whose oldest call has waited longer may add none, whatever its timeout is. */
+const OVERLOADED_PATIENCE_MS_MAX = 200;
 /** Counted from the last refusal. */
 const OVERLOAD_ENDS_MS = 2_000;
 
@@ -116,11 +116,11 @@ export class CallLane {
     if (backlog === undefined) return undefined;
     const { items, sinceMs } = backlog;
     const nowMs = this.#deps.clock.monotonicMs();
-    const patienceMs = nowMs < this.#overloadedUntilMs ? SHORT_WAIT_MS : Math.max(SHORT_WAIT_MS, timeoutMs / 2);
+    const patienceMs = nowMs < this.#overloadedUntilMs ? Math.min(OVERLOADED_PATIENCE_MS_MAX, timeoutMs / 20) : Math.max(SHORT_WAIT_MS, timeoutMs / 2);
     if (queue.size >= WAITING_MAX && items.length >= WAITING_MAX / queue.callers) return 'laneFull';
     if (items.length >= CONNECTION_BACKLOG_MAX && nowMs - sinceMs > patienceMs) return 'connectionFull';
     const waitedMs = nowMs - (items[0]?.arrivedMs ?? nowMs);
-    return items.length >= FEW_CALLS && waitedMs > patienceMs ? 'waitsTooLong' : undefined;
+    return waitedMs > patienceMs ? 'waitsTooLong' : undefined;
   }
 
   #isLate({ call, arrivedMs, waitMsMax }: Waiting, nowMs: number): boolean {

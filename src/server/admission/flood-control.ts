@@ -24,7 +24,7 @@ export interface FloodControlDeps<Connection> {
 /** Ordinary work brings fewer calls in one turn. */
 const FLOODED_TURN_CALLS = 1_024;
 /** A turn is crowded if it refuses more calls. The connections that crowd it share so much headroom. */
-const CROWDED_TURN_REFUSALS = 512;
+const CROWDED_TURN_REFUSALS = 160;
 /** So many calls of a connection do not crowd a turn, and it always has room for them. */
 const FEW_CALLS = 4;
 const REVIEW_EVERY_MS = 500;
