@@ -94,12 +94,15 @@ export class SessionService implements LeaderSessions {
    * would end a session that is alive elsewhere.
    */
   readonly #rounds: SharedRound<void>;
+  /** When this node was elected. No earlier leader can acknowledge a frame that was sent after that. */
+  readonly #sinceMs: number;
   #loaded = false;
   #freeing = false;
 
   constructor(deps: SessionServiceDeps) {
     this.#deps = deps;
     const { clock, signal } = deps;
+    this.#sinceMs = clock.monotonicMs();
     this.#rounds = new SharedRound(() => deps.confirm(), { clock, gatherMs: GATHER_MS, signal });
     this.#nodes = deps.watchNodes({
       ...deps,
@@ -188,12 +191,7 @@ export class SessionService implements LeaderSessions {
         throw mustReopen(sessionId, 'with narrower limits than its caller has now');
       if (isOutdatedSession(this.#deps.storage.catalog, held))
         throw mustReopen(sessionId, 'before the catalog was found outdated');
-      const latest = this.#latest.get(sessionId) ?? { report, receivedMs };
-      // Each report replaces the last. An older one would withdraw an objection, or a stream that the node has taken up since.
-      if (receivedMs < latest.receivedMs && !isDeepStrictEqual(report, latest.report)) throw overtaken(sessionId);
-      if (!report.renewOnly) this.#take(held, report);
-      this.#nodes.heard(held, report);
-      this.#latest.set(sessionId, { report, receivedMs: Math.max(receivedMs, latest.receivedMs) });
+      this.#hear(held, report, receivedMs);
       return held;
     });
     await this.#nodes.replaceOthers(record, report);
@@ -205,6 +203,22 @@ export class SessionService implements LeaderSessions {
       revision: readSummary(this.#deps.storage.catalog).revision,
       knowsNodeKinds: hasFeature(this.#deps.storage.catalog, 'markEmptied'),
     };
+  }
+
+  /** Each report replaces the last. An older one would withdraw an objection, or a stream that the node has taken up since. */
+  #hear(record: SessionRecord, report: SessionReport, receivedMs: number): void {
+    const latest = this.#latest.get(record.id) ?? { report, receivedMs };
+    const isOvertaken = receivedMs < latest.receivedMs && !isDeepStrictEqual(report, latest.report);
+    if (isOvertaken) throw tooLate(record.id);
+    // The previous leader may have acknowledged a newer frame. This one only renews the lease, and purges wait for the next.
+    if (receivedMs < this.#sinceMs) {
+      // No purge waits for an objection that the leader does not know, so the holder must repeat it at once.
+      if (report.objection !== undefined) throw tooLate(record.id);
+      return;
+    }
+    if (!report.renewOnly) this.#take(record, report);
+    this.#nodes.heard(record, report);
+    this.#latest.set(record.id, { report, receivedMs: Math.max(receivedMs, latest.receivedMs) });
   }
 
   /** Throws INVALID_ARGUMENT for a revision that is lower than before or not committed. */
@@ -403,8 +417,11 @@ function isOutdatedSession(reader: CatalogReader, session: SessionRecord): boole
 }
 
 /** Clients of every version answer this reason with a new call. */
-function overtaken(sessionId: SessionId): SextonError {
-  return new SextonError('UNREACHABLE', `a newer frame of session ${sessionId} has reached the leader first; send a new one`);
+function tooLate(sessionId: SessionId): SextonError {
+  return new SextonError(
+    'UNREACHABLE',
+    `the frame of session ${sessionId} has reached the leader too late; send a new one`,
+  );
 }
 
 function mustReopen(sessionId: SessionId, opened: string): SextonError {

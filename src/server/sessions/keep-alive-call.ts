@@ -37,6 +37,8 @@ export class KeepAliveCall {
   #isAnswering = false;
   #isHalfClosed = false;
   #isOver = false;
+  /** The signal alone would miss a call that this member has ended with an error. */
+  readonly #isGone = (): boolean => this.#isOver || this.#scope.signal.aborted;
   #stopWatchingLeader: (() => void) | undefined;
 
   constructor(deps: KeepAliveDeps, call: IncomingCall, scope: StreamScope<ResponseOf<'KeepAlive'>>) {
@@ -58,7 +60,7 @@ export class KeepAliveCall {
       // Thousands of sessions report at the same moment when a purge starts.
       lane.admit(this, {
         timeoutMs: Infinity,
-        isGone: () => this.#isOver,
+        isGone: this.#isGone,
         begin: () => void this.#answer(frame, receivedMs).catch(this.#ended.reject),
       });
     });
@@ -78,11 +80,16 @@ export class KeepAliveCall {
 
   async #answer(decoded: Decoded<Frame>, receivedMs: number): Promise<void> {
     if (this.#isOver) return;
-    const { call, signal, writer } = this.#scope;
+    const { call, writer } = this.#scope;
     const frame = this.#validated(decoded);
     this.#stopWatchingLeader?.();
     this.#stopWatchingLeader = frame.objection === '' ? undefined : this.#endWithLeader();
-    const answer = await this.#deps.relay.renew({ frame, principal: call.principal, receivedMs, signal });
+    const answer = await this.#deps.relay.renew({
+      frame,
+      principal: call.principal,
+      receivedMs,
+      isGone: this.#isGone,
+    });
     if (this.#isOver) return;
     await writer.write(answer);
     this.#isAnswering = false;
@@ -114,6 +121,7 @@ export class KeepAliveCall {
     fromKeepAlive(frame, this.#lastSequence);
     this.#lastSequence = frame.sequence;
     if (sessionId === undefined) throw neverExisted(frame.sessionId);
-    return frame;
+    // With `renew_only` this list has no meaning and no limit. It could make a batch too large for the leader.
+    return frame.renewOnly ? { ...frame, takenUp: [] } : frame;
   }
 }

@@ -7,21 +7,18 @@
  *               +---- no leader ----+
  *
  * Holding is safe because this member grants nothing. Only a confirmed leader does, and the holder counts its lease from its own
- * sending. The leader learns how long each frame was held, and refuses one that a newer frame has overtaken.
+ * sending. The leader learns how long each frame was held, and takes no report that a newer one may have overtaken.
  *
  * Memory: each call has at most one frame here.
  */
 import { setMaxListeners } from 'node:events';
-import { type Principal, sessionOwner } from '../../access/roles.js';
 import { noLeader } from '../../node/driver/refusals.js';
-import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
-import type { Clock } from '../../shared/clock.js';
+import type { ResponseOf } from '../../rpc/methods.js';
 import { type Deferred, deferred } from '../../shared/deferred.js';
 import { type Reason, SextonError } from '../../shared/errors.js';
 import type { MemberId } from '../../shared/ids.js';
-import { sessionScopeOf } from '../admission/principal-limits.js';
-import { type ClientRenewal, type RelayMembers, relayTo } from './relay-call.js';
-import { type RenewalDeps, type RenewalOutcome, renewAsLeader } from './renewal.js';
+import { type RelayDeps, relayTo } from './relay-call.js';
+import { type ReceivedFrame, renewalOf, type RenewalOutcome, renewAsLeader } from './renewal.js';
 
 /** Longer than an election. A member that is cut off then sends its clients away. */
 export const HOLD_MS = 5_000;
@@ -32,20 +29,7 @@ export const BATCHES_IN_FLIGHT_MAX = 4;
 
 /** These refusals concern the member that was asked, and not the frame. */
 const ASK_AGAIN: ReadonlySet<Reason> = new Set(['NO_LEADER', 'NOT_LEADER', 'NODE_STOPPING']);
-
-export interface RelayDeps extends RenewalDeps {
-  readonly clock: Clock;
-  readonly members: RelayMembers;
-}
-
-export interface ReceivedFrame {
-  readonly frame: RequestOf<'KeepAlive'>;
-  readonly principal: Principal;
-  /** Monotonic. */
-  readonly receivedMs: number;
-  /** Fires when its call has ended. */
-  readonly signal: AbortSignal;
-}
+const CALL_ENDED = new SextonError('CANCELLED', 'the call of this frame has ended');
 
 interface Held {
   readonly received: ReceivedFrame;
@@ -65,7 +49,7 @@ export class KeepAliveRelay {
     this.#deps = deps;
   }
 
-  /** Rejects with the leader's refusal, with the signal's reason, or with NO_LEADER after {@link HOLD_MS}. */
+  /** Rejects with the leader's refusal, with CANCELLED if the call has ended, or with NO_LEADER after {@link HOLD_MS}. */
   renew(received: ReceivedFrame): Promise<ResponseOf<'KeepAlive'>> {
     const held: Held = { received, answer: deferred(), failure: undefined };
     if (this.#deps.sessions.asLeader() === undefined) this.#hold(held);
@@ -95,7 +79,7 @@ export class KeepAliveRelay {
     const kept: Held[] = [];
     for (const held of this.#held) {
       const { received, answer, failure } = held;
-      if (received.signal.aborted) answer.reject(received.signal.reason);
+      if (received.isGone()) answer.reject(CALL_ENDED);
       else if (received.receivedMs > oldestMs) kept.push(held);
       else if (cluster.leaderHint() === undefined) answer.reject(noLeader(cluster.whyNoLeader()));
       else answer.reject(new SextonError('NO_LEADER', failure ?? 'the leader has not answered in time'));
@@ -118,7 +102,7 @@ export class KeepAliveRelay {
   }
 
   #renewHere(held: Held): void {
-    renewAsLeader(this.#deps, this.#renewalOf(held)).then(
+    renewAsLeader(this.#deps, renewalOf(held.received, this.#deps.clock)).then(
       (outcome) => this.#settle(held, outcome),
       held.answer.reject,
     );
@@ -130,20 +114,15 @@ export class KeepAliveRelay {
     setMaxListeners(BATCH_FRAMES_MAX, sending.signal);
     this.#inFlight.set(sending, leaderId);
     try {
-      const renewals = batch.map((held) => this.#renewalOf(held));
+      const frames = batch.map(({ received }) => received);
       const context = { signal: sending.signal, deadlineMs: HOLD_MS };
-      const outcomes = await relayTo(this.#deps, address, renewals, context);
+      const outcomes = await relayTo(this.#deps, address, frames, context);
       for (const [at, held] of batch.entries()) this.#settle(held, outcomes[at]);
     } catch (error) {
       for (const { answer } of batch) answer.reject(error);
     } finally {
       this.#inFlight.delete(sending);
     }
-  }
-
-  #renewalOf({ received: { frame, principal, receivedMs } }: Held): ClientRenewal {
-    const heldMs = this.#deps.clock.monotonicMs() - receivedMs;
-    return { frame, principal, heldMs, by: sessionOwner(principal), scope: sessionScopeOf(principal) };
   }
 
   /** `outcome` undefined: the frame did not fit into its batch. */

@@ -1,6 +1,6 @@
 /** Both ends of RelayKeepAlives, the call that takes a batch of frames to the leader. */
 import type { handleUnaryCall } from '@grpc/grpc-js';
-import { ANYONE, type Principal } from '../../access/roles.js';
+import { ANYONE } from '../../access/roles.js';
 import type { RelayedAnswer, RelayedAnswer__Output } from '../../generated/sexton/raft/v1/RelayedAnswer.js';
 import type { RelayedFrame, RelayedFrame__Output } from '../../generated/sexton/raft/v1/RelayedFrame.js';
 import type { RelayKeepAlivesRequest__Output } from '../../generated/sexton/raft/v1/RelayKeepAlivesRequest.js';
@@ -8,10 +8,18 @@ import type { RelayKeepAlivesResponse } from '../../generated/sexton/raft/v1/Rel
 import type { CallContext } from '../../node/api/calls.js';
 import { ingestServiceDefinition, relayServiceDefinition } from '../../rpc/proto.js';
 import { decodeCallStatus, encodeCallStatus, fromCallError, toCallStatus } from '../../rpc/status.js';
+import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Calls } from '../grpc/calls.js';
 import type { MemberCalls } from '../grpc/member-calls.js';
-import { type Renewal, type RenewalDeps, type RenewalOutcome, renewAsLeader } from './renewal.js';
+import {
+  type ReceivedFrame,
+  type Renewal,
+  type RenewalDeps,
+  renewalOf,
+  type RenewalOutcome,
+  renewAsLeader,
+} from './renewal.js';
 
 const { KeepAlive } = ingestServiceDefinition;
 /** A frame may be repeated, so its outcome is never unknown. */
@@ -25,19 +33,22 @@ const TRANSIT_MS_MAX = 10_000;
 /** An older leader cannot recognise an overtaken frame. The library waits twice as long before it tries another member. */
 const OLDER_LEADER_HELD_MS_MAX = 1_000;
 
-export interface ClientRenewal extends Renewal {
-  readonly principal: Principal;
-}
-
 export type RelayMembers = Pick<MemberCalls, 'unary' | 'exchange'>;
 
-/** Returns the outcomes of the first renewals, as many as fit into one call. A failure on the way is NO_LEADER for each. */
+export interface RelayDeps extends RenewalDeps {
+  readonly clock: Clock;
+  readonly members: RelayMembers;
+}
+
+/** Returns the outcomes of the first frames, as many as fit into one call. A failure on the way is NO_LEADER for each. */
 export async function relayTo(
-  { members, cluster }: Pick<RenewalDeps, 'cluster'> & { readonly members: RelayMembers },
+  deps: RelayDeps,
   address: string,
-  renewals: readonly ClientRenewal[],
+  batch: readonly ReceivedFrame[],
   context: CallContext,
 ): Promise<readonly RenewalOutcome[]> {
+  const { clock, cluster, members } = deps;
+  const renewals = batch.map((received) => renewalOf(received, clock));
   const sendTimeMs = cluster.clusterTimeMs();
   const request = { frames: toFrames(renewals), ...(sendTimeMs !== undefined && { sendTimeMs }) };
   try {
@@ -46,7 +57,7 @@ export async function relayTo(
   } catch (error) {
     if (!(error instanceof SextonError)) throw error;
     if (error.reason === 'UNIMPLEMENTED')
-      return Promise.all(renewals.map((renewal) => askOlderLeader(members, address, renewal, context)));
+      return Promise.all(batch.map((received) => askOlderLeader(deps, address, received, context)));
     const outcome = unanswered(address, error);
     return renewals.map(() => outcome);
   }
@@ -64,12 +75,13 @@ export function relayHandler(
 }
 
 async function askOlderLeader(
-  members: RelayMembers,
+  { clock, members }: RelayDeps,
   address: string,
-  { frame, heldMs, principal }: ClientRenewal,
+  { frame, principal, receivedMs, isGone }: ReceivedFrame,
   context: CallContext,
 ): Promise<RenewalOutcome> {
-  if (heldMs > OLDER_LEADER_HELD_MS_MAX)
+  // The refusal of the batch may itself have taken seconds.
+  if (isGone() || clock.monotonicMs() - receivedMs > OLDER_LEADER_HELD_MS_MAX)
     return new SextonError('UNREACHABLE', 'the frame has waited too long for a leader; send a new one');
   try {
     return await members.exchange(SINGLE, address, frame, { ...context, principal });
@@ -81,7 +93,9 @@ async function askOlderLeader(
 }
 
 function unanswered(address: string, cause: SextonError): SextonError {
-  return new SextonError('NO_LEADER', `forwarded to the leader at ${address}: ${cause.rawMessage}`, { cause });
+  return new SextonError('NO_LEADER', `forwarded to the leader at ${address}: ${cause.rawMessage}`, {
+    cause,
+  });
 }
 
 function toFrames(renewals: readonly Renewal[]): RelayedFrame[] {
@@ -102,7 +116,10 @@ function toFrames(renewals: readonly Renewal[]): RelayedFrame[] {
   return frames;
 }
 
-function fromFrame({ request, heldMs, owner, tenants, namePrefixes }: RelayedFrame__Output, transitMs: number): Renewal {
+function fromFrame(
+  { request, heldMs, owner, tenants, namePrefixes }: RelayedFrame__Output,
+  transitMs: number,
+): Renewal {
   const isLimited = tenants !== null || namePrefixes !== null;
   return {
     frame: KeepAlive.requestDeserialize(request),

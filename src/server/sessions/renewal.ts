@@ -1,12 +1,24 @@
 /** The leader's answer to one frame of a keep-alive, whichever member has received it. */
+import { type Principal, sessionOwner } from '../../access/roles.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { SessionReport, SessionsApi } from '../../node/api/session-api.js';
 import { noLeader } from '../../node/driver/refusals.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
+import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { ALLOWED } from '../../shared/history-knowledge.js';
+import { sessionScopeOf } from '../admission/principal-limits.js';
 import type { HistoryCheck } from '../process/history-check.js';
 import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';
+
+export interface ReceivedFrame {
+  readonly frame: RequestOf<'KeepAlive'>;
+  readonly principal: Principal;
+  /** Monotonic. */
+  readonly receivedMs: number;
+  /** Its call has ended, so the holder may have sent a newer frame in another call. */
+  readonly isGone: () => boolean;
+}
 
 export interface Renewal extends Pick<SessionReport, 'by' | 'scope'> {
   readonly frame: RequestOf<'KeepAlive'>;
@@ -26,6 +38,11 @@ export interface RenewalDeps {
 
 /** Made once: thousands of frames can reach a member that has only begun to lead. */
 const NOT_LEADING = noLeader('the leader is changing');
+
+export function renewalOf({ frame, principal, receivedMs }: ReceivedFrame, clock: Clock): Renewal {
+  const heldMs = clock.monotonicMs() - receivedMs;
+  return { frame, heldMs, by: sessionOwner(principal), scope: sessionScopeOf(principal) };
+}
 
 /** Rejects only for bugs. */
 export async function renewAsLeader(
@@ -53,5 +70,7 @@ export function neverExisted(sessionId: string): SextonError {
 
 /** A gateway's refusal of events is a discard too. A leader that has not looked for lost history cannot vouch for any tombstone. */
 function doubtedUpTo({ history, sessions }: RenewalDeps): number {
-  return ALLOWED[history?.knowledge ?? 'recent'].discard ? (sessions.recovery()?.inheritedUpTo ?? 0) : Infinity;
+  return ALLOWED[history?.knowledge ?? 'recent'].discard
+    ? (sessions.recovery()?.inheritedUpTo ?? 0)
+    : Infinity;
 }

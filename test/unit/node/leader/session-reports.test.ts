@@ -75,6 +75,49 @@ describe("a report of the tombstone's revision", () => {
   });
 });
 
+describe('a report that a member has held', () => {
+  const objection = 'another store';
+  const tooLate = { reason: 'UNREACHABLE' };
+
+  beforeEach(() => world.clock.advance(2_000));
+
+  it('withdraws nothing that a newer one has said', async () => {
+    const id = world.open();
+    const [deleted, dead] = [world.deleted('web'), world.draining('app')];
+    const takenUp = [{ incarnation: dead.incarnation, lastSeenTimeMs: 1 }];
+    await world.keepAlive(id, dead.drainRevision!, { takenUp, objection });
+    // A lower revision must not get INVALID_ARGUMENT, which would make the holder give up its session.
+    for (const drained of [dead.drainRevision!, id])
+      await expect(world.keepAlive(id, drained, {}, 1_000)).rejects.toMatchObject(tooLate);
+    expect([world.mayProceed(deleted), world.mayProceed(dead)]).toEqual([false, false]);
+  });
+
+  it('may repeat the newest one, which does not become older by that', async () => {
+    const id = world.open();
+    await world.keepAlive(id, id, { objection });
+    await world.keepAlive(id, id, { objection }, 1_500);
+    await expect(world.keepAlive(id, id, {}, 1_000)).rejects.toMatchObject(tooLate);
+  });
+
+  it('only renews the lease if it is from before the election', async () => {
+    const id = world.open({ coversEarlier: true }, 'http://ingest-1');
+    const [deleted, dead] = [world.deleted('web'), world.draining('app')];
+    await world.lead();
+    await world.clock.advance(1_000);
+    const { leaseMs } = await world.keepAlive(id, dead.drainRevision!, {}, 1_001);
+    expect(world.service.list()[0]!.leaseRemainingMs).toBeGreaterThan(leaseMs - 1_000);
+    expect([world.mayProceed(deleted), world.mayProceed(dead)]).toEqual([false, false]);
+    await world.keepAlive(id, dead.drainRevision!, {}, 1_000);
+    expect([world.mayProceed(deleted), world.mayProceed(dead)]).toEqual([true, true]);
+  });
+
+  it('must be repeated if it is from before the election and objects', async () => {
+    const id = world.open();
+    await world.lead();
+    await expect(world.keepAlive(id, id, { objection }, 1)).rejects.toMatchObject(tooLate);
+  });
+});
+
 describe('a session of a limited principal', () => {
   const scope = { namePrefixes: ['web-'] };
 

@@ -125,8 +125,9 @@ export class World {
     sessionId: number,
     drainedRevision: number,
     fields: Partial<SessionReport> = {},
+    heldMs = 0,
   ): ReturnType<SessionService['keepAlive']> {
-    return this.clock.run(this.service.keepAlive(report(sessionId, drainedRevision, fields)), 1_000);
+    return this.clock.run(this.service.keepAlive(report(sessionId, drainedRevision, fields), heldMs), 1_000);
   }
 
   async reasonOf(sessionId: number, drainedRevision: number): Promise<string> {

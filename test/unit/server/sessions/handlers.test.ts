@@ -3,9 +3,12 @@
  * call.
  */
 import { Metadata, status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
+import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
+import { forwardingMetadata } from '../../../../src/server/grpc/call-scope.js';
+import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
 import { KeepAlives } from './keep-alives.js';
@@ -326,26 +329,85 @@ describe('KeepAlive', () => {
     }
   });
 
-  it('is not forwarded twice, and ends if there is no leader', async () => {
-    const id = await opened(atLeader);
-    // Each node considers the other one the leader.
-    leader.setLeader({ id: 2, address: atFollower.address });
-    const circle = new KeepAlives(atFollower);
-    circle.send(id, 1, id);
-    expect(await circle.refusal()).toMatchObject({ code: status.UNAVAILABLE, reason: 'NOT_LEADER' });
-    follower.setLeader(undefined);
-    const none = new KeepAlives(atFollower);
-    none.send(id, 1, id);
-    expect(await none.refusal()).toMatchObject({ code: status.UNAVAILABLE, reason: 'NO_LEADER' });
+  it('answers every frame of a call that is half-closed at once', async () => {
+    for (const [, at] of both()) {
+      const id = await opened(at);
+      const call = new KeepAlives(at);
+      for (const sequence of [1, 2]) call.send(id, sequence, id);
+      await call.halfClose();
+      expect([await call.answer(), await call.answer()]).toMatchObject([{ sequence: 1 }, { sequence: 2 }]);
+    }
   });
 
-  it('ends when its leader disconnects, even between two frames', async () => {
+  it('stays open when its leader disconnects, and continues with the next one', async () => {
     const id = await opened(atLeader);
     const call = new KeepAlives(atFollower);
     call.send(id, 1, id);
     await call.answer();
-    await atLeader.server.stop(0);
-    expect((await call.refusal()).code).toBe(status.UNAVAILABLE);
+    await atLeader.close();
+    call.send(id, 2, id);
+    atLeader = await startGrpc(leader);
+    follower.setLeader({ id: 3, address: atLeader.address });
+    expect((await call.answer()).sequence).toBe(2);
+    await call.halfClose();
+  });
+
+  const ingest = (name: string) => forwardingMetadata(3, { name, role: 'ingest' });
+
+  /** The owner gets a lease, and its frame keeps its meaning. Another principal is refused. */
+  async function expectForwardedCallsToWork(at: GrpcFixture): Promise<void> {
+    leader.raiseFeatureLevel();
+    const times = { ttlMs: 30_000, uploadDeadlineMs: 60_000 };
+    const { id } = leader.apply({
+      kind: 'openSession',
+      nodeId: 'a',
+      ...times,
+      coversEarlier: false,
+      by: 'owner',
+    }).session!;
+    const dead = draining('app');
+    const [own, foreign] = [new KeepAlives(at, ingest('owner')), new KeepAlives(at, ingest('other'))];
+    for (const call of [own, foreign]) call.send(id, 7, id);
+    expect(await own.answer()).toMatchObject({ sequence: 7, awaitedRevision: dead });
+    expect((await foreign.refusal()).reason).toBe('PERMISSION_DENIED');
+    await own.halfClose();
+  }
+
+  it.each(['leader', 'follower'])(
+    'serves a call that a member of version 1.1.0 has forwarded to the %s',
+    async (name) => {
+      await expectForwardedCallsToWork(name === 'leader' ? atLeader : atFollower);
+    },
+  );
+
+  it('sends a leader of version 1.1.0 each frame in a call of its own, and ends that call', async () => {
+    // The leader has registered the real path, so gRPC answers UNIMPLEMENTED to this one.
+    const unknown = vi
+      .spyOn(relayServiceDefinition.RelayKeepAlives, 'path', 'get')
+      .mockReturnValue('/unknown/Method');
+    onTestFinished(() => unknown.mockRestore());
+    await expectForwardedCallsToWork(atFollower);
+    await expect
+      .poll(() => atLeader.requests.map(({ code }) => code).sort())
+      .toEqual(['OK', 'PERMISSION_DENIED']);
+  });
+});
+
+describe('RelayKeepAlives', () => {
+  it('refuses a caller that is not a member', async () => {
+    const memberAuthenticator = new MemberAuthenticator({
+      clock: leader.clock,
+      secrets: () => [Buffer.alloc(32, 1)],
+    });
+    const closed = await startGrpc(leader, {
+      security: { certificate: undefined, authenticator: undefined, memberAuthenticator },
+    });
+    onTestFinished(() => closed.close());
+    const { path, requestSerialize, responseDeserialize } = relayServiceDefinition.RelayKeepAlives;
+    const error = await new Promise((resolve) => {
+      closed.ingest.makeUnaryRequest(path, requestSerialize, responseDeserialize, {}, resolve);
+    });
+    expect(error).toMatchObject({ code: status.UNAUTHENTICATED });
   });
 });
 
