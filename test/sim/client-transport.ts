@@ -375,8 +375,8 @@ function execute(
     request: { ok: true, request: wire.requestDeserialize(bytes) },
     cancelled: false,
     sendMetadata: () => undefined,
-    // Marks the call as already forwarded. A node that does not lead then names the leader instead of opening a real
-    // connection to it.
+    // Marks the call as already forwarded. A node that does not lead then names the leader instead of
+    // forwarding the call.
     metadata: forwardingMetadata(0, principal),
     // Only the node's own limit for waiting applies, because a deadline would be compared with the real clock.
     getDeadline: () => Infinity,

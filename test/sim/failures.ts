@@ -10,7 +10,10 @@ const THREADS = Math.ceil(availableParallelism() / 2);
 export async function failuresIn(
   simulator: Simulator,
   seeds: Iterable<number>,
-  world: Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery'>,
+  world: Pick<
+    RunOptions,
+    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay'
+  >,
 ): Promise<string> {
   const failures: string[] = [];
   await simulator.run(seeds, {

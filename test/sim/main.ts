@@ -13,6 +13,7 @@
  *   npm run sim -- --seeds 1000 --absences      each a purge during which a helper, a node or the leader is away
  *   npm run sim -- --seeds 1000 --disks         each a story about disks that are slow or hang
  *   npm run sim -- --seeds 1000 --recovery      each with a catalog that goes back in time
+ *   npm run sim -- --seeds 1000 --relay         each a story about held and late keep-alives
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { SEED } from '../support/suite/random-cases.js';
@@ -38,6 +39,7 @@ interface Flags {
   readonly absences?: boolean;
   readonly disks?: boolean;
   readonly recovery?: boolean;
+  readonly relay?: boolean;
 }
 
 const program = new Command('sim')
@@ -61,6 +63,7 @@ const program = new Command('sim')
   .option('--absences', 'run only purges during which a helper, a node or the leader is away')
   .option('--disks', 'run only stories about disks that are slow or hang')
   .option('--recovery', 'run only worlds whose catalog goes back in time')
+  .option('--relay', 'run only stories about held and late keep-alives')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -106,6 +109,7 @@ async function main(): Promise<number> {
     ...(flags.absences === undefined ? {} : { absences: flags.absences }),
     ...(flags.disks === undefined ? {} : { disks: flags.disks }),
     ...(flags.recovery === undefined ? {} : { recovery: flags.recovery }),
+    ...(flags.relay === undefined ? {} : { relay: flags.relay }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

@@ -12,6 +12,7 @@ export function failureText(
     absences,
     disks,
     recovery,
+    relay,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
@@ -21,10 +22,11 @@ export function failureText(
     readonly absences?: boolean;
     readonly disks?: boolean;
     readonly recovery?: boolean;
+    readonly relay?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({ scenes, disks, recovery, absences, gateway, guarded }).find(
+  const special = Object.entries({ relay, scenes, disks, recovery, absences, gateway, guarded }).find(
     ([, isChosen]) => isChosen === true,
   );
   const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;

@@ -30,6 +30,8 @@ export interface RunOptions {
   readonly disks?: boolean;
   /** Whether all worlds are recoveries (`recovery/world.ts`). Default: the seed decides, unless another kind is given. */
   readonly recovery?: boolean;
+  /** Whether all worlds are stories about held and late keep-alives (`relay/world.ts`). Default: none is. */
+  readonly relay?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -66,6 +68,7 @@ export class Simulator {
       absences,
       disks,
       recovery,
+      relay,
       switchedOn,
       ended,
     }: RunOptions,
@@ -77,7 +80,19 @@ export class Simulator {
       const { done, value } = left.next();
       return done === true
         ? undefined
-        : { seed: value, trace, parseable, guarded, gateway, scenes, absences, disks, recovery, switchedOn };
+        : {
+            seed: value,
+            trace,
+            parseable,
+            guarded,
+            gateway,
+            scenes,
+            absences,
+            disks,
+            recovery,
+            relay,
+            switchedOn,
+          };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

@@ -90,10 +90,7 @@ export class Trio {
         sweepAfterMs: undefined,
         scheduler,
         network,
-        peers: {
-          transportAt: (host) => this.machines.find((each) => each.host === host)?.transport,
-          hostOf: (address) => address.replace(/:.*/, ''),
-        },
+        machineAt: (host) => this.machines.find((each) => each.host === host),
         disk: new SimulatedDisk({ scheduler, random: random.fork(`disk ${member}`), faults: healthyDisk() }),
         bucket: { store: (scope, label, clock) => this.bucket.store(scope, label, clock) },
         clock: new MachineClock(scheduler),

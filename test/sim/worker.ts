@@ -11,6 +11,7 @@ import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
 import { isRecoverySeed } from './recovery/plan.js';
 import { RecoveryWorld } from './recovery/world.js';
+import { RelayWorld } from './relay/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
 import { simulate, type RunResult } from './world.js';
@@ -40,6 +41,8 @@ export interface WorkerRequest {
   readonly disks?: boolean | undefined;
   /** Whether its catalog goes back in time. Undefined: the seed decides, unless another kind is given. */
   readonly recovery?: boolean | undefined;
+  /** Whether it is a story about held and late keep-alives. */
+  readonly relay?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -77,7 +80,9 @@ function runWorld({
   absences,
   disks,
   recovery,
+  relay,
 }: WorkerRequest): Promise<RunResult> {
+  if (relay === true) return new RelayWorld(seed, { trace }).run();
   if (disks === true) return playSlowDisks(seed, { trace });
   if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();

@@ -10,7 +10,7 @@ import type { StreamRecord } from '../../src/catalog/types.js';
 import type { DeleteTarget } from '../../src/objectstore/object-store.js';
 import type { StreamCall } from '../support/linearizability/index.js';
 import { Adoptions } from './adoptions.js';
-import { Cast, hostOf } from './cast.js';
+import { Cast } from './cast.js';
 import { CommittedLog } from './committed-log.js';
 import { CommitWatch } from './commit-watch.js';
 import { ANSWER_WITHIN_MS, Demands } from './demands.js';
@@ -379,10 +379,7 @@ export class World {
       sweepAfterMs: plan.sweepAfterMs,
       scheduler,
       network,
-      peers: {
-        transportAt: (at) => this.machines.find((machine) => machine.host === at)?.transport,
-        hostOf,
-      },
+      machineAt: (at) => this.machines.find((machine) => machine.host === at),
       disk: new SimulatedDisk({
         scheduler,
         random: random.fork('disk'),

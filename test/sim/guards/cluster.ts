@@ -163,7 +163,7 @@ export class GuardedCluster {
       sweepAfterMs: plan.sweepAfterMs,
       takeOverBucketFrom: isRestored ? FIRST_ID : undefined,
       whileLeading: backups && ((node, signal) => backups.run(node, this.committed, signal)),
-      peers: { transportAt: (at) => this.machines.find(({ host }) => host === at)?.transport, hostOf },
+      machineAt: (at) => this.machines.find(({ host }) => host === at),
       disk: new SimulatedDisk({
         scheduler,
         random: random.fork('disk'),

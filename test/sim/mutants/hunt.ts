@@ -113,7 +113,10 @@ async function cheapestCatch(
 const worldsOf = (
   mutant: Mutant,
 ): SimulatorOptions &
-  Pick<RunOptions, 'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery'> => ({
+  Pick<
+    RunOptions,
+    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay'
+  > => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
   guarded: mutant.inGuardedWorlds ?? false,
@@ -121,6 +124,7 @@ const worldsOf = (
   scenes: mutant.inScenes ?? false,
   disks: mutant.onSlowDisks ?? false,
   recovery: mutant.inRecoveries ?? false,
+  relay: mutant.inRelayWorlds ?? false,
   absences: mutant.inAbsences ?? false,
 });
 

@@ -14,6 +14,7 @@ import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
 import { PURGE_MUTANTS } from './purge-mutants.js';
 import { RAFT_MUTANTS } from './raft-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
+import { RELAY_MUTANTS } from './relay-mutants.js';
 import { SESSION_MUTANTS } from './session-mutants.js';
 import { STORAGE_MUTANTS } from './storage-mutants.js';
 
@@ -30,6 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LAST_LOOK_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,
+  ...RELAY_MUTANTS,
   ...CLIENT_MUTANTS,
   ...PARSEABLE_MUTANTS,
   ...GATEWAY_MUTANTS,

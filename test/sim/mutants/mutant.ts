@@ -24,6 +24,8 @@ export interface Mutant {
   readonly onSlowDisks?: true;
   /** All worlds of the search are recoveries (`recovery/world.ts`). Absent: none of them is. */
   readonly inRecoveries?: true;
+  /** All worlds of the search are stories about held and late keep-alives (`relay/world.ts`). Absent: none of them is. */
+  readonly inRelayWorlds?: true;
 }
 
 export interface Edit {

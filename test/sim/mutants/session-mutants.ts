@@ -71,7 +71,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'refusal-by-a-deposed-leader',
-    about: 'A leader that was paused refuses a session without confirming its leadership (P3).',
+    about: 'A leader that was deposed refuses a session without confirming its leadership (P3).',
     edits: [
       {
         file: 'src/node/leader/session-service.ts',
@@ -79,7 +79,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '    return judge();',
       },
     ],
-    withinSeeds: 500,
+    withinSeeds: 20,
+    inRelayWorlds: true,
   },
   {
     name: 'own-create-not-seen',

@@ -116,7 +116,7 @@ export class Stage {
             sweepAfterMs: [sweepAfterMs],
             scheduler,
             network,
-            peers: { transportAt: (host) => this.#memberAt(host)?.transport, hostOf },
+            machineAt: (host) => this.#memberAt(host),
             disk: new SimulatedDisk({
               scheduler,
               random: source.fork(`disk ${member}`),
