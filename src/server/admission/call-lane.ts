@@ -116,7 +116,7 @@ export class CallLane {
     if (backlog === undefined) return undefined;
     const { items, sinceMs } = backlog;
     const nowMs = this.#deps.clock.monotonicMs();
-    const patienceMs = nowMs < this.#overloadedUntilMs ? Math.min(OVERLOADED_PATIENCE_MS_MAX, timeoutMs / 20) : Math.max(SHORT_WAIT_MS, timeoutMs / 2);
+    const patienceMs = nowMs < this.#overloadedUntilMs ? Math.min(OVERLOADED_PATIENCE_MS_MAX, timeoutMs / 20) : Math.max(SHORT_WAIT_MS, timeoutMs / 3);
     if (queue.size >= WAITING_MAX && items.length >= WAITING_MAX / queue.callers) return 'laneFull';
     if (items.length >= CONNECTION_BACKLOG_MAX && nowMs - sinceMs > patienceMs) return 'connectionFull';
     const waitedMs = nowMs - (items[0]?.arrivedMs ?? nowMs);
