@@ -152,7 +152,12 @@ export class CertificateFiles implements experimental.CertificateProvider {
 
   /** The same for a connection from one member to another. */
   memberCredentials(servername: string, verify: VerifyOptions): ChannelCredentials {
-    return new MemberCredentials(() => ({ ...this.#context, ca: this.#caUpdate().caCertificate, servername, ...verify }));
+    return new MemberCredentials(() => ({
+      ...this.#context,
+      ca: this.#caUpdate().caCertificate,
+      servername,
+      ...verify,
+    }));
   }
 
   refresh(): Promise<void> {

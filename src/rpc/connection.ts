@@ -51,21 +51,19 @@ export function openConnection<ClientType extends Client>(
       ? {}
       : { checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate) };
   const servername = ip === undefined ? hostOf(address) : NAME_OF_ADDRESSES;
-  const secure = isMember ? certificates?.memberCredentials(servername, verify) : certificates?.channelCredentials(verify);
+  const secure = isMember
+    ? certificates?.memberCredentials(servername, verify)
+    : certificates?.channelCredentials(verify);
   const attempts = new ConnectAttempts(connectTimeoutMs);
   const { target, options: limits } = attempts.settings(address);
-  const client = new constructor(
-    target,
-    secure ?? credentials.createInsecure(),
-    {
-      ...options,
-      ...limits,
-      ...(ip === undefined ? {} : { 'grpc.ssl_target_name_override': NAME_OF_ADDRESSES }),
-      'grpc.enable_http_proxy': 0,
-      'grpc.enable_channelz': 0,
-      interceptors: [...interceptors],
-    },
-  );
+  const client = new constructor(target, secure ?? credentials.createInsecure(), {
+    ...options,
+    ...limits,
+    ...(ip === undefined ? {} : { 'grpc.ssl_target_name_override': NAME_OF_ADDRESSES }),
+    'grpc.enable_http_proxy': 0,
+    'grpc.enable_channelz': 0,
+    interceptors: [...interceptors],
+  });
   attempts.bind(client.getChannel());
   return client;
 }

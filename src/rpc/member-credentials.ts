@@ -40,7 +40,10 @@ export class MemberCredentials extends ChannelCredentials {
   #secure(socket: Socket): Promise<experimental.SecureConnectResult> {
     return new Promise((resolve, reject) => {
       const closed = (): void => reject(new Error('the connection was closed during the TLS handshake'));
-      if (socket.closed) return closed();
+      if (socket.closed) {
+        closed();
+        return;
+      }
       const secured = connect({
         ...this.#options(),
         socket,

@@ -23,7 +23,11 @@ import { streamHandlers, type StreamHandlersDeps } from './streams/handlers.js';
 import { type CurrentScans, usageHandlers } from './usage/handlers.js';
 
 export interface ServicesDeps
-  extends StreamHandlersDeps, WriterDeps, Pick<SessionHandlersDeps, 'admission' | 'members'>, Pick<NodeApi, 'purges'> {
+  extends
+    StreamHandlersDeps,
+    WriterDeps,
+    Pick<SessionHandlersDeps, 'admission' | 'members'>,
+    Pick<NodeApi, 'purges'> {
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;

@@ -135,7 +135,10 @@ export class CatalogReads {
     // Functions cannot be compared.
     if (query.select !== undefined) return this.#readPage(query);
     const key = JSON.stringify(query);
-    const shared = this.#pages.get(key) ?? { callers: 0, round: new SharedRound(() => this.#readPage(query)) };
+    const shared = this.#pages.get(key) ?? {
+      callers: 0,
+      round: new SharedRound(() => this.#readPage(query)),
+    };
     this.#pages.set(key, shared);
     shared.callers++;
     return shared.round.answer().finally(() => {
@@ -306,6 +309,9 @@ function streamScan({
       tenant === undefined && namePrefix !== '' && !decodeStreamListKey(key).name.startsWith(namePrefix)
         ? undefined
         : incarnationOfListKey(key),
-    matches: (record) => (states.length === 0 || states.includes(record.state)) && isInScope(scope, record) && (select?.(record) ?? true),
+    matches: (record) =>
+      (states.length === 0 || states.includes(record.state)) &&
+      isInScope(scope, record) &&
+      (select?.(record) ?? true),
   };
 }

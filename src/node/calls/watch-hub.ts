@@ -21,7 +21,7 @@ const RECENT_PROGRESS = 1_024;
 /** Events read from the history in one step, for a watch that does not keep up. */
 const HISTORY_PAGE = 500;
 /** Watches that continue in one step of the work for clients. */
-export const WATCHES_PER_STEP = 16;
+const WATCHES_PER_STEP = 16;
 /**
  * A message costs far more than an event in it, and may cause a report of a session. After a message, a watch therefore rests for this
  * long for each open watch beyond the first few, and collects events meanwhile.

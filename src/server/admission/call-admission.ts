@@ -53,7 +53,11 @@ export interface AdmissionDeps extends Omit<LaneDeps, 'onRefused'> {
 }
 
 /** The admission of a node that runs on this process's event loop. */
-export function processAdmission(clock: Clock, { defer }: LoopBudget, onRefused: AdmissionDeps['onRefused']): CallAdmission {
+export function processAdmission(
+  clock: Clock,
+  { defer }: LoopBudget,
+  onRefused: AdmissionDeps['onRefused'],
+): CallAdmission {
   return new CallAdmission({
     clock,
     onRefused,

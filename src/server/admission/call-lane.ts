@@ -49,8 +49,6 @@ const CONNECTION_BACKLOG_MAX = (OPEN_CALLS_PER_CONNECTION_MAX * 3) / 4;
 const USABLE_SHARE = 0.9;
 /** A shorter wait is no sign of overload. It is also the interval at which waiting calls are reviewed. */
 const SHORT_WAIT_MS = 100;
-/** Under overload, a caller whose oldest call has waited longer may add none, whatever its timeout is. */
-const OVERLOADED_PATIENCE_MS_MAX = 200;
 /** Counted from the last refusal. */
 const OVERLOAD_ENDS_MS = 2_000;
 
@@ -116,7 +114,11 @@ export class CallLane {
     if (backlog === undefined) return undefined;
     const { items, sinceMs } = backlog;
     const nowMs = this.#deps.clock.monotonicMs();
-    const patienceMs = nowMs < this.#overloadedUntilMs ? Math.min(OVERLOADED_PATIENCE_MS_MAX, timeoutMs / 20) : Math.max(SHORT_WAIT_MS, timeoutMs / 3);
+    // A backlog that still grows after a third of the timeout is more than a burst.
+    const patienceMs =
+      nowMs < this.#overloadedUntilMs
+        ? Math.min(SHORT_WAIT_MS, timeoutMs / 20)
+        : Math.max(SHORT_WAIT_MS, timeoutMs / 3);
     if (queue.size >= WAITING_MAX && items.length >= WAITING_MAX / queue.callers) return 'laneFull';
     if (items.length >= CONNECTION_BACKLOG_MAX && nowMs - sinceMs > patienceMs) return 'connectionFull';
     const waitedMs = nowMs - (items[0]?.arrivedMs ?? nowMs);
@@ -184,7 +186,8 @@ export class CallLane {
       const nowMs = this.#deps.clock.monotonicMs();
       const queue = this.#queue;
       this.#window.review();
-      for (const late of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs))) this.#refuse(late, nowMs);
+      for (const late of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs)))
+        this.#refuse(late, nowMs);
       this.#review = undefined;
       if (queue.size === 0) return;
       this.#reviewLater();

@@ -39,7 +39,8 @@ export class LoopBudget {
     this.#isPlanned = true;
     setImmediate(() => {
       const nowMs = this.#clock.monotonicMs();
-      const isAccepting = this.#hasAccepted && this.#pause.accepts++ < PAUSE_ACCEPTS_MAX && nowMs < this.#pause.untilMs;
+      const isAccepting =
+        this.#hasAccepted && this.#pause.accepts++ < PAUSE_ACCEPTS_MAX && nowMs < this.#pause.untilMs;
       this.#hasAccepted = false;
       if (isAccepting) this.#plan();
       else this.#work(nowMs + BUDGET_MS);

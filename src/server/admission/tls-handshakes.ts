@@ -111,7 +111,8 @@ class HandshakeQueue {
   add(socket: Socket, begin: () => void): void {
     if (this.#waiting.length === 0) this.#defer(() => this.#step());
     // Under a lasting overload, no step reaches the closed connections at the bottom.
-    if (this.#waiting.length >= 2 * UNFINISHED_MAX) this.#waiting = this.#waiting.filter((each) => !each.socket.destroyed);
+    if (this.#waiting.length >= 2 * UNFINISHED_MAX)
+      this.#waiting = this.#waiting.filter((each) => !each.socket.destroyed);
     this.#waiting.push({ socket, begin });
   }
 

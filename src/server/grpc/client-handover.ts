@@ -24,7 +24,7 @@ export async function handOverClients(
 ): Promise<void> {
   const perMs = Math.max(CONNECTIONS_PER_SECOND / 1000, connections.length / HANDOVER_MS_MAX);
   const beganMs = clock.monotonicMs();
-  for (let gone = 0; (cluster.leaderHint()?.id ?? cluster.memberId) !== cluster.memberId; ) {
+  for (let gone = 0; (cluster.leaderHint()?.id ?? cluster.memberId) !== cluster.memberId;) {
     const due = Math.ceil((clock.monotonicMs() - beganMs + STEP_MS) * perMs);
     for (const call of connections.slice(gone, due).flat()) call.abort(reason);
     gone = due;

@@ -7,7 +7,7 @@ import { type ServerInterceptingCall, type ServerInterceptor, status } from '@gr
 import { type CompressedMessage, ENCODINGS } from '../admission/inflater.js';
 
 /** The flag and the length before each message. */
-const MESSAGE_HEADER_BYTES = 5;
+export const MESSAGE_HEADER_BYTES = 5;
 
 interface LibraryCall {
   readonly stream: ServerHttp2Stream;

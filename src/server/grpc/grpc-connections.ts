@@ -29,6 +29,7 @@ import type { LoopBudget } from '../admission/loop-budget.js';
 import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
 import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
+import { type DirectReadDeps, withDirectReads } from './direct-reads.js';
 import { deferClose, deferDestruction } from './session-end.js';
 import {
   beginCall,
@@ -141,14 +142,14 @@ export class GrpcConnections {
   }
 
   /** Call this after `server` has started to listen. */
-  watch(server: Server): void {
+  watch(server: Server, reads: DirectReadDeps): void {
     for (const listener of listenersOf(server)) {
       this.#listeners.push(listener);
       this.#handshakes.watch(listener);
       this.sockets.watch(listener);
       listener.on('connection', () => this.#budget.noteAccepted());
       const handle = takeCallHandler(listener);
-      listener.on('session', (session) => this.#opened(session, handle));
+      listener.on('session', (session) => this.#opened(session, reads, handle));
     }
   }
 
@@ -164,13 +165,14 @@ export class GrpcConnections {
     this.#inflater.stop();
   }
 
-  #opened(session: ServerHttp2Session, handle: CallHandler): void {
+  #opened(session: ServerHttp2Session, reads: DirectReadDeps, library: CallHandler): void {
     let isClosing = false;
     deferClose(session, () => (isClosing = true));
     deferDestruction(session);
     this.#limit.opened(session);
     this.#memory.opened(session);
     const caller = callerOf(session);
+    const handle = withDirectReads(reads, caller, library);
     let hasMemberSettings = false;
     session.once('close', () => {
       this.#limit.closed(session);

@@ -1,7 +1,7 @@
 /** Calls that gRPC has not seen yet. Setting a call up costs more than refusing it, so these work on the HTTP/2 stream. */
 import { status } from '@grpc/grpc-js';
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import { toCallStatus } from '../../rpc/status.js';
+import { type CallStatus, toCallStatus } from '../../rpc/status.js';
 import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { type Lane, OVERLOAD_REFUSAL } from '../admission/call-admission.js';
 import { ENCODINGS } from '../admission/inflater.js';
@@ -10,6 +10,7 @@ import { isKnownEncoding } from './compressed-calls.js';
 
 export type CallHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
+export const GRPC_CONTENT_TYPE = 'application/grpc';
 const TIMEOUT_HEADER = 'grpc-timeout';
 /** As gRPC's protocol over HTTP/2 defines them. */
 const TIMEOUT = /^(\d{1,8})([HMSmun])$/;
@@ -32,8 +33,7 @@ const UNKNOWN_ENCODING: OutgoingHttpHeaders = {
   ...endingWith(status.UNIMPLEMENTED, `grpc-encoding must be one of ${ACCEPTED_ENCODINGS}`),
   'grpc-accept-encoding': ACCEPTED_ENCODINGS,
 };
-const { code, details, metadata } = toCallStatus(OVERLOAD_REFUSAL);
-const OVERLOADED: OutgoingHttpHeaders = { ...endingWith(code, details), ...metadata.toHttp2Headers() };
+const OVERLOADED = headersOf(toCallStatus(OVERLOAD_REFUSAL));
 
 /** Health checks have no row in the table of methods, and must be answered under load. */
 export function laneOf(headers: IncomingHttpHeaders): Lane {
@@ -68,14 +68,24 @@ export function beginCall(
 }
 
 export function refuseOverload(stream: ServerHttp2Stream): void {
-  if (!isClosed(stream)) end(stream, OVERLOADED);
+  end(stream, OVERLOADED);
+}
+
+export function endWith(stream: ServerHttp2Stream, ended: CallStatus): void {
+  end(stream, headersOf(ended));
+}
+
+function headersOf({ code, details, metadata }: CallStatus): OutgoingHttpHeaders {
+  // The detour through bytes replaces half of a surrogate pair, for which `encodeURI` would throw.
+  const message = encodeURI(Buffer.from(details).toString());
+  return { ...endingWith(code, message), ...metadata.toHttp2Headers() };
 }
 
 function end(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders): void {
-  stream.respond(headers, { endStream: true });
+  if (!isClosed(stream)) stream.respond(headers, { endStream: true });
   stream.resume();
 }
 
 function endingWith(grpcStatus: status, message: string): OutgoingHttpHeaders {
-  return { 'content-type': 'application/grpc', 'grpc-status': grpcStatus, 'grpc-message': message };
+  return { 'content-type': GRPC_CONTENT_TYPE, 'grpc-status': grpcStatus, 'grpc-message': message };
 }

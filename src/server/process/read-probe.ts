@@ -46,7 +46,9 @@ export class ReadProbe {
         cluster.linearizableRead({ signal, deadlineMs: timeoutMs }),
       );
       const [unlinked] = cluster.unlinkedMembers();
-      return unlinked === undefined ? { ready: true } : { ready: false, cause: `this member is still connecting with member ${unlinked}` };
+      return unlinked === undefined
+        ? { ready: true }
+        : { ready: false, cause: `this member is still connecting with member ${unlinked}` };
     } catch (failure) {
       return { ready: false, cause: errorText(failure) };
     }

@@ -56,7 +56,9 @@ export function streamHandlers(
       const query = { ...list.query, bytesMax: limits.pageBytesMax };
       const read = (): Promise<StreamPage> => listVisibleStreams(streams, query, list.consistency, call);
       const key = JSON.stringify(query) + limitsText(call.principal);
-      const page = await (query.select ? read() : equalLists.run(key, () => call.leaveWindow?.('early'), read));
+      const page = await (query.select
+        ? read()
+        : equalLists.run(key, () => call.leaveWindow?.('early'), read));
       const revision = list.revision ?? page.revision;
       return {
         streams: toStreams(page.streams),

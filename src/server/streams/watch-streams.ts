@@ -57,7 +57,8 @@ function* inMessages(changes: readonly WatchedChange[], limits: ServerLimits): G
     const { event, bytes } = converted(change);
     events.push(event);
     messageBytes += bytes;
-    const isFull = events.length >= limits.watchEventsPerMessageMax || messageBytes >= limits.responseBytesTarget;
+    const isFull =
+      events.length >= limits.watchEventsPerMessageMax || messageBytes >= limits.responseBytesTarget;
     if (!isFull && change !== changes.at(-1)) continue;
     yield { revision: change.revision, events: { events } };
     events = [];

@@ -167,7 +167,8 @@ describe('three nodes', () => {
         progressIntervalMs: undefined,
         signal: abort.signal,
       })) {
-        if (item.kind === 'event') seen.push(`${item.event.kind} ${item.event.stream.name}`);
+        for (const change of item.kind === 'changes' ? item.changes : [])
+          if ('kind' in change) seen.push(`${change.kind} ${change.stream.name}`);
         if (seen.length === 3) abort.abort();
       }
     })();

@@ -120,3 +120,17 @@ it('a state of a newer version stays a number', () => {
   for (const { ListStreams } of [streamMethods, streamServiceDefinition])
     expect(ListStreams.responseDeserialize(bytes).streams[0]?.state).toBe(9);
 });
+
+it('encodes the events of a watch as the library does, also those that it has encoded before', () => {
+  const library = streamServiceDefinition.WatchStreams as MethodDefinition<unknown, unknown>;
+  const ours = streamMethods.WatchStreams as MethodDefinition<unknown, unknown>;
+  const events = fc.array(fc.record({ revision: number, stream }), { maxLength: 3 });
+  fc.assert(
+    fc.property(number, time, events, (revision, clusterTime, some) => {
+      const sent = { revision, clusterTime, events: { events: [...some, ...some] } };
+      expect(library.responseDeserialize(ours.responseSerialize(sent))).toEqual(
+        library.responseDeserialize(library.responseSerialize(sent)),
+      );
+    }),
+  );
+});

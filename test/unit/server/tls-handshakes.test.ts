@@ -1,46 +1,98 @@
-/** Unfinished handshakes have a limit of their own. `connection-limit.test.ts` has those on real ports. */
-import { Socket } from 'node:net';
+/** Which connection gets the next handshake. `connection-limit.test.ts` has the limits on real ports. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Server } from 'node:tls';
-import { expect, it } from 'vitest';
-import {
-  BEGUN_PER_TURN,
-  TlsHandshakes,
-  UNFINISHED_MAX,
-} from '../../../src/server/admission/tls-handshakes.js';
+import { Client } from '@grpc/grpc-js';
+import { expect, it, onTestFinished } from 'vitest';
+import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
+import { MEMBER_MARK } from '../../../src/rpc/member-credentials.js';
+import { TlsHandshakes, UNFINISHED_MAX } from '../../../src/server/admission/tls-handshakes.js';
+import { systemClock } from '../../../src/shared/clock.js';
+import { silentLogger } from '../../../src/shared/logger.js';
+import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 
-it('closes the oldest unfinished handshakes, and no finished one', () => {
-  const server = new Server().removeAllListeners('connection');
-  new TlsHandshakes({ opened: () => undefined, closed: () => undefined }).watch(server);
-  const sockets = Array.from({ length: UNFINISHED_MAX + 3 }, (_, value) =>
-    Object.defineProperty(new Socket(), 'remotePort', { value }),
-  );
-  for (const socket of sockets) {
-    server.emit('connection', socket);
-    if (socket.remotePort === 0) server.emit('secureConnection', socket);
-  }
-  expect(sockets.filter(({ destroyed }) => destroyed).map(({ remotePort }) => remotePort)).toEqual([1, 2]);
-  for (const socket of sockets) socket.destroy();
-});
-
-it('begins a few handshakes in each turn, and none for a client that has sent nothing', async () => {
-  const begun: Socket[] = [];
+function port() {
+  const begun: string[] = [];
+  const steps: (() => void)[] = [];
   const server = new Server()
     .removeAllListeners('connection')
-    .on('connection', (socket: Socket) => begun.push(socket));
-  const handshakes = new TlsHandshakes({ opened: () => undefined, closed: () => undefined });
+    .on('connection', (socket: Socket) => begun.push(String(socket.read())));
+  const handshakes = new TlsHandshakes(
+    { opened: () => undefined, closed: () => undefined },
+    (step) => void steps.push(step),
+  );
   handshakes.watch(server);
-  const sockets = Array.from({ length: 3 * BEGUN_PER_TURN + 1 }, (_, value) =>
-    Object.defineProperty(new Socket(), 'remotePort', { value }),
-  );
-  for (const socket of sockets) server.emit('connection', socket);
-  for (const socket of sockets.slice(1)) socket.push('hello');
-  for (let turn = 1; turn <= 5; turn++) {
+  onTestFinished(() => handshakes.closeAll());
+  let count = 0;
+  const connect = (...chunks: (string | null)[]) => {
+    const socket = Object.defineProperty(new Socket(), 'remotePort', { value: count++ });
+    server.emit('connection', socket);
+    for (const chunk of chunks) socket.push(chunk);
+    return socket;
+  };
+  /** Returns what TLS has read from each connection that began. */
+  const after = async (stepCount: number) => {
     await nextTurn();
-    expect(begun.length).toBeLessThanOrEqual(turn * BEGUN_PER_TURN);
-  }
-  expect(begun.map(({ remotePort }) => remotePort)).toEqual(
-    sockets.slice(1).map(({ remotePort }) => remotePort),
+    for (let step = 0; step < stepCount; step++) steps.shift()?.();
+    return begun;
+  };
+  return { server, connect, after };
+}
+
+it('closes the oldest unfinished handshakes, and no finished one', () => {
+  const { server, connect } = port();
+  const finished = connect();
+  server.emit('secureConnection', finished);
+  const sockets = [finished, ...Array.from({ length: UNFINISHED_MAX + 2 }, () => connect())];
+  expect(sockets.filter(({ destroyed }) => destroyed).map(({ remotePort }) => remotePort)).toEqual([1, 2]);
+  finished.destroy();
+});
+
+it('begins one handshake in each step, the newest first, with all its bytes', async () => {
+  const { connect, after } = port();
+  connect('old');
+  connect('n', 'ew');
+  expect(await after(1)).toEqual(['new']);
+  expect(await after(1)).toEqual(['new', 'old']);
+});
+
+it('begins none for a client that is silent, has left, or sends too much', async () => {
+  const { connect, after } = port();
+  connect('waits');
+  const others = [
+    connect(),
+    connect('left', null),
+    Object.defineProperty(connect('much'), 'bytesRead', { value: 40_000 }),
+  ];
+  expect(await after(9)).toEqual(['waits']);
+  expect(others.map(({ destroyed }) => destroyed)).toEqual([false, true, true]);
+});
+
+it('lets a member pass older and newer clients', async () => {
+  const { connect, after } = port();
+  for (let at = 0; at < 100; at++) connect(at === 50 ? `h2 ${MEMBER_MARK}` : 'h2');
+  expect(await after(2)).toEqual(['h2', `h2 ${MEMBER_MARK}`]);
+});
+
+it("finds the mark and the host's name in the first packet of a real member", async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const certificate = new CertificateFiles(
+    {},
+    { cert: '', key: '', ca: '' },
+    { clock: systemClock, logger: silentLogger },
   );
-  handshakes.closeAll();
+  const address = `localhost:${(server.address() as AddressInfo).port}`;
+  const client = new MemberAuthenticator({ clock: systemClock, certificate }).connect(Client, address, {});
+  client.getChannel().getConnectivityState(true);
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  onTestFinished(() => {
+    for (const each of [client, certificate, server]) each.close();
+    socket.destroy();
+  });
+  const [hello] = (await once(socket, 'data')) as [Buffer];
+  const packet = hello.toString('latin1', 0, 1_200);
+  expect(packet).toContain(MEMBER_MARK);
+  expect(packet).toContain('localhost');
 });

@@ -54,8 +54,10 @@ async function take(watch: AsyncGenerator<WatchItem, void, undefined>, count: nu
   while (seen.length < count) {
     const { value, done } = await watch.next();
     if (done === true) break;
-    if (value.kind === 'event') seen.push(`event ${value.event.revision}`);
-    else if (value.kind === 'purgeProgress') seen.push(`purgeProgress ${value.progress.revision}`);
+    if (value.kind === 'changes')
+      seen.push(
+        ...value.changes.map((each) => `${'kind' in each ? 'event' : 'purgeProgress'} ${each.revision}`),
+      );
     else seen.push(`${value.kind} ${value.revision}`);
   }
   return seen;
@@ -67,14 +69,14 @@ describe('WatchHub', () => {
   it('loses no event of a batch with purge progress, at whichever step the batch arrives', async () => {
     for (let steps = 0; steps < 20; steps++) {
       const { hub, node, publish, watch } = setUp();
-      const seen = take(watch({ includePurgeProgress: true }), 3);
+      const seen = take(watch({ includePurgeProgress: true }), 4);
       await nextTurn();
       publish(eventAt(1));
       for (let step = 0; step < steps; step++) await Promise.resolve();
-      hub.publish([eventAt(2)], [eventAt(3)]);
+      hub.publish([eventAt(2)], [{ revision: 3, stream: eventAt(3).stream }]);
       node.applied = 3;
       hub.applied();
-      expect(await seen).toEqual(['header 0', 'event 1', 'event 2']);
+      expect(await seen).toEqual(['header 0', 'event 1', 'event 2', 'purgeProgress 3']);
     }
   });
 
@@ -95,8 +97,37 @@ describe('WatchHub', () => {
     publish(eventAt(2));
     const counts = new Set<number>();
     while (served < 100) counts.add(await nextTurn().then(() => served));
-    expect([...counts].filter((count) => count > 0)).toEqual([32, 64, 96, 100]);
+    expect([...counts].filter((count) => count > 0)).toEqual([16, 32, 48, 64, 80, 96, 100]);
   });
+
+  it.each([
+    [100, 0],
+    [200, 300],
+    [1_000, 1_000],
+  ])(
+    'sends a first event at once, and among %i watches the next ones together after %i ms',
+    async (count, restMs) => {
+      const { clock, publish, watch } = setUp([], 0, count);
+      const following = watch();
+      await Promise.all(
+        [following, ...Array.from({ length: count - 1 }, () => watch())].map((each) => take(each, 1)),
+      );
+      publish(eventAt(1));
+      expect(await take(following, 1)).toEqual(['event 1']);
+      let seen: string[] = [];
+      void take(following, 1).then((next) => (seen = next));
+      publish(eventAt(2), eventAt(3));
+      const settle = () =>
+        nextTurn()
+          .then(nextTurn)
+          .then(() => seen);
+      while ((await settle()).length === 0) clock.advanceSync(100);
+      expect([clock.monotonicMs() - new VirtualClock().monotonicMs(), seen]).toEqual([
+        restMs,
+        ['event 2', 'event 3'],
+      ]);
+    },
+  );
 
   it('passes over events that do not match without waking the watch, and delivers the one among them that does', async () => {
     const { clock, publish, watch } = setUp();

@@ -463,3 +463,33 @@ describe('alarms of clocks and disks', () => {
     expect(timeAlarms({ ...time, ownOffsetMs: undefined }, 500)).toMatchObject([{ kind: 'TIME_UNKNOWN' }]);
   });
 });
+
+describe('a member that has just started', () => {
+  function restarted(isCut: (from: number, to: number) => boolean) {
+    const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
+    cluster.delayMs = (from, to) => (isCut(from, to) ? undefined : 1);
+    cluster.run(2 * INTERVAL_MS);
+    cluster.start(1, 0, 8);
+    return (afterMs: number) => {
+      cluster.run(afterMs);
+      return cluster.members.get(1)?.unlinkedMembers();
+    };
+  }
+
+  it('is linked after a round trip with each', () => {
+    const unlinked = restarted(() => false);
+    expect([unlinked(0), unlinked(2 * INTERVAL_MS)]).toEqual([[2, 3], []]);
+  });
+
+  it.each([
+    [1, 3],
+    [3, 1],
+  ])('waits for a minute while %i does not reach %i', (sender, receiver) => {
+    const unlinked = restarted((from, to) => from === sender && to === receiver);
+    expect([unlinked(59_000), unlinked(2_000)]).toEqual([[3], []]);
+  });
+
+  it('does not wait for a member that nobody hears', () => {
+    expect(restarted((from, to) => from === 3 || to === 3)(2 * INTERVAL_MS)).toEqual([]);
+  });
+});

@@ -1,10 +1,10 @@
 /** The rule for overload, on a node of known speed. The test controls the time. */
 import { describe, expect, it } from 'vitest';
 import { CallAdmission } from '../../../../src/server/admission/call-admission.js';
-import { CallLane, WAITING_MAX } from '../../../../src/server/admission/call-lane.js';
+import { CallLane, CALLS_PER_STEP, WAITING_MAX } from '../../../../src/server/admission/call-lane.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
-const LIMITS = { callsPerTurn: 128, inProgressMin: 64, inProgressMax: 4_096 };
+const LIMITS = { inProgressMin: 64, inProgressMax: 4_096 };
 
 interface Call {
   readonly caller: string;
@@ -144,7 +144,7 @@ describe('a burst', () => {
     expect(begun.length).toBeGreaterThan(1_600);
     // In several turns.
     const refused = withOutcome(calls, 'refused');
-    expect(refused.filter(({ tookMs }) => tookMs === refused[0]?.tookMs)).toHaveLength(256);
+    expect(refused.filter(({ tookMs }) => tookMs === refused[0]?.tookMs)).toHaveLength(128);
   });
 
   it('is answered again when an overload is over', () => {
@@ -176,8 +176,8 @@ describe('a waiting call', () => {
     const { clock, begun, counts, send } = node();
     for (let nth = 0; nth < 1_000; nth++) send('one', 5_000).isGone = nth % 2 === 1;
     clock.advanceSync(5_000);
-    expect(begun.slice(LIMITS.callsPerTurn).filter(({ isGone }) => isGone)).toEqual([]);
-    expect({ begun: begun.length, reported: counts.reported }).toEqual({ begun: 564, reported: 0 });
+    expect(begun.slice(CALLS_PER_STEP).filter(({ isGone }) => isGone)).toEqual([]);
+    expect({ begun: begun.length, reported: counts.reported }).toEqual({ begun: 508, reported: 0 });
   });
 
   it('of a pipeline keeps its order and is never refused, and others pass it', () => {

@@ -25,23 +25,21 @@ function control() {
   return { clock, limits, closed, client, onFlood, turn };
 }
 
-it('limits the connections that crowd two turns in a row, and no others', () => {
+it('limits the connections that crowd a turn with refusals, and no others', () => {
   const { limits, closed, turn } = control();
-  turn({ a: 4_096 });
   turn({ a: 4_096 }, false);
-  turn({ a: 400, b: 400, polite: 4 });
+  turn({ a: 160 });
   expect(limits.size).toBe(0);
   turn({ a: 400, b: 400, polite: 4 });
-  expect(Object.fromEntries(limits)).toEqual({ a: 460, b: 460 });
+  expect(Object.fromEntries(limits)).toEqual({ a: 180, b: 180 });
   expect(closed.size).toBe(0);
 });
 
 it('lifts a limit step by step, also if the client acknowledges late', () => {
   const { clock, limits, client, turn } = control();
   turn({ a: 400, b: 400 });
-  turn({ a: 400, b: 400 });
   clock.advanceSync(500);
-  expect(limits.get('a')).toBe(640);
+  expect(limits.get('a')).toBe(220);
   client.acknowledges = false;
   clock.advanceSync(10_000);
   client.acknowledges = true;

@@ -130,8 +130,22 @@ describe('an overloaded node', () => {
     expect(proposals()).toMatchObject(names.map((name) => ({ command: { name } })));
   });
 
-  it('still answers the status, undeletes, holds, lists and watches', async () => {
+  it('opens a watch while holds wait, because they have different lanes', async () => {
+    const { client, admission } = await overloaded();
+    for (let nth = 0; nth < 2_048; nth++) admission.lanes.control.enter(Infinity);
+    const admit = vi.spyOn(admission.lanes.watch, 'admit');
+    const first = client
+      .watchStreams()
+      .next()
+      .catch(() => undefined);
+    await expect.poll(() => admit.mock.calls.length).toBe(1);
+    client.close();
+    await first;
+  });
+
+  it('still answers the status, reads, undeletes, holds, lists and watches', async () => {
     const { client, grpc } = await overloaded();
+    await expect(client.getStream({ name: 'web' })).rejects.toMatchObject({ reason: 'STREAM_NOT_FOUND' });
     const { cluster } = grpc;
     await unary(cluster, cluster.GetLeaderStatus.bind(cluster), {});
     await expect(client.undeleteStream({ name: 'web' })).rejects.toMatchObject({
