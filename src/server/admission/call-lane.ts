@@ -49,6 +49,8 @@ const CONNECTION_BACKLOG_MAX = (OPEN_CALLS_PER_CONNECTION_MAX * 3) / 4;
 const USABLE_SHARE = 0.9;
 /** A shorter wait is no sign of overload. It is also the interval at which waiting calls are reviewed. */
 const SHORT_WAIT_MS = 100;
+/** At each review. A caller's demand is therefore that of about the last second. */
+const DEMAND_FADING = 0.9;
 /** Counted from the last refusal. */
 const OVERLOAD_ENDS_MS = 2_000;
 
@@ -76,6 +78,7 @@ export class CallLane {
   refuses(caller: unknown, timeoutMs: number): boolean {
     if (this.#refusalOf(caller, timeoutMs) === undefined) return false;
     this.#overloadedUntilMs = this.#deps.clock.monotonicMs() + OVERLOAD_ENDS_MS;
+    this.#queue.countDemand(caller);
     this.#deps.onRefused(caller);
     return true;
   }
@@ -188,6 +191,7 @@ export class CallLane {
       this.#window.review();
       for (const late of queue.takeOldestWhile((waiting) => this.#isLate(waiting, nowMs)))
         this.#refuse(late, nowMs);
+      queue.fadeDemands(queue.size === 0 ? 0 : DEMAND_FADING);
       this.#review = undefined;
       if (queue.size === 0) return;
       this.#reviewLater();

@@ -1,6 +1,7 @@
 /**
- * A queue in which callers take turns, and the items of each caller keep their order. Every second turn goes to the *new* callers,
- * which had nothing waiting. They are therefore served almost at once, however many others have a backlog. Pure.
+ * A queue in which callers take turns, and the items of each caller keep their order. Every second turn goes to the *light* callers:
+ * those that have recently asked for less than half of the average. They are therefore served almost at once,
+ * however many others have a backlog. Pure.
  */
 
 export interface Backlog<Item> {
@@ -19,10 +20,13 @@ interface Entry<Item> {
 
 export class FairQueue<Item> {
   readonly #entries = new Map<unknown, Entry<Item>>();
-  #new: Entry<Item>[] = [];
-  #backlogged: Entry<Item>[] = [];
-  #isTurnOfNew = true;
+  #light: Entry<Item>[] = [];
+  #heavy: Entry<Item>[] = [];
+  #isLightTurn = true;
   #size = 0;
+  /** The items that each caller has recently asked for, whether they were added or not. */
+  readonly #demands = new Map<unknown, number>();
+  #totalDemand = 0;
 
   get size(): number {
     return this.#size;
@@ -37,6 +41,8 @@ export class FairQueue<Item> {
   }
 
   add(caller: unknown, item: Item, nowMs: number): void {
+    const isLight = !this.#demands.has(caller) || this.#asksLittle(caller);
+    this.countDemand(caller);
     this.#size++;
     const known = this.#entries.get(caller);
     if (known !== undefined) {
@@ -45,17 +51,36 @@ export class FairQueue<Item> {
     }
     const entry = { caller, items: [item], sinceMs: nowMs };
     this.#entries.set(caller, entry);
-    this.#new.push(entry);
+    (isLight ? this.#light : this.#heavy).push(entry);
+  }
+
+  /** For an item that is not added. */
+  countDemand(caller: unknown): void {
+    this.#demands.set(caller, (this.#demands.get(caller) ?? 0) + 1);
+    this.#totalDemand++;
+  }
+
+  /** Lets earlier demands count less. 0 forgets them. */
+  fadeDemands(factor: number): void {
+    this.#totalDemand = 0;
+    for (const [caller, demand] of this.#demands) {
+      const faded = demand * factor;
+      if (faded < 0.5) this.#demands.delete(caller);
+      else {
+        this.#demands.set(caller, faded);
+        this.#totalDemand += faded;
+      }
+    }
   }
 
   take(): Item | undefined {
     const entry =
-      (this.#isTurnOfNew ? this.#new.shift() : undefined) ?? this.#backlogged.shift() ?? this.#new.shift();
+      (this.#isLightTurn ? this.#light.shift() : undefined) ?? this.#heavy.shift() ?? this.#light.shift();
     if (entry === undefined) return undefined;
-    this.#isTurnOfNew = !this.#isTurnOfNew;
+    this.#isLightTurn = !this.#isLightTurn;
     this.#size--;
     if (entry.items.length === 1) this.#entries.delete(entry.caller);
-    else this.#backlogged.push(entry);
+    else (this.#asksLittle(entry.caller) ? this.#light : this.#heavy).push(entry);
     return entry.items.shift();
   }
 
@@ -73,9 +98,13 @@ export class FairQueue<Item> {
     }
     if (taken.length === 0) return taken;
     this.#size -= taken.length;
-    this.#new = this.#new.filter((entry) => !served.has(entry));
-    this.#backlogged = this.#backlogged.filter((entry) => !served.has(entry));
-    for (const entry of served) if (entry.items.length > 0) this.#backlogged.push(entry);
+    this.#light = this.#light.filter((entry) => !served.has(entry));
+    this.#heavy = this.#heavy.filter((entry) => !served.has(entry));
+    for (const entry of served) if (entry.items.length > 0) this.#heavy.push(entry);
     return taken;
+  }
+
+  #asksLittle(caller: unknown): boolean {
+    return (this.#demands.get(caller) ?? 0) < this.#totalDemand / this.#demands.size / 2;
   }
 }

@@ -6,7 +6,7 @@
  * therefore reaches TLS only after its first bytes, as a step of the loop's budget:
  *
  * - Members have a queue of their own, so they wait for one client's handshake at most.
- * - The newest connection goes first. In a long queue the oldest ones are about to give up, and their handshakes would be wasted.
+ * - In a long queue the newest connection goes first. The oldest ones are about to give up, and their handshakes would be wasted.
  * - A connection whose client has left is closed without a handshake.
  */
 import type { Server, Socket } from 'node:net';
@@ -17,6 +17,8 @@ import type { ConnectionLimit } from './connection-limit.js';
 
 /** Beyond this, the oldest one is closed. Its client would only come back at once, so the limit has room for a large fleet. */
 export const UNFINISHED_MAX = 4_096;
+/** A queue of up to this length is served in order. Even a slow machine gets through it in a second. */
+export const IN_ORDER_MAX = 64;
 /** A client sends only its first message before it gets an answer, and that has one or two KiB. */
 const HELLO_BYTES_MAX = 32 * 1024;
 /** For a connection that sends nothing, or never gets its turn. Node has the same limit for the handshake itself. */
@@ -99,7 +101,7 @@ export class TlsHandshakes {
   }
 }
 
-/** Begins one handshake in each step, the newest first. */
+/** Begins one handshake in each step. */
 class HandshakeQueue {
   readonly #defer: (step: () => void) => void;
   #waiting: { readonly socket: Socket; readonly begin: () => void }[] = [];
@@ -117,8 +119,9 @@ class HandshakeQueue {
   }
 
   #step(): void {
-    let next = this.#waiting.pop();
-    while (next?.socket.destroyed === true) next = this.#waiting.pop();
+    const take = () => (this.#waiting.length > IN_ORDER_MAX ? this.#waiting.pop() : this.#waiting.shift());
+    let next = take();
+    while (next?.socket.destroyed === true) next = take();
     if (this.#waiting.length > 0) this.#defer(() => this.#step());
     next?.begin();
   }

@@ -7,7 +7,7 @@ import { Client } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
 import { MEMBER_MARK } from '../../../src/rpc/member-credentials.js';
-import { TlsHandshakes, UNFINISHED_MAX } from '../../../src/server/admission/tls-handshakes.js';
+import { IN_ORDER_MAX, TlsHandshakes, UNFINISHED_MAX } from '../../../src/server/admission/tls-handshakes.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
@@ -49,9 +49,10 @@ it('closes the oldest unfinished handshakes, and no finished one', () => {
   finished.destroy();
 });
 
-it('begins one handshake in each step, the newest first, with all its bytes', async () => {
+it('begins one handshake in each step, with all its bytes, and the newest first while the queue is long', async () => {
   const { connect, after } = port();
   connect('old');
+  for (let at = 1; at < IN_ORDER_MAX; at++) connect('other');
   connect('n', 'ew');
   expect(await after(1)).toEqual(['new']);
   expect(await after(1)).toEqual(['new', 'old']);
