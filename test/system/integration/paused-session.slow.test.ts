@@ -44,9 +44,10 @@ it('a leader that was stopped refuses no session that its successor keeps', asyn
   );
   stopped.signal('SIGCONT');
   // The first is beyond everything: whoever leads refuses it. The sleeper has no say, or passes both on to its successor.
+  // Three calls report for this session at once, so a frame may also be overtaken.
   const [beyond = '', own = ''] = await Promise.all(answers);
-  expect(['NOT_LEADER', 'NO_LEADER', 'INVALID_ARGUMENT']).toContain(beyond);
-  expect(['NOT_LEADER', 'NO_LEADER', 'answered']).toContain(own);
+  expect(['NO_LEADER', 'UNREACHABLE', 'INVALID_ARGUMENT']).toContain(beyond);
+  expect(['NO_LEADER', 'UNREACHABLE', 'answered']).toContain(own);
   expect(session.status().leaseRemainingMs).toBeGreaterThan(0);
   transport.close();
   await session.close();
