@@ -11,14 +11,18 @@ import type { Clock } from '../../shared/clock.js';
 export const BUDGET_MS = 10;
 /** A pause ends at either limit. It accepts several times more connections than a budget can serve, so the kernel's queue stays short. */
 export const PAUSE_ACCEPTS_MAX = 48;
-export const PAUSE_MS_MAX = 100;
+export const PAUSE_MS_MAX = 200;
 
 export class LoopBudget {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #steps: (() => void)[] = [];
   #isPlanned = false;
-  #hasAccepted = false;
-  #pause = { accepts: 0, untilMs: -Infinity };
+  readonly #parked: { readonly step: () => void; readonly untilAccepts: number }[] = [];
+  #accepts = 0;
+  #acceptsSeen = 0;
+  /** The last iteration has accepted a connection. */
+  #isAccepting = false;
+  #pause = { untilAccepts: 0, untilMs: -Infinity };
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
@@ -30,19 +34,30 @@ export class LoopBudget {
     if (!this.#isPlanned) this.#plan();
   };
 
+  /** The same for a step that brings more work, such as a handshake. While connections arrive, it waits for a whole pause of them. */
+  readonly deferBehindAccepts = (step: () => void): void => {
+    if (!this.#isAccepting) this.#steps.push(step);
+    else this.#parked.push({ step, untilAccepts: this.#accepts + PAUSE_ACCEPTS_MAX });
+    if (!this.#isPlanned) this.#plan();
+  };
+
   /** A listener has accepted a connection, so more may be waiting. */
   noteAccepted(): void {
-    this.#hasAccepted = true;
+    this.#accepts++;
   }
 
   #plan(): void {
     this.#isPlanned = true;
     setImmediate(() => {
       const nowMs = this.#clock.monotonicMs();
-      const isAccepting =
-        this.#hasAccepted && this.#pause.accepts++ < PAUSE_ACCEPTS_MAX && nowMs < this.#pause.untilMs;
-      this.#hasAccepted = false;
-      if (isAccepting) this.#plan();
+      this.#isAccepting = this.#accepts > this.#acceptsSeen;
+      this.#acceptsSeen = this.#accepts;
+      for (const parked of this.#parked.splice(0)) {
+        if (this.#isAccepting && this.#accepts < parked.untilAccepts) this.#parked.push(parked);
+        else this.#steps.push(parked.step);
+      }
+      const { untilAccepts, untilMs } = this.#pause;
+      if (this.#isAccepting && this.#accepts <= untilAccepts && nowMs < untilMs) this.#plan();
       else this.#work(nowMs + BUDGET_MS);
     });
   }
@@ -51,9 +66,9 @@ export class LoopBudget {
     const nowMs = this.#clock.monotonicMs();
     const step = nowMs < untilMs ? this.#steps.shift() : undefined;
     if (step === undefined) {
-      this.#pause = { accepts: 0, untilMs: nowMs + PAUSE_MS_MAX };
+      this.#pause = { untilAccepts: this.#accepts + PAUSE_ACCEPTS_MAX, untilMs: nowMs + PAUSE_MS_MAX };
       this.#isPlanned = false;
-      if (this.#steps.length > 0) this.#plan();
+      if (this.#steps.length + this.#parked.length > 0) this.#plan();
       return;
     }
     // Most of a step's work is in the ticks and promises that it starts. A tick that a promise asks for runs after all of those.

@@ -14,6 +14,7 @@ import { Server as TlsServer } from 'node:tls';
 import { MEMBER_MARK } from '../../rpc/member-credentials.js';
 import { assertDefined } from '../../shared/assert.js';
 import type { ConnectionLimit } from './connection-limit.js';
+import type { LoopBudget } from './loop-budget.js';
 
 /** Beyond this, the oldest one is closed. Its client would only come back at once, so the limit has room for a large fleet. */
 export const UNFINISHED_MAX = 4_096;
@@ -31,11 +32,13 @@ export class TlsHandshakes {
   readonly #members: HandshakeQueue;
   readonly #clients: HandshakeQueue;
 
-  /** `defer`: see `LoopBudget`. */
-  constructor(limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>, defer: (step: () => void) => void) {
+  constructor(
+    limit: Pick<ConnectionLimit<Socket>, 'opened' | 'closed'>,
+    budget: Pick<LoopBudget, 'defer' | 'deferBehindAccepts'>,
+  ) {
     this.#limit = limit;
-    this.#members = new HandshakeQueue(defer);
-    this.#clients = new HandshakeQueue(defer);
+    this.#members = new HandshakeQueue(budget.defer);
+    this.#clients = new HandshakeQueue(budget.deferBehindAccepts);
   }
 
   /** Does nothing for a server without TLS. */

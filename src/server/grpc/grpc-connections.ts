@@ -53,6 +53,8 @@ const UNUSUAL_METADATA_WEIGHT = 16;
 const UNUSUAL_METADATA_MS = 1_000;
 /** A compressed message counts this many times. While it waits, it keeps its call and the buffers of both alive. */
 const COMPRESSED_WEIGHT = 8;
+/** The connections that wait in the kernel to be accepted. A slow member accepts so many well before their clients give up. */
+const BACKLOG = 2_048;
 const WARN_EVERY_MS = 300_000;
 /** Under a flood. V8 alone lets the ended calls pile up to 450 MiB. */
 const FLOOD_COLLECT_EVERY_MS = 1_000;
@@ -110,7 +112,7 @@ export class GrpcConnections {
       close: (connection) => connection.destroy(),
       onPressure: () => logger.warn({ event: 'connections.full', connectionsMax }, closedForOthers('gRPC')),
     });
-    this.#handshakes = new TlsHandshakes(this.#limit, budget.defer);
+    this.#handshakes = new TlsHandshakes(this.#limit, budget);
     let warnedMs = -Infinity;
     let collectedMs = -Infinity;
     const collect = (everyMs: number): void => {
@@ -144,6 +146,7 @@ export class GrpcConnections {
   /** Call this after `server` has started to listen. */
   watch(server: Server, reads: DirectReadDeps): void {
     for (const listener of listenersOf(server)) {
+      lengthenBacklog(listener);
       this.#listeners.push(listener);
       this.#handshakes.watch(listener);
       this.sockets.watch(listener);
@@ -330,6 +333,15 @@ function ignoreReset(): undefined {
 function releaseCall(stream: ServerHttp2Stream): void {
   // Node listens for removed listeners, which would make it remove them one by one.
   stream.removeAllListeners('removeListener').removeAllListeners().on('error', ignoreReset);
+}
+
+/**
+ * With Node's default of 511, the kernel drops the connections of a returning fleet, and those of members among them. grpc-js has no
+ * setting for it, so this listens again on Node's private handle. If that fails, or the system allows fewer, the port still works.
+ */
+function lengthenBacklog(listener: Http2Server): void {
+  const { _handle: handle } = listener as { readonly _handle?: { listen?(backlog: number): number } };
+  handle?.listen?.(BACKLOG);
 }
 
 /** Removes gRPC's handler from the listener, so that a call reaches it only when it is admitted. */

@@ -191,7 +191,9 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     close: (socket) => socket.destroy(),
     onPressure: () => logger.warn({ event: 'connections.full' }, closedForOthers('HTTP')),
   });
-  const handshakes = new TlsHandshakes(limit, (options.loopBudget ?? new LoopBudget(clock)).defer);
+  const { defer } = options.loopBudget ?? new LoopBudget(clock);
+  // A probe must not wait for the connections of the other port.
+  const handshakes = new TlsHandshakes(limit, { defer, deferBehindAccepts: defer });
   handshakes.watch(server);
   const sockets = new AcceptedSockets();
   sockets.watch(server);

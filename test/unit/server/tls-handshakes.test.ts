@@ -18,9 +18,10 @@ function port() {
   const server = new Server()
     .removeAllListeners('connection')
     .on('connection', (socket: Socket) => begun.push(String(socket.read())));
+  const defer = (step: () => void) => void steps.push(step);
   const handshakes = new TlsHandshakes(
     { opened: () => undefined, closed: () => undefined },
-    (step) => void steps.push(step),
+    { defer, deferBehindAccepts: defer },
   );
   handshakes.watch(server);
   onTestFinished(() => handshakes.closeAll());

@@ -53,3 +53,20 @@ it('continues as soon as no connection arrives', async () => {
   budget.noteAccepted();
   expect([await iterate(), await iterate()]).toEqual(['', 'aa']);
 });
+
+it('begins few handshakes while connections arrive, however long that takes, and the rest afterwards', async () => {
+  const { time, budget, iterate } = loop();
+  let handshakes = 0;
+  const handshake = (): void => {
+    if (++handshakes < 9) budget.deferBehindAccepts(handshake);
+  };
+  budget.deferBehindAccepts(handshake);
+  for (let accepts = 0; accepts < 2 * PAUSE_ACCEPTS_MAX; accepts++) {
+    time.ms += PAUSE_MS_MAX;
+    budget.noteAccepted();
+    await iterate();
+  }
+  expect(handshakes).toBe(2);
+  await iterate();
+  expect(handshakes).toBe(9);
+});
