@@ -58,6 +58,7 @@ ENV NODE_ENV=production \
 USER 1000:1000
 VOLUME ["/var/lib/sexton"]
 # 7401 gRPC, for clients and peers; 7411 HTTP: the status page, /metrics, /livez, /readyz.
+# With SEXTON_PEER_PORT_OFFSET=20, peers use 7421.
 EXPOSE 7401 7411
 
 # SIGTERM stops the node in an orderly way: it first transfers leadership, then finishes calls in flight.
@@ -66,5 +67,6 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "dist/cli/main.js", "health", "--endpoints", "127.0.0.1:7401"]
 
 # V8's memory reducer frees some memory in an idle node, and makes the next burst of writes a quarter slower.
-ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "/app/dist/cli/main.js"]
+# With a small share of the CPU, four threads for garbage collection would starve the event loop.
+ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "--v8-pool-size=1", "/app/dist/cli/main.js"]
 CMD ["serve"]

@@ -41,6 +41,7 @@ x-node: &node
 x-environment: &environment
   SEXTON_CLUSTER_ID: compose
   SEXTON_MEMBERS: 1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401
+  SEXTON_PEER_PORT_OFFSET: '20'
   SEXTON_OBJECT_STORE: s3://sexton?endpoint=http://s3:7070&region=us-east-1&path-style=true
   SEXTON_BACKUP_TO: s3://sexton-backup/sexton?endpoint=http://s3:7070&region=us-east-1&path-style=true
   # Shorter than the default of a day, so that `sexton usage` soon has a history.

@@ -22,3 +22,9 @@ spec:
         - port: grpc
     - ports:
         - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: sexton
+      ports:
+        - port: peer

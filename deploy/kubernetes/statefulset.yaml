@@ -74,6 +74,7 @@ spec:
               --,
               node,
               --no-memory-reducer,
+              --v8-pool-size=1,
               --env-file=/etc/sexton/members/$(POD_NAME),
               /app/dist/cli/main.js,
             ]
@@ -92,6 +93,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: SEXTON_PEER_PORT_OFFSET
+              value: '20'
             - name: SEXTON_ADVERTISE
               value: $(POD_NAME).sexton-peers.$(POD_NAMESPACE).svc:7401
             - name: SEXTON_MEMBERS
@@ -102,6 +105,8 @@ spec:
               containerPort: 7401
             - name: http
               containerPort: 7411
+            - name: peer
+              containerPort: 7421
           # Five minutes, because a node verifies all checksums of its log when it opens it, and because the
           # first start waits for the other members.
           startupProbe:

@@ -9,6 +9,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { type ChannelInterface, type ChannelOptions, connectivityState, experimental } from '@grpc/grpc-js';
+import { PORT_MAX } from '../shared/host-port.js';
 import { resolverFor } from './name-resolver.js';
 
 /** Linux repeats a lost SYN after 1 s and after 3 s. */
@@ -21,6 +22,7 @@ const OPTION = 'sexton.connect_attempts';
 /** The attempts of one channel to connect. */
 export class ConnectAttempts {
   readonly #timeoutMs: number;
+  readonly #peerPortOffset: number | undefined;
   readonly #pending = new Map<
     AbortController,
     { readonly address: string; readonly timer: NodeJS.Timeout }
@@ -28,8 +30,22 @@ export class ConnectAttempts {
   #channel: ChannelInterface | undefined;
   #isWatching = false;
 
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, peerPortOffset?: number) {
     this.#timeoutMs = timeoutMs;
+    this.#peerPortOffset = peerPortOffset;
+  }
+
+  /**
+   * The addresses to try, with the peer ports first. The library begins the next attempt when one has failed or has taken 250 ms, so
+   * a member without a peer port is reached too.
+   */
+  candidates(found: readonly experimental.SubchannelAddress[]): readonly experimental.SubchannelAddress[] {
+    const offset = this.#peerPortOffset;
+    if (offset === undefined) return found;
+    const peerPorts = found.flatMap((address) =>
+      'port' in address && address.port + offset <= PORT_MAX ? { ...address, port: address.port + offset } : [],
+    );
+    return [...peerPorts, ...found];
   }
 
   /** The target and the options with which the channel must be created. */
@@ -104,8 +120,9 @@ class TimeLimitedResolver implements experimental.Resolver {
     });
     const onResolved: experimental.ResolverListener = (found, ...rest) => {
       if (!found.ok) return listener(found, ...rest);
-      attempts.keepOnly(found.value.flatMap(({ addresses }) => addresses));
-      const value = found.value.map(({ addresses }) => ({ addresses: addresses.map(limited) }));
+      const candidates = attempts.candidates(found.value.flatMap(({ addresses }) => addresses));
+      attempts.keepOnly(candidates);
+      const value = candidates.map((address) => ({ addresses: [limited(address)] }));
       return listener({ ok: true, value }, ...rest);
     };
     this.#dns = resolverFor(target.path, onResolved, options);

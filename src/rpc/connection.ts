@@ -27,6 +27,8 @@ export interface ConnectionSecurity {
   readonly certificates?: CertificateFiles | undefined;
   /** The handshake carries the mark of `member-credentials.ts`. */
   readonly isMember?: boolean;
+  /** The port that is higher by this number is tried first. */
+  readonly peerPortOffset?: number | undefined;
   /** What each call does before it is sent. */
   readonly interceptors?: readonly Interceptor[];
 }
@@ -42,7 +44,7 @@ export function openConnection<ClientType extends Client>(
   constructor: ClientConstructor<ClientType>,
   address: string,
   options: ChannelOptions,
-  { certificates, isMember = false, interceptors = [] }: ConnectionSecurity = {},
+  { certificates, isMember = false, peerPortOffset, interceptors = [] }: ConnectionSecurity = {},
   connectTimeoutMs = CONNECT_TIMEOUT_MS,
 ): ClientType {
   const ip = ipOf(address);
@@ -54,7 +56,7 @@ export function openConnection<ClientType extends Client>(
   const secure = isMember
     ? certificates?.memberCredentials(servername, verify)
     : certificates?.channelCredentials(verify);
-  const attempts = new ConnectAttempts(connectTimeoutMs);
+  const attempts = new ConnectAttempts(connectTimeoutMs, peerPortOffset);
   const { target, options: limits } = attempts.settings(address);
   const client = new constructor(target, secure ?? credentials.createInsecure(), {
     ...options,

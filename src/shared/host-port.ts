@@ -1,6 +1,6 @@
 /** `host:port`: a name, an IPv4 address, or an IPv6 address in brackets. */
 const HOST_PORT = /^(?:\[[0-9a-fA-F:.%]+\]|[^\s:,=[\]]+):(\d{1,5})$/;
-const PORT_MAX = 65_535;
+export const PORT_MAX = 65_535;
 
 export function isHostPort(text: string): boolean {
   const match = HOST_PORT.exec(text);
@@ -10,6 +10,10 @@ export function isHostPort(text: string): boolean {
 /** Without the port, and without the brackets of an IPv6 address. */
 export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+}
+
+export function withPort(address: string, port: number): string {
+  return address.replace(/:\d+$/, `:${port}`);
 }
 
 /** Where others reach a listener. One that is bound to all addresses gets the host of `advertised`. */

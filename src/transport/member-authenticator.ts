@@ -33,6 +33,8 @@ export interface MemberAuthenticatorOptions {
   readonly memberNames?: (() => readonly string[]) | undefined;
   /** At least one, of at least 32 bytes each. They may change. Absent: no proofs. */
   readonly secrets?: (() => readonly Buffer[]) | undefined;
+  /** Absent: members use the same port as clients. */
+  readonly peerPortOffset?: number | undefined;
 }
 
 /** What every server call of grpc-js has. */
@@ -88,12 +90,13 @@ export class MemberAuthenticator {
     address: string,
     options: ChannelOptions,
   ): ClientType {
-    const { certificate, secrets } = this.#options;
+    const { certificate, secrets, peerPortOffset } = this.#options;
     const proof = secrets === undefined ? undefined : new ProvenClient(secrets);
     const interceptors: Interceptor[] = proof === undefined ? [] : [proof.interceptor];
     const client = openConnection(constructor, address, options, {
       certificates: certificate,
       isMember: true,
+      peerPortOffset,
       interceptors,
     });
     proof?.bind(client);

@@ -112,6 +112,12 @@ export const SERVE_FLAGS = [
     hostPort,
   ),
   row(
+    '--peer-port-offset <number>',
+    'members reach each other on their gRPC port plus this number, where no clients wait; 0 shares the gRPC port',
+    '0',
+    wholeNumber(0, 60_000),
+  ),
+  row(
     '--http-listen <host:port>',
     "listen address for the status page, metrics and probes; 'off' disables them",
     '0.0.0.0:7411',

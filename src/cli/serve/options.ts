@@ -96,6 +96,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
     },
     dataDirectory,
     listen: flags.listen,
+    peerPortOffset: flags.peerPortOffset === 0 ? undefined : flags.peerPortOffset,
     httpListen: flags.httpListen === 'off' ? undefined : flags.httpListen,
     defaultListeners: (['listen', 'httpListen'] as const).filter((name) => flags.unset.has(name)),
     objectStore: flags.objectStore,

@@ -21,11 +21,14 @@
  */
 import type { SessionId, SessionRecord } from '../../catalog/types.js';
 import { holderOf } from '../../shared/session-holders.js';
+import { ReturningFleet } from './returning-fleet.js';
 
 /**
  * Extra wait as a part of a lease or deadline. Quartz clocks differ by 0.01 %, bad virtual machines by one or two percent.
  */
 const CLOCK_RATE_SLACK = 0.1;
+/** Holders renew when two thirds of the lease are left. With less than this part left, one has missed a renewal. */
+const LATE_REST = 1 / 3;
 
 interface Lease {
   readonly record: SessionRecord;
@@ -37,6 +40,7 @@ interface Lease {
 
 export class SessionLeases {
   readonly #leases = new Map<SessionId, Lease>();
+  readonly #fleet = new ReturningFleet();
 
   get(id: SessionId): SessionRecord | undefined {
     return this.#leases.get(id)?.record;
@@ -67,13 +71,14 @@ export class SessionLeases {
   /** False if the session has expired, or the entry that ends it is in flight. */
   isHeld(id: SessionId, nowMs: number): boolean {
     const lease = this.#leases.get(id);
-    return lease?.record.state === 'OPEN' && !lease.isEnding && !isDue(lease, nowMs);
+    return lease?.record.state === 'OPEN' && !lease.isEnding && !this.#isDue(lease, nowMs);
   }
 
   /** The holder counts one TTL from when it sent its request, which was before `nowMs`. */
   renew(id: SessionId, nowMs: number): void {
     const lease = this.#leases.get(id);
     if (lease?.record.state !== 'OPEN') return;
+    if (lease.endMs - nowMs < lease.record.ttlMs * LATE_REST) this.#fleet.renewedLate(id, nowMs);
     this.#leases.set(id, { ...lease, endMs: nowMs + lease.record.ttlMs });
   }
 
@@ -87,7 +92,7 @@ export class SessionLeases {
     if (lease === undefined) return 0;
     const { state, uploadDeadlineMs } = lease.record;
     const afterLeaseMs = state === 'OPEN' ? uploadDeadlineMs * (1 + CLOCK_RATE_SLACK) : 0;
-    return Math.max(0, dueMs(lease) - nowMs) + afterLeaseMs;
+    return Math.max(0, this.#postponedDueMs(lease) - nowMs) + afterLeaseMs;
   }
 
   /** Sessions whose next step is due, at most `max`. */
@@ -95,7 +100,7 @@ export class SessionLeases {
     const due: SessionId[] = [];
     for (const [id, lease] of this.#leases) {
       if (due.length === max) break;
-      if (lease.isEnding || !isDue(lease, nowMs)) continue;
+      if (lease.isEnding || !this.#isDue(lease, nowMs)) continue;
       if (lease.record.settledAfterMs !== undefined && wallMs <= lease.record.settledAfterMs) continue;
       lease.isEnding = true;
       due.push(id);
@@ -114,6 +119,15 @@ export class SessionLeases {
     const lease = this.#leases.get(id);
     if (lease !== undefined) lease.isEnding = false;
   }
+
+  #isDue(lease: Lease, nowMs: number): boolean {
+    if (nowMs < this.#postponedDueMs(lease)) return false;
+    return lease.record.state !== 'OPEN' || holderOf(lease.record) !== 'helper';
+  }
+
+  #postponedDueMs(lease: Lease): number {
+    return lease.record.state === 'OPEN' ? this.#fleet.postponed(dueMs(lease)) : dueMs(lease);
+  }
 }
 
 /**
@@ -125,11 +139,6 @@ function leaseOverMs(record: SessionRecord, known: Lease | undefined, nowMs: num
   if (holderOf(record) === 'helper') return nowMs;
   const { ttlMs } = record;
   return known === undefined ? nowMs + ttlMs * (1 + CLOCK_RATE_SLACK) : dueMs(known);
-}
-
-function isDue(lease: Lease, nowMs: number): boolean {
-  if (nowMs < dueMs(lease)) return false;
-  return lease.record.state !== 'OPEN' || holderOf(lease.record) !== 'helper';
 }
 
 function dueMs({ record, endMs }: Lease): number {

@@ -3,8 +3,8 @@
  * steps, and each queue has at most one step waiting here, so the queues take turns. Raft's messages and timers never pass through here,
  * and wait for one budget at most.
  *
- * Accepting connections goes first. Node accepts only one in each iteration (libuv #3696), and other members wait in the same queue of
- * the kernel as clients. While connections arrive, the work therefore pauses between two budgets.
+ * Without a peer port, accepting connections goes first. Node accepts only one in each iteration (libuv #3696), and other members wait in
+ * the same queue of the kernel as clients. While connections arrive, the work therefore pauses between two budgets.
  */
 import type { Clock } from '../../shared/clock.js';
 

@@ -37,6 +37,8 @@ export interface SecurityDeps {
   readonly address?: string;
   /** `host:port` of all members that this node knows now. */
   readonly memberAddresses: () => readonly string[];
+  /** For the connections to them. */
+  readonly peerPortOffset?: number | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -83,6 +85,7 @@ export function openSecurity(settings: SecuritySettings, deps: SecurityDeps): Se
     certificate,
     secrets: secrets === undefined ? undefined : () => secrets.current,
     memberNames,
+    peerPortOffset: deps.peerPortOffset,
   });
   const authenticator =
     accessFile === undefined ? undefined : new Authenticator({ accessFile, clock, logger });

@@ -86,7 +86,9 @@ export class TlsHandshakes {
       chunks.push(chunk);
       if (socket.bytesRead > HELLO_BYTES_MAX) socket.destroy();
       if (chunks.length > 1) return;
-      (chunk.includes(MEMBER_MARK) ? this.#members : this.#clients).add(socket, handOver);
+      if (chunk.includes(MEMBER_MARK)) this.#members.add(socket, handOver);
+      // If the client has left while it waited to be accepted, only the next iteration reads that.
+      else setImmediate(() => setImmediate(() => this.#clients.add(socket, handOver)));
     };
     socket.on('data', collect).on('end', leave);
   }

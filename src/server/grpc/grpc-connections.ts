@@ -2,7 +2,7 @@
  * The connections of the gRPC listener. Calls show which ones belong to members; those are never closed to
  * make room. Every call except Raft's waits here for its turn, before gRPC sees it.
  */
-import type { Server, ServerInterceptor } from '@grpc/grpc-js';
+import type { ServerInterceptor } from '@grpc/grpc-js';
 import {
   constants,
   type Http2Server,
@@ -30,6 +30,7 @@ import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, type ServerLimits } from '../limits.js';
 import { decompression, type Expand, isKnownEncoding } from './compressed-calls.js';
 import { type DirectReadDeps, withDirectReads } from './direct-reads.js';
+import type { PortUse } from './grpc-ports.js';
 import { deferClose, deferDestruction } from './session-end.js';
 import {
   beginCall,
@@ -53,8 +54,6 @@ const UNUSUAL_METADATA_WEIGHT = 16;
 const UNUSUAL_METADATA_MS = 1_000;
 /** A compressed message counts this many times. While it waits, it keeps its call and the buffers of both alive. */
 const COMPRESSED_WEIGHT = 8;
-/** The connections that wait in the kernel to be accepted. A slow member accepts so many well before their clients give up. */
-const BACKLOG = 2_048;
 const WARN_EVERY_MS = 300_000;
 /** Under a flood. V8 alone lets the ended calls pile up to 450 MiB. */
 const FLOOD_COLLECT_EVERY_MS = 1_000;
@@ -80,6 +79,8 @@ export class GrpcConnections {
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission;
   readonly #listeners: Http2Server[] = [];
+  /** The address and port of each connection's other end. */
+  readonly #peers = new Set<string>();
   readonly #budget: LoopBudget;
   readonly #flood: FloodControl<ServerHttp2Session>;
   /** The calls of this turn that are refused, and not answered yet. */
@@ -143,17 +144,13 @@ export class GrpcConnections {
     });
   }
 
-  /** Call this after `server` has started to listen. */
-  watch(server: Server, reads: DirectReadDeps): void {
-    for (const listener of listenersOf(server)) {
-      lengthenBacklog(listener);
-      this.#listeners.push(listener);
-      this.#handshakes.watch(listener);
-      this.sockets.watch(listener);
-      listener.on('connection', () => this.#budget.noteAccepted());
-      const handle = takeCallHandler(listener);
-      listener.on('session', (session) => this.#opened(session, reads, handle));
-    }
+  watch(listener: Http2Server, use: PortUse, reads: DirectReadDeps): void {
+    this.#listeners.push(listener);
+    this.#handshakes.watch(listener);
+    this.sockets.watch(listener);
+    if (use === 'shared') listener.on('connection', () => this.#budget.noteAccepted());
+    const handle = takeCallHandler(listener);
+    listener.on('session', (session) => this.#opened(session, reads, handle));
   }
 
   /** Accepts no more connections, and leaves the established ones alone. */
@@ -172,12 +169,20 @@ export class GrpcConnections {
     let isClosing = false;
     deferClose(session, () => (isClosing = true));
     deferDestruction(session);
+    const caller = callerOf(session);
+    // grpc-js tells callers apart only by their address and port, which connections to two of our ports can share. The second one
+    // would get the rights of the first.
+    if (this.#peers.has(caller.getPeer())) {
+      session.on('stream', (stream) => stream.on('error', ignoreReset)).destroy();
+      return;
+    }
+    this.#peers.add(caller.getPeer());
     this.#limit.opened(session);
     this.#memory.opened(session);
-    const caller = callerOf(session);
     const handle = withDirectReads(reads, caller, library);
     let hasMemberSettings = false;
     session.once('close', () => {
+      this.#peers.delete(caller.getPeer());
       this.#limit.closed(session);
       this.#memory.closed(session);
       this.#flood.closed(session);
@@ -335,15 +340,6 @@ function releaseCall(stream: ServerHttp2Stream): void {
   stream.removeAllListeners('removeListener').removeAllListeners().on('error', ignoreReset);
 }
 
-/**
- * With Node's default of 511, the kernel drops the connections of a returning fleet, and those of members among them. grpc-js has no
- * setting for it, so this listens again on Node's private handle. If that fails, or the system allows fewer, the port still works.
- */
-function lengthenBacklog(listener: Http2Server): void {
-  const { _handle: handle } = listener as { readonly _handle?: { listen?(backlog: number): number } };
-  handle?.listen?.(BACKLOG);
-}
-
 /** Removes gRPC's handler from the listener, so that a call reaches it only when it is admitted. */
 function takeCallHandler(listener: Http2Server): CallHandler {
   const handlers = listener.listeners('stream');
@@ -375,18 +371,4 @@ function claimsMembership(headers: IncomingHttpHeaders): boolean {
 
 function isRaft({ ':path': path }: IncomingHttpHeaders): boolean {
   return typeof path === 'string' && path.startsWith('/sexton.raft.v1.');
-}
-
-/**
- * grpc-js can limit the streams of a connection but not the number of connections, and it exposes neither
- * sockets nor sessions. This therefore reads a private field. `test/unit/server/connection-limit.test.ts`
- * fails if a new version of the library renames it.
- */
-function listenersOf(server: Server): readonly Http2Server[] {
-  const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<Http2Server, unknown> };
-  assert(
-    http2Servers !== undefined && http2Servers.size > 0,
-    () => 'grpc-js no longer has the field http2Servers',
-  );
-  return [...http2Servers.keys()];
 }

@@ -27,6 +27,7 @@ var (
 
 type channel struct {
 	endpoint, authorization string
+	outage                  *outage
 
 	mutex     sync.Mutex
 	attempted chan struct{} // Nil while the channel is idle. It is closed when the first attempt to connect has ended.
@@ -74,10 +75,18 @@ func (c *channel) run(onAttempt func()) {
 	if isSimpleForm() {
 		settings = simpleChannel
 	}
-	l := c.dialUntilConnected(settings, onAttempt)
+	hasFailed := false
+	l := c.dialUntilConnected(settings, sync.OnceFunc(func() {
+		hasFailed = true
+		c.outage.add(1)
+		onAttempt()
+	}))
 	c.mutex.Lock()
 	c.link = l
 	c.mutex.Unlock()
+	if hasFailed {
+		c.outage.add(-1)
+	}
 	onAttempt()
 	if settings.sendsPings {
 		time.AfterFunc(pingInterval, l.ping)
@@ -92,7 +101,7 @@ func (c *channel) run(onAttempt func()) {
 // The pause grows by 60 % and has a jitter of 20 %, as in gRPC.
 func (c *channel) dialUntilConnected(settings channelSettings, onFailure func()) *link {
 	for pause := settings.firstPause; ; pause = min(reconnectPauseMax, pause*8/5) {
-		began := time.Now()
+		began := awaitDialTurn()
 		l, failed := dialLink(c.endpoint, began.Add(settings.connectTimeout))
 		if failed == nil {
 			count("connections")

@@ -33,10 +33,10 @@ type ingestNode struct {
 }
 
 func newIngestNode(id int, endpoints []string, authorization string) *ingestNode {
-	n := &ingestNode{name: fmt.Sprint("node-", id), routing: routing{endpoints: endpoints, first: id % memberCount, leader: noMember}}
+	n := &ingestNode{name: fmt.Sprint("node-", id), routing: routing{endpoints: endpoints, first: id % memberCount, leader: noMember, outage: newOutage()}}
 	n.clusterUID.Store("")
 	for member, endpoint := range endpoints {
-		n.channels[member] = channel{endpoint: endpoint, authorization: authorization}
+		n.channels[member] = channel{endpoint: endpoint, authorization: authorization, outage: n.routing.outage}
 	}
 	return n
 }

@@ -27,6 +27,7 @@ type memberSet [memberCount]bool
 
 type routing struct {
 	endpoints []string
+	outage    *outage
 
 	mutex         sync.Mutex
 	first, leader int
@@ -39,6 +40,10 @@ type routing struct {
 func (r *routing) repeat(s *session, kind callKind, try func(member int, onProgress func()) *failure) {
 	var tried memberSet
 	for rounds := 0; s.isOpen(); {
+		if r.outage.awaitEnd() {
+			// A real node would be somewhere in its backoff.
+			time.Sleep(rand.N(backoffMax))
+		}
 		member := r.pick(kind, tried)
 		tried[member] = true
 		failed := try(member, func() {

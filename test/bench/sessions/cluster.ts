@@ -87,6 +87,7 @@ async function configure({ directory }: Stage): Promise<LocalCluster> {
       `--backup-to=${backups}`,
     ],
     nodeArguments: IMAGE_FLAGS,
-    env: { ...process.env, NODE_ENV: 'production', AWS_EC2_METADATA_DISABLED: 'true' },
+    // As a variable, because earlier builds would refuse the flag.
+    env: { SEXTON_PEER_PORT_OFFSET: '20', ...process.env, NODE_ENV: 'production', AWS_EC2_METADATA_DISABLED: 'true' },
   });
 }

@@ -14,7 +14,8 @@ import type { Scene } from './scenes.js';
 import { Stage } from './stage.js';
 
 const STREAMS = 1_000;
-const SCENE_LIMIT_MS = 90_000;
+const SCENE_LIMIT_MIN_MS = 90_000;
+const SCENE_LIMIT_MS_PER_NODE = 36;
 /** The ramp spreads the nodes' renewals over most of their interval. */
 const RAMP_MIN_MS = 8_000;
 const RAMP_MS_PER_NODE = 4;
@@ -85,7 +86,8 @@ export class SceneContestant implements Contestant {
     }
     await site.stage.sleep(SETTLE_MS);
     const round = new Round(site, spareStream);
-    return round.measure(() => scene.play(round, site), SCENE_LIMIT_MS);
+    const limitMs = Math.max(SCENE_LIMIT_MIN_MS, this.#plan.nodes * SCENE_LIMIT_MS_PER_NODE);
+    return round.measure(() => scene.play(round, site), limitMs);
   }
 
   async #openSite(): Promise<Site> {

@@ -1,6 +1,7 @@
-/** How long a leader waits for a session that has expired. */
+/** How long a leader waits for a session that is silent or has expired. */
 import { expect, it } from 'vitest';
 import type { SessionRecord } from '../../../src/catalog/types.js';
+import { ReturningFleet } from '../../../src/node/leader/returning-fleet.js';
 import { SessionLeases } from '../../../src/node/leader/session-leases.js';
 import { asSessionId } from '../../../src/shared/ids.js';
 
@@ -40,4 +41,38 @@ it('a clock that is ahead does not shorten the wait of the leader that saw the g
   expect(secondsUntilDue([{ ...GATEWAY, state: 'OPEN', settledAfterMs: undefined }, GATEWAY], -100_000)).toBe(
     462,
   );
+});
+
+/** All sessions get 30 s at time 0. `renewed` lists those that renew in a second. Session 0 stays silent. */
+function secondOfExpiry(renewed: (second: number) => number[]): number {
+  const leases = new SessionLeases();
+  const open = { ...GATEWAY, nodeKind: undefined, state: 'OPEN', ttlMs: 30_000, settledAfterMs: undefined } as const;
+  for (let id = 0; id < 100; id++) leases.learn({ ...open, id: asSessionId(id + 1) }, 0, 0);
+  for (let second = 0; second < 1_000; second++) {
+    const nowMs = second * 1_000;
+    for (const id of renewed(second).map((at) => asSessionId(at + 1))) {
+      expect(leases.isHeld(id, nowMs)).toBe(true);
+      leases.renew(id, nowMs);
+    }
+    if (leases.takeDue(nowMs, 0, 100).includes(asSessionId(1))) return second;
+  }
+  return Infinity;
+}
+
+const every = (seconds: number, count: number) => (second: number) =>
+  Array.from({ length: count }, (_, at) => at + 1).filter((id) => id % seconds === second % seconds);
+
+it.each([
+  ['the others renew in time', every(10, 99), 33],
+  ['nine others renew late', every(25, 9), 33],
+  ['one more returns each second until 99', (second: number) => (second > 0 && second < 100 ? [second] : []), 105],
+  ['the others always renew late', every(25, 99), 333],
+])('a silent session expires when no fleet is returning: %s', (_, renewed, second) => {
+  expect(secondOfExpiry(renewed)).toBe(second);
+});
+
+it('a fleet that returns revives no session that was due before', () => {
+  const fleet = new ReturningFleet();
+  for (let id = 1; id <= 10; id++) fleet.renewedLate(asSessionId(id), 1_000);
+  expect([999, 1_001].map((dueMs) => fleet.postponed(dueMs))).toEqual([999, 16_000]);
 });

@@ -34,11 +34,11 @@ function port() {
   };
   /** Returns what TLS has read from each connection that began. */
   const after = async (stepCount: number) => {
-    await nextTurn();
+    for (let turn = 0; turn < 3; turn++) await nextTurn();
     for (let step = 0; step < stepCount; step++) steps.shift()?.();
     return begun;
   };
-  return { server, connect, after };
+  return { server, connect, after, steps };
 }
 
 it('closes the oldest unfinished handshakes, and no finished one', () => {
@@ -71,10 +71,20 @@ it('begins none for a client that is silent, has left, or sends too much', async
   expect(others.map(({ destroyed }) => destroyed)).toEqual([false, true, true]);
 });
 
+it('begins none for a client whose departure is read one iteration after its first bytes', async () => {
+  const { connect, after, steps } = port();
+  const socket = connect('left');
+  await once(socket, 'data');
+  await nextTurn();
+  steps.shift()?.();
+  socket.push(null);
+  expect(await after(9)).toEqual([]);
+});
+
 it('lets a member pass older and newer clients', async () => {
   const { connect, after } = port();
   for (let at = 0; at < 100; at++) connect(at === 50 ? `h2 ${MEMBER_MARK}` : 'h2');
-  expect(await after(2)).toEqual(['h2', `h2 ${MEMBER_MARK}`]);
+  expect(await after(2)).toEqual([`h2 ${MEMBER_MARK}`, 'h2']);
 });
 
 it("finds the mark and the host's name in the first packet of a real member", async () => {

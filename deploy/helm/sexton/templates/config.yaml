@@ -4,7 +4,7 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
 data:
-  {{- range $name := list "SEXTON_MEMBER_ID" "SEXTON_MEMBERS" "SEXTON_ADVERTISE" "SEXTON_JOIN" }}
+  {{- range $name := list "SEXTON_MEMBER_ID" "SEXTON_MEMBERS" "SEXTON_ADVERTISE" "SEXTON_JOIN" "SEXTON_PEER_PORT_OFFSET" }}
   {{- if hasKey $.Values.settings $name }}
   {{- fail (printf "settings.%s: the chart sets this variable for each member" $name) }}
   {{- end }}

@@ -22,4 +22,10 @@ spec:
         - port: grpc
     - ports:
         - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: {{ .Release.Name }}
+      ports:
+        - port: peer
 {{- end }}

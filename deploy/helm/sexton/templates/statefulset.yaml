@@ -61,7 +61,7 @@ spec:
         - name: sexton
           {{- include "sexton.containerSettings" . | nindent 10 }}
           # As in the image, and the id of the member from a file.
-          command: [tini, --, node, --no-memory-reducer, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
+          command: [tini, --, node, --no-memory-reducer, --v8-pool-size=1, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
           args: [serve]
           envFrom:
             - configMapRef:
@@ -79,6 +79,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: SEXTON_PEER_PORT_OFFSET
+              value: '20'
             - name: SEXTON_ADVERTISE
               value: {{ include "sexton.address" (dict "pod" "$(POD_NAME)" "release" .Release.Name) }}
             - name: SEXTON_MEMBERS
@@ -106,6 +108,8 @@ spec:
               containerPort: 7401
             - name: http
               containerPort: 7411
+            - name: peer
+              containerPort: 7421
           # Five minutes, because a node verifies all checksums of its log when it opens it, and because the
           # first start waits for the other members.
           startupProbe:
