@@ -43,7 +43,9 @@ export class ConnectAttempts {
     const offset = this.#peerPortOffset;
     if (offset === undefined) return found;
     const peerPorts = found.flatMap((address) =>
-      'port' in address && address.port + offset <= PORT_MAX ? { ...address, port: address.port + offset } : [],
+      'port' in address && address.port + offset <= PORT_MAX
+        ? { ...address, port: address.port + offset }
+        : [],
     );
     return [...peerPorts, ...found];
   }

@@ -38,7 +38,8 @@ export async function openPorts(server: Server, settings: PortSettings): Promise
   if (peerPortOffset === undefined) return openPort(server, address, 'shared', settings);
   const port = await openPort(server, address, 'clients', settings);
   const peerAddress = withPort(address, port + peerPortOffset);
-  if (port + peerPortOffset > PORT_MAX) throw portError('peers', peerAddress, `the highest port is ${PORT_MAX}`);
+  if (port + peerPortOffset > PORT_MAX)
+    throw portError('peers', peerAddress, `the highest port is ${PORT_MAX}`);
   await openPort(server, peerAddress, 'peers', settings);
   return port;
 }
@@ -51,7 +52,9 @@ async function openPort(
 ): Promise<number> {
   const earlier = listenersOf(server);
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync(address, credentials, (error, bound) => (error === null ? resolve(bound) : reject(error)));
+    server.bindAsync(address, credentials, (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
   }).catch((cause: unknown) => {
     throw portError(use, address, cause);
   });

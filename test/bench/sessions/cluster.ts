@@ -88,6 +88,11 @@ async function configure({ directory }: Stage): Promise<LocalCluster> {
     ],
     nodeArguments: IMAGE_FLAGS,
     // As a variable, because earlier builds would refuse the flag.
-    env: { SEXTON_PEER_PORT_OFFSET: '20', ...process.env, NODE_ENV: 'production', AWS_EC2_METADATA_DISABLED: 'true' },
+    env: {
+      SEXTON_PEER_PORT_OFFSET: '20',
+      ...process.env,
+      NODE_ENV: 'production',
+      AWS_EC2_METADATA_DISABLED: 'true',
+    },
   });
 }

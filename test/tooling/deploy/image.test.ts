@@ -88,7 +88,8 @@ describe('deploy/Dockerfile', () => {
       'tini',
       '--',
       'node',
-      '--no-memory-reducer', '--v8-pool-size=1',
+      '--no-memory-reducer',
+      '--v8-pool-size=1',
       '/app/dist/cli/main.js',
     ]);
     expect(execForm(last(runtime, 'CMD'))).toEqual(['serve']);

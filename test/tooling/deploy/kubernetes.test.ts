@@ -187,6 +187,7 @@ describe('deploy/kubernetes', () => {
     expect([...ports]).toEqual([
       ['grpc', 7401],
       ['http', 7411],
+      ['peer', 7421],
     ]);
     for (const service of services) {
       expect(service.spec.selector).toEqual(labels);

@@ -46,7 +46,13 @@ it('a clock that is ahead does not shorten the wait of the leader that saw the g
 /** All sessions get 30 s at time 0. `renewed` lists those that renew in a second. Session 0 stays silent. */
 function secondOfExpiry(renewed: (second: number) => number[]): number {
   const leases = new SessionLeases();
-  const open = { ...GATEWAY, nodeKind: undefined, state: 'OPEN', ttlMs: 30_000, settledAfterMs: undefined } as const;
+  const open = {
+    ...GATEWAY,
+    nodeKind: undefined,
+    state: 'OPEN',
+    ttlMs: 30_000,
+    settledAfterMs: undefined,
+  } as const;
   for (let id = 0; id < 100; id++) leases.learn({ ...open, id: asSessionId(id + 1) }, 0, 0);
   for (let second = 0; second < 1_000; second++) {
     const nowMs = second * 1_000;
@@ -65,7 +71,11 @@ const every = (seconds: number, count: number) => (second: number) =>
 it.each([
   ['the others renew in time', every(10, 99), 33],
   ['nine others renew late', every(25, 9), 33],
-  ['one more returns each second until 99', (second: number) => (second > 0 && second < 100 ? [second] : []), 105],
+  [
+    'one more returns each second until 99',
+    (second: number) => (second > 0 && second < 100 ? [second] : []),
+    105,
+  ],
   ['the others always renew late', every(25, 99), 333],
 ])('a silent session expires when no fleet is returning: %s', (_, renewed, second) => {
   expect(secondOfExpiry(renewed)).toBe(second);
