@@ -43,6 +43,11 @@ export function givenUpNodeIds(reader: CatalogReader): readonly string[] {
   );
 }
 
+export function readQueryNodes(reader: CatalogReader): readonly RepresentedNode[] {
+  const { nodes, queryNodeIds = [] } = readNodes(reader);
+  return nodes.filter(({ nodeId }) => queryNodeIds.includes(nodeId));
+}
+
 export function mayBeStaged(reader: CatalogReader, stream: StreamRecord): boolean {
   return isKnownToGivenUp(reader, stream, { isQueryNode: false });
 }
