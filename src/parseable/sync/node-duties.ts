@@ -173,10 +173,11 @@ export class NodeDuties {
   }
 
   async #noteHotTier(tombstone: Tombstone, signal: AbortSignal): Promise<void> {
-    const { node, amender, hasHotTier } = this.#deps;
+    const { node, amender, hasHotTier, logger } = this.#deps;
     if (node.kind !== 'query' || !hasHotTier() || this.#inHotTier.has(tombstone)) return;
     await amender.recordHotTier(tombstone, signal);
     this.#inHotTier.add(tombstone);
+    logger.info({ node: node.url, prefix: tombstone.prefix }, 'the hot tier may keep a purged stream');
   }
 
   /** Logs the first failure of a stream. Rethrows a bug, and the end of the helper. */
