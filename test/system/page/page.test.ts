@@ -21,6 +21,7 @@ import {
   blocked,
   calm,
   deletedAndDamaged,
+  expiredSession,
   guarded,
   healthy,
   incident,
@@ -255,6 +256,31 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await shows('#sessions tr', /ingest-eu-1.*1 purge/s);
     await isReadable();
   });
+
+  it.each([1280, 800, 390])(
+    'keeps the words and ports of sessions whole, and in their column: %d px',
+    async (width) => {
+      await open(expiredSession);
+      await page.setViewportSize({ width, height: 800 });
+      await shows('#sessions tr', /192\.168\.100\.112:8000.*nothing.*expired/s);
+      const misplacedWords = await page.evaluate(`{
+      const section = document.querySelector('#sessions');
+      const texts = document.createTreeWalker(section.querySelector('tbody'), NodeFilter.SHOW_TEXT);
+      const words = [];
+      while (texts.nextNode())
+        for (const { 0: word, index } of texts.currentNode.data.matchAll(/[a-z0-9]+/g)) {
+          const range = new Range();
+          range.setStart(texts.currentNode, index);
+          range.setEnd(texts.currentNode, index + word.length);
+          const lines = range.getClientRects();
+          if (lines.length > 1 || lines[0].right > section.getBoundingClientRect().right + 1) words.push(word);
+        }
+      words;
+    }`);
+      expect(misplacedWords).toEqual([]);
+      await isReadable();
+    },
+  );
 
   it.each([1280, 390])('says what is purged next, when, and on whose order: %d px', async (width) => {
     await open((started) => {

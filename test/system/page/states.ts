@@ -46,6 +46,23 @@ export function purging(cluster: PageCluster): void {
   leader.cluster.purges = { ...purges, active, requestsInFlight: 7, requestsPerSecond: 41.3 };
 }
 
+/** Nodes with names as the helper and the gateway give them. The session of the first has expired. */
+export function expiredSession(cluster: PageCluster): void {
+  purging(cluster);
+  const open = {
+    kind: 'openSession',
+    ttlMs: 30_000,
+    uploadDeadlineMs: 330_000,
+    coversEarlier: false,
+  } as const;
+  const [first] = [
+    'http://192.168.100.112:8000',
+    'http://ingest-0.ingest.parseable.svc.cluster.local:8000',
+    'gateway@logs.example.com:8080',
+  ].map((nodeId) => cluster.apply({ ...open, nodeId }).session!);
+  cluster.apply({ kind: 'expireSession', sessionId: first!.id });
+}
+
 /** After an upgrade: two members may still go back to the version before. */
 export function upgraded(cluster: PageCluster): void {
   cluster.populate();

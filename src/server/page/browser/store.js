@@ -86,16 +86,27 @@ export function sessionSection({ leader, isLimited, timeMs }) {
             key: row.id,
             class: row.waitingPurges > 0 ? 'delays' : undefined,
             cells: [
-              h('span', { title: `session ${row.id}, for ${duration(timeMs - row.openTimeMs)}` }, row.nodeId),
+              h(
+                'span',
+                { title: `session ${row.id}, for ${duration(timeMs - row.openTimeMs)}` },
+                nameParts(row.nodeId),
+              ),
               [
                 row.waitingPurges === 0 ? 'nothing' : counted(row.waitingPurges, 'purge'),
                 row.takenUpStreams > 0 &&
                   h('small', {}, `receives for ${counted(row.takenUpStreams, 'deleted stream')}`),
               ],
-              row.isOpen ? duration(row.leaseMs) : `expired, ends in ${duration(row.leaseMs)}`,
+              row.isOpen
+                ? duration(row.leaseMs)
+                : ['expired', h('small', {}, `ends in ${duration(row.leaseMs)}`)],
             ],
           })),
         ),
     hidden > 0 && h('p', { class: 'hint' }, `and ${count(hidden)} more`),
   );
+}
+
+/** A long name wraps after its punctuation or before its port, and not inside a word or a number. @param {string} nodeId */
+function nameParts(nodeId) {
+  return nodeId.split(/(?<=[./@_])(?!\/)|(?=:\d)/).map((part, at) => [at > 0 && h('wbr'), part]);
 }
