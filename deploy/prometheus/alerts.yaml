@@ -2,7 +2,11 @@
 #
 # All nodes of one cluster must have the same `job` label, and nodes of different clusters must differ in `job` or in
 # `namespace`. Every node must be scraped: only the leader knows the alarms of the whole cluster, and each member knows
-# its own disk.
+# its own disk. Give the targets the label `sexton_process: member` or `sexton_process: gateway`, so that a target that has
+# never answered is recognised too.
+#
+# A rate stays high after its cause has ended. Each rule that waits on a rate therefore has an `unless` with a short window,
+# which keeps it from firing after the fault, and `last_over_time` drops the series of a process that has ended.
 #
 # severity: critical = act now: ingestion, writes or the bucket have failed or are about to, or data is at risk;
 #           warning  = act today: something does not recover without help;
@@ -10,6 +14,106 @@
 #
 # The commands need `--endpoints` where the nodes are not on the same machine. The manual is in docs/ of Sexton.
 groups:
+  # All other rules are silent about a process that is not scraped. These fire for as long as that lasts.
+  # Each recording rule reads its own last result, so its window limits only how long Prometheus itself may be down.
+  - name: sexton-scrapes
+    rules:
+      # The job does not identify a member, because with pod annotations other programs share it.
+      - record: sexton:member:up
+        expr: >-
+          up{sexton_process="member"}
+          or up and on (job, namespace, instance)
+          (last_over_time(sexton_build_info[1d]) or last_over_time(sexton:member:up[1w]))
+
+      - record: sexton:gateway:up
+        expr: >-
+          up{sexton_process="gateway"}
+          or up and on (job, namespace, instance)
+          (last_over_time(sexton_gateway_ready[1d]) or last_over_time(sexton:gateway:up[1w]))
+
+      # The first source that exists counts: the members themselves, a declaration, the targets, and then the past.
+      - record: sexton:members:expected
+        expr: >-
+          max by (job, namespace) (count without (peer) (sexton_peer_heard)) + 1
+          or group by (job, namespace) (sexton_build_info)
+          or max by (job, namespace) (sexton:members:declared)
+          or count by (job, namespace) (sexton:member:up)
+          or max by (job, namespace) (last_over_time(sexton:members:expected[1w]))
+          or group by (job, namespace) (last_over_time(sexton_build_info[1d]))
+
+      - alert: SextonAllNodesDown
+        expr: max by (job, namespace) (sexton:members:expected) > 0 unless on (job, namespace) sexton_build_info
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No node of {{ $labels.job }} answers Prometheus'
+          description: >-
+            Run `sexton health`. If it succeeds, the nodes work, and the list of targets in Prometheus shows why they are not
+            scraped. If not, start the nodes. The last line in the log of a node that refuses to start says what to do. If you
+            have removed the cluster or renamed its job, see docs/operating/monitoring.md#declare-what-should-run.
+
+      - alert: SextonLeaderNotScraped
+        expr: max by (job, namespace) (sexton_is_leader) == 0 and max by (job, namespace) (sexton_has_leader) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Prometheus does not scrape the leader of {{ $labels.job }}, so the alarms of the cluster raise no alerts'
+          description: >-
+            Run `sexton status`, which shows the alarms and names the leader. Make that member a target of this job, and check
+            that Prometheus can reach its `--http-listen`.
+
+      - alert: SextonNodeDown
+        expr: sexton:member:up == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not answer Prometheus'
+          description: >-
+            If the node runs, check its `--http-listen`, and the error in the list of targets in Prometheus. Otherwise start it.
+            If it stops again, the last line of its log says why and what to do. For many of its exit
+            statuses a restart does not help: see "Exit statuses" in docs/operating/troubleshooting.md.
+
+      - alert: SextonMembersNotScraped
+        expr: >-
+          max by (job, namespace) (sexton:members:expected)
+          - count by (job, namespace) (group by (job, namespace, instance) (sexton_build_info)) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Prometheus gets no metrics from {{ $value }} of the members of {{ $labels.job }}'
+          description: >-
+            Compare `sexton member list` with the targets of this job. Start a member that is down, and add a target that is
+            missing. If a member runs and its target is down, check its `--http-listen`.
+
+      # Only warnings, because the leader raises a critical alarm when no gateway runs.
+      - alert: SextonGatewayDown
+        expr: sexton:gateway:up == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The gateway {{ $labels.instance }} does not answer Prometheus'
+          description: >-
+            Start the gateway, or see its log. If it runs, check that Prometheus can reach its listen address, and asks for the
+            path /sexton/metrics.
+
+      - alert: SextonGatewaysNotScraped
+        expr: >-
+          max by (job, namespace) (sexton:gateways:declared)
+          - (count by (job, namespace) (sexton_gateway_ready) or 0 * max by (job, namespace) (sexton:gateways:declared)) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Prometheus gets no metrics from {{ $value }} of the gateways of {{ $labels.job }}'
+          description: >-
+            Compare the gateways in `sexton session list` with the targets of this job, and start those that are missing.
+            If fewer should run, see docs/operating/monitoring.md#declare-what-should-run.
+
   - name: sexton-cluster
     rules:
       - alert: SextonNoLeader
@@ -22,30 +126,6 @@ groups:
           description: >-
             No majority of the members is running and connected. Run `sexton status`: it shows what each node reports
             about itself. Start the nodes that are missing. No acknowledged write is lost.
-
-      - alert: SextonAllNodesDown
-        expr: >-
-          group by (job, namespace) (last_over_time(sexton_build_info[1d]))
-          unless group by (job, namespace) (sexton_build_info)
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: 'No node of {{ $labels.job }} answers Prometheus'
-          description: >-
-            Run `sexton health`. If it succeeds, the nodes work, and Prometheus cannot reach port 7411. If not, start the
-            nodes. The last line in the log of a node that refuses to start says what to do.
-
-      - alert: SextonNodeDown
-        expr: up == 0 and on (job, namespace, instance) last_over_time(sexton_build_info[1d])
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: 'Node {{ $labels.instance }} of {{ $labels.job }} does not answer Prometheus'
-          description: >-
-            Start the node. If it stops again, the last line of its log says why and what to do. For many of its exit
-            statuses a restart does not help: see "Exit statuses" in docs/operating/troubleshooting.md.
 
       - alert: SextonRestartLoop
         expr: >-
@@ -126,7 +206,10 @@ groups:
             network: compare the disk, the event loop and the connections of the nodes on the dashboard.
 
       - alert: SextonPeerRefused
-        expr: sum by (job, namespace, instance, peer, cause) (increase(sexton_peer_refusals_total[15m])) > 0
+        expr: >-
+          sum by (job, namespace, instance, peer, cause) (increase(sexton_peer_refusals_total[15m])) > 0
+          and on (job, namespace, instance, peer, cause) last_over_time(sexton_peer_refusals_total[3m])
+          unless sum by (job, namespace, instance, peer, cause) (increase(sexton_peer_refusals_total[3m])) == 0
         for: 15m
         labels:
           severity: warning
@@ -300,6 +383,7 @@ groups:
         expr: >-
           predict_linear(sexton_disk_free_bytes[6h], 86400) < 0
           and sexton_disk_free_bytes < 0.5 * sexton_disk_size_bytes
+          unless sexton_disk_free_bytes > 24 * (sexton_disk_free_bytes offset 1h - sexton_disk_free_bytes)
         for: 1h
         labels:
           severity: warning
@@ -344,6 +428,9 @@ groups:
         expr: >-
           histogram_quantile(0.99,
           sum by (job, namespace, instance, le) (rate(sexton_disk_sync_duration_seconds_bucket[10m]))) > 0.25
+          and on (job, namespace, instance) last_over_time(sexton_disk_sync_duration_seconds_bucket[3m])
+          unless histogram_quantile(0.99,
+          sum by (job, namespace, instance, le) (rate(sexton_disk_sync_duration_seconds_bucket[3m]))) <= 0.25
         for: 15m
         labels:
           severity: warning
@@ -358,6 +445,9 @@ groups:
         expr: >-
           histogram_quantile(0.99,
           sum by (job, namespace, instance, le) (rate(sexton_event_loop_lag_seconds_bucket[10m]))) > 0.25
+          and on (job, namespace, instance) last_over_time(sexton_event_loop_lag_seconds_bucket[3m])
+          unless histogram_quantile(0.99,
+          sum by (job, namespace, instance, le) (rate(sexton_event_loop_lag_seconds_bucket[3m]))) <= 0.25
         for: 15m
         labels:
           severity: warning
@@ -378,13 +468,17 @@ groups:
             next fault will leave no trace.
 
       - alert: SextonInternalErrors
-        # A series begins with its first error, which increase() does not see.
+        # A series begins with its first error, which increase() does not see. One that returns unchanged after failed
+        # scrapes is not new.
         expr: >-
           sum by (job, namespace, instance, method)
           (increase(sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}[15m])) > 0
           or sum by (job, namespace, instance, method)
           (sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}
-          unless sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"} offset 15m)
+          unless sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"} offset 15m
+          unless (sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}
+          == last_over_time(sexton_grpc_requests_total{code=~"INTERNAL|UNKNOWN|DATA_LOSS"}[1d] offset 15m)
+          unless on (job, namespace, instance) up offset 15m == 1))
         labels:
           severity: warning
         annotations:
@@ -510,7 +604,7 @@ groups:
         annotations:
           summary: 'A query node may keep data of {{ $labels.job }} in its hot tier, although it was purged'
           description: >-
-            `sexton status` names the folders to remove. The alert ends a day after the purge.
+            `sexton status` names the query nodes, and the folders to remove. The alert ends a day after the purge.
 
       - alert: SextonStoreNotReady
         expr: max by (job, namespace) (sexton_alarms{kind="storage_not_ready"}) > 0
@@ -577,9 +671,11 @@ groups:
 
       - alert: SextonStoreErrors
         expr: >-
-          sum by (job, namespace) (rate(sexton_purge_requests_total{outcome!~"ok|stopped|throttled|precondition_failed"}[15m]))
-          / sum by (job, namespace) (rate(sexton_purge_requests_total[15m])) > 0.1
-        for: 15m
+          sum by (job, namespace) (rate(sexton_purge_requests_total{outcome!~"ok|stopped|throttled|precondition_failed"}[5m]))
+          / sum by (job, namespace) (rate(sexton_purge_requests_total[5m])) > 0.1
+          unless sum by (job, namespace)
+          (rate(sexton_purge_requests_total{outcome!~"ok|stopped|throttled|precondition_failed"}[3m])) == 0
+        for: 10m
         labels:
           severity: warning
         annotations:
@@ -632,7 +728,11 @@ groups:
   - name: sexton-residue
     rules:
       - alert: SextonLateObjects
-        expr: max by (job, namespace) (sexton_late_objects_deleted - sexton_late_objects_deleted offset 1h) > 0
+        # The count belongs to the cluster. An hour ago its pods may have had other addresses, or may have been down.
+        expr: >-
+          max by (job, namespace) (sexton_late_objects_deleted)
+          - (max by (job, namespace) (sexton_late_objects_deleted offset 1h)
+          or max by (job, namespace) (last_over_time(sexton_late_objects_deleted[1d] offset 1h))) > 0
         labels:
           severity: info
         annotations:

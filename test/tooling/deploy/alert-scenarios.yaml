@@ -147,6 +147,227 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonAllNodesDown", severity="critical", job="logs", namespace="us"}
             value: 1
+  - name: the leader has never been scraped, and its target has no label
+    interval: 1m
+    input_series:
+      - series: up{job="logs", instance="c"}
+        values: 0x9
+      - series: sexton_peer_heard{job="logs", instance="a", peer="2"}
+        values: 1x9
+      - series: sexton_peer_heard{job="logs", instance="a", peer="3"}
+        values: 1x9
+      - series: sexton_build_info{job="logs", instance="a"}
+        values: 1x9
+      - series: sexton_has_leader{job="logs", instance="a"}
+        values: 1x9
+      - series: sexton_is_leader{job="logs", instance="a"}
+        values: 0x9
+      - series: sexton_build_info{job="logs", instance="b"}
+        values: 1x9
+      - series: sexton_has_leader{job="logs", instance="b"}
+        values: 1x9
+      - series: sexton_is_leader{job="logs", instance="b"}
+        values: 0x9
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonLeaderNotScraped", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonLeaderNotScraped", severity="critical", job="logs"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonMembersNotScraped", severity="warning", job="logs"}
+            value: 1
+  - name: targets with the label have never answered
+    interval: 1m
+    input_series:
+      - series: up{job="logs", instance="a", sexton_process="member"}
+        values: 0x9
+      - series: up{job="gateway", instance="g", sexton_process="gateway"}
+        values: 0x9
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonAllNodesDown", severity="critical", job="logs"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonNodeDown", severity="warning", job="logs", instance="a", sexton_process="member"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewayDown", severity="warning", job="gateway", instance="g", sexton_process="gateway"}
+            value: 1
+  - name: a pod gets a new address, a member is removed, and another program of the same job is down
+    interval: 1m
+    input_series:
+      - series: sexton_peer_heard{job="logs", instance="a", peer="2"}
+        values: 1x15
+      - series: sexton_peer_heard{job="logs", instance="a", peer="3"}
+        values: 1x5 stale
+      - series: up{job="logs", instance="a"}
+        values: 1x15
+      - series: up{job="logs", instance="b"}
+        values: 1 1 stale
+      - series: up{job="logs", instance="b2"}
+        values: _ _ _ 1x12
+      - series: up{job="logs", instance="c"}
+        values: 1x5 stale
+      - series: sexton_build_info{job="logs", instance="a"}
+        values: 1x15
+      - series: sexton_build_info{job="logs", instance="b"}
+        values: 1 1 stale
+      - series: sexton_build_info{job="logs", instance="b2"}
+        values: _ _ _ 1x12
+      - series: sexton_build_info{job="logs", instance="c"}
+        values: 1x5 stale
+      - series: up{job="logs", instance="web"}
+        values: 0x15
+    promql_expr_test:
+      - expr: last_over_time(ALERTS{alertstate="firing"}[15m])
+        eval_time: 15m
+        exp_samples: []
+  - name: declared pods have no targets
+    interval: 1m
+    input_series:
+      - series: sexton:members:declared{job="logs"}
+        values: 3x9
+      - series: sexton:gateways:declared{job="none"}
+        values: 2x9
+      - series: sexton:gateways:declared{job="some"}
+        values: 2x9
+      - series: sexton_gateway_ready{job="some", instance="g"}
+        values: 1x9
+      - series: sexton:gateways:declared{job="all"}
+        values: 1x9
+      - series: sexton_gateway_ready{job="all", instance="g"}
+        values: 1x9
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonAllNodesDown", severity="critical", job="logs"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewaysNotScraped", severity="warning", job="none"}
+            value: 1
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewaysNotScraped", severity="warning", job="some"}
+            value: 1
+  - name: a removed cluster stays forgotten after its declaration is deleted
+    interval: 1m
+    input_series:
+      - series: sexton_build_info{job="logs", instance="a"}
+        values: 1 stale
+      - series: sexton:members:declared{job="logs"}
+        values: _x5 0 stale
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonAllNodesDown", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+  - name: the store of a quiet cluster is away from minute 2 to minute 14
+    interval: 1m
+    input_series:
+      - series: sexton_purge_requests_total{job="logs", instance="a", outcome="ok"}
+        values: 1x14 2x15
+      - series: sexton_purge_requests_total{job="logs", instance="a", outcome="transient"}
+        values: _x2 1+3x12 37x15
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 13m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonStoreErrors", severity="warning", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 17m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 22m
+        exp_samples: []
+  - name: faults of eight minutes raise nothing afterwards, whether the process recovers or ends
+    interval: 1m
+    input_series:
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="a", le="0.25"}
+        values: 0x8 100+100x20
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="a", le="0.5"}
+        values: 0+100x29
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="a", le="+Inf"}
+        values: 0+100x29
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="gone", le="0.25"}
+        values: 0x9 stale
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="gone", le="0.5"}
+        values: 0+100x9 stale
+      - series: sexton_disk_sync_duration_seconds_bucket{job="logs", instance="gone", le="+Inf"}
+        values: 0+100x9 stale
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="a", le="0.25"}
+        values: 0x8 100+100x20
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="a", le="0.5"}
+        values: 0+100x29
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="a", le="+Inf"}
+        values: 0+100x29
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="gone", le="0.25"}
+        values: 0x9 stale
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="gone", le="0.5"}
+        values: 0+100x9 stale
+      - series: sexton_event_loop_lag_seconds_bucket{job="logs", instance="gone", le="+Inf"}
+        values: 0+100x9 stale
+      - series: sexton_peer_refusals_total{job="logs", instance="a", peer="3", cause="directory_mismatch"}
+        values: 0+5x8 40x20
+      - series: sexton_peer_refusals_total{job="logs", instance="gone", peer="3", cause="directory_mismatch"}
+        values: 0+5x8 stale
+    promql_expr_test:
+      - expr: last_over_time(ALERTS{alertstate="firing"}[25m])
+        eval_time: 25m
+        exp_samples: []
+  - name: one large file is written to a disk
+    interval: 1m
+    input_series:
+      - series: sexton_disk_size_bytes{job="logs", instance="a"}
+        values: 100e9x130
+      - series: sexton_disk_free_bytes{job="logs", instance="a"}
+        values: 45e9x60 25e9x70
+    promql_expr_test:
+      - expr: last_over_time(ALERTS{alertstate="firing"}[130m])
+        eval_time: 130m
+        exp_samples: []
+  - name: a failed scrape does not repeat an old internal error
+    interval: 1m
+    input_series:
+      - series: up{job="logs", instance="a"}
+        values: 1x16 0 1x20
+      - series: sexton_grpc_requests_total{job="logs", instance="a", method="StreamService/CreateStream", code="INTERNAL"}
+        values: 1x16 stale 1x20
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 32m
+        exp_samples: []
+  - name: a sweep removes late objects after the pods were replaced
+    interval: 1m
+    input_series:
+      - series: sexton_late_objects_deleted{job="logs", instance="a"}
+        values: 40 40 stale
+      - series: sexton_late_objects_deleted{job="logs", instance="b"}
+        values: _x50 40x9 52x9
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonLateObjects", severity="info", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonLateObjects", severity="info", job="logs"}
+            value: 1
   - name: a node restarts again and again
     interval: 1m
     input_series:
@@ -789,7 +1010,7 @@ tests:
         values: 0+20x60
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 15m
+        eval_time: 10m
         exp_samples: []
       - expr: ALERTS{alertstate="firing"}
         eval_time: 17m

@@ -28,8 +28,10 @@ interface Scenarios {
 
 const file = 'deploy/prometheus/alerts.yaml';
 const scenarioFile = 'test/tooling/deploy/alert-scenarios.yaml';
-const [{ groups }] = readYaml(file) as [{ groups: readonly { readonly rules: readonly Alert[] }[] }];
-const alerts = groups.flatMap((group) => group.rules);
+const [{ groups }] = readYaml(file) as [
+  { groups: readonly { readonly rules: readonly (Alert | { readonly record: string })[] }[] },
+];
+const alerts = groups.flatMap((group) => group.rules).filter((rule) => 'alert' in rule);
 const [scenarios] = readYaml(scenarioFile) as [Scenarios];
 const expected = scenarios.tests.flatMap((test) =>
   test.promql_expr_test.flatMap((moment) =>
@@ -121,6 +123,11 @@ describe('promtool', () => {
 
   it('accepts the rules', () => {
     const { status, stdout, stderr } = promtool('check', 'rules', path.join(root, file));
+    expect(status, stdout + stderr).toBe(0);
+  });
+
+  it('sees the alerts about dead processes outlast every window of the rules', () => {
+    const { status, stdout, stderr } = promtool('test', 'rules', 'test/tooling/deploy/long-outages.yaml');
     expect(status, stdout + stderr).toBe(0);
   });
 

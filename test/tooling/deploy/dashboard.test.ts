@@ -64,9 +64,12 @@ describe(file, () => {
     const used = [...text.matchAll(/\$\{?([a-z]\w*)/g)].map(([, name = '']) => name);
     expect(used.filter((name) => !defined.includes(name))).toEqual([]);
     const sources = templating.list.flatMap(({ definition }) => definition ?? []);
-    for (const source of sources)
-      expect(source).toMatch(/^label_values\(sexton_build_info(\{job="\$job"\})?, \w+\)$/);
-    expect(unknownNames('sexton_build_info', exported)).toEqual([]);
+    for (const source of sources) {
+      const metrics = /^label_values\(\{__name__=~"([^"]+)".*\}, \w+\)$/.exec(source)?.[1]?.split('|') ?? [];
+      expect(metrics.flatMap((metric) => unknownNames(metric, exported))).toEqual([]);
+      // Only a recorded series keeps a job in the list when its outage is longer than the time range.
+      expect(metrics).toContainEqual(expect.stringMatching(/^sexton:/));
+    }
   });
 
   it('has panels that fill the width and do not overlap', () => {

@@ -1,5 +1,5 @@
 /**
- * Every time series that a node can export, and the gauges of a gateway: a scrape of the registry that the program builds, after each value of each
+ * Every time series that a node or a gateway can export: a scrape of the registry that the program builds, after each value of each
  * closed set of labels was counted once.
  */
 import { status } from '@grpc/grpc-js';
@@ -95,6 +95,9 @@ export async function exportedSeries(): Promise<Series[]> {
     isReady: true,
     isStateKnown: true,
   }));
+  gateway.answered('events', 200, 1);
+  gateway.refused('STREAM_DELETED');
+  gateway.unreachable('http://ingest-1:8000');
   return [await metrics.render(), await gateway.render()].flatMap(seriesIn);
 }
 

@@ -256,7 +256,24 @@ describe('helm', () => {
         endpoints: [{ port: 'http', path: '/metrics', interval: '15s' }],
       },
     });
-    expect(manifests['PrometheusRule/sexton']?.spec).toEqual(readYaml('deploy/prometheus/alerts.yaml')[0]);
+    expect(manifests['PrometheusRule/sexton']).toMatchObject({ metadata: { labels } });
+  });
+
+  it('declares how many pods should run, if its own monitors name the jobs', () => {
+    const [{ groups }] = readYaml('deploy/prometheus/alerts.yaml') as [{ groups: readonly object[] }];
+    const specWith = (enabled: boolean) =>
+      rendered({
+        serviceMonitor: { enabled },
+        prometheusRule: { enabled: true },
+        parseable: { ...distributed, gateway: { replicas: 4 } },
+      })['PrometheusRule/sexton']?.spec;
+    const namespace = 'sexton';
+    const rules = [
+      { record: 'sexton:members:declared', expr: 'vector(3)', labels: { job: 'sexton', namespace } },
+      { record: 'sexton:gateways:declared', expr: 'vector(4)', labels: { job: 'sexton-gateway', namespace } },
+    ];
+    expect(specWith(true)).toEqual({ groups: [...groups, { name: 'sexton-declared', rules }] });
+    expect(specWith(false)).toEqual({ groups });
   });
 
   it('mounts certificates and the access file, and uses TLS for probes, services and metrics', () => {

@@ -18,13 +18,17 @@ export interface Names {
 }
 
 const KEYWORDS = new Set(['and', 'or', 'unless', 'offset', 'bool', 'group_left', 'group_right']);
+const STRING_ARGUMENT = /,\s*"[^"]*"/g;
 const GROUPING = /\b(?:by|without|on|ignoring|group_left|group_right)\s*\(([^)]*)\)/g;
 
 export function namesIn(expression: string): Names {
-  const groupingLabels = [...expression.matchAll(GROUPING)].flatMap(([, list = '']) =>
-    list.split(',').map((label) => label.trim()),
+  const groupingLabels = [...expression.matchAll(GROUPING)].flatMap(
+    ([, list = '']) => list.match(/\w+/g) ?? [],
   );
-  const rest = expression.replace(GROUPING, ' ').replace(/\[[^\]]*\]/g, ' ');
+  const rest = expression
+    .replace(STRING_ARGUMENT, '')
+    .replace(GROUPING, ' ')
+    .replace(/\[[^\]]*\]/g, ' ');
   const selectors = [...rest.matchAll(/(?<![\w.])([a-zA-Z_:][\w:]*)\s*(?:\{([^}]*)\}|(\())?/g)]
     .filter(([, name = '', , call]) => call === undefined && !KEYWORDS.has(name))
     .map(([, metric = '', matchers = '']) => ({ metric, matchers: matchersIn(matchers) }));

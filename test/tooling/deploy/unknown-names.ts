@@ -4,8 +4,15 @@ import { namesIn } from './promql.js';
 
 /** Labels that Prometheus adds to every series of a target. */
 const TARGET_LABELS = ['job', 'namespace', 'instance'];
-/** Series that Prometheus makes about every target. */
-const OWN_METRICS = ['up'];
+/** Series that Prometheus makes: about every target, by the recording rules, and by the declarations of the chart or the operator. */
+const OWN_METRICS = [
+  'up',
+  'sexton:member:up',
+  'sexton:gateway:up',
+  'sexton:members:expected',
+  'sexton:members:declared',
+  'sexton:gateways:declared',
+];
 
 /** Metrics, labels and label values that no node exports. Empty: the expression can find what it looks for. */
 export function unknownNames(expression: string, exported: readonly Series[]): string[] {

@@ -62,5 +62,23 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
+  groups:
+    {{- (.Files.Get "files/alerts.yaml" | fromYaml).groups | toYaml | nindent 4 }}
+    {{- if .Values.serviceMonitor.enabled }}
+    # A pod that does not exist has no target, so the alerts need to know how many should run. A job has the name of its Service.
+    - name: sexton-declared
+      rules:
+        - record: sexton:members:declared
+          expr: vector(3)
+          labels:
+            job: {{ .Release.Name | quote }}
+            namespace: {{ .Release.Namespace | quote }}
+        {{- if (.Values.parseable).enabled }}
+        - record: sexton:gateways:declared
+          expr: vector({{ .Values.parseable.gateway.replicas | int }})
+          labels:
+            job: {{ .Release.Name }}-gateway
+            namespace: {{ .Release.Namespace | quote }}
+        {{- end }}
+    {{- end }}
 {{- end }}
