@@ -36,8 +36,8 @@ const GROWTH_BYTES = 2 ** 20;
 
 /** For a file that cannot be parsed, and is too young to count as damage. */
 export function unsettledReason(reason: string, kind: keyof ParsedFiles): string {
-  const effect = kind === 'manifest' ? '' : ', it can keep Parseable from starting';
-  return `${reason}, and may be changing. If it stays so${effect}: add --settle-time 0s to the check to see the remedy for this file now`;
+  const effect = kind === 'manifest' ? '' : ' If it stays as it is, it can keep Parseable from starting.';
+  return `${reason}. The file may still be changing.${effect} To judge it now, add --settle-time 0s to the check`;
 }
 
 export async function readMetadata<Kind extends keyof ParsedFiles>(

@@ -52,7 +52,7 @@ export interface LinkView {
   readonly clock: ClockMeasurement | undefined;
 }
 
-/** Of the deleted streams that no hold, pause of their own or missing approval stops. */
+/** The next stream to be purged. Held, paused and unapproved streams do not count. */
 export interface NextPurge {
   /** The first that passes the point of no return, or else the oldest purge in progress. Undefined: there is no such stream. */
   readonly stream: StreamRecord | undefined;

@@ -62,7 +62,7 @@ export class Ticker {
     this.#timer = undefined;
   }
 
-  /** The node has work, so a rest ends. Its ticks are dropped: they would shorten timeouts that have only just begun. */
+  /** Leaves idle mode, and drops the deferred ticks. They would shorten timeouts that have only just begun. */
   wake(): void {
     this.#idleTicks = 0;
     if (!this.#isResting()) return;

@@ -60,7 +60,7 @@ function hasAnswered({ forgotten, occupied }: Answers, revision: Revision): bool
   return forgotten.has(revision) || occupied.has(revision);
 }
 
-/** No report can contain the value of a stream that is not emptied. */
+/** Returns Infinity until the stream is emptied, so that no report matches. */
 function revisionOf({ purge }: StreamRecord): Revision {
   return purge.emptied?.revision ?? Infinity;
 }

@@ -72,7 +72,7 @@ export class AliasSessions {
     }
   }
 
-  /** A node may still execute a delete of another helper. This helper allows only for those from before its own start. */
+  /** A node may still execute a delete of another helper. This helper waits only for deletes that were sent before it started. */
   #isIdle({ nodeId, abandonedForMs }: RosterEntry): boolean {
     const { useOf, clock, uploadDeadlineMs } = this.#deps;
     const use = useOf(nodeId);

@@ -1,6 +1,6 @@
 /**
- * The span of one attempt at a purge or a sweep. Its requests to the object store and its proposals are spans below it, because the
- * attempt works with an environment that leads both here.
+ * The span of one attempt at a purge or a sweep. The attempt uses `env`, which makes its requests to the object store and its
+ * proposals children of this span.
  */
 import type { StreamRecord } from '../../catalog/types.js';
 import { TracedStore } from '../../objectstore/traced-store.js';

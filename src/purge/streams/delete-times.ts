@@ -16,7 +16,7 @@ import type { StoreReadiness } from '../store/store-readiness.js';
 
 /** Clocks that differ by no more than this agree. */
 const TOLERANCE_MS = MINUTE_MS;
-/** Beyond it, all pending deletes count as recent. */
+/** If more deletes than this are recent, all pending deletes are checked. */
 const RECENT_MAX = 10_000;
 const FAILURE_PAUSE_MS = SECOND_MS;
 

@@ -146,5 +146,7 @@ it.each([
   const web = streams.create('web', ['2026-05-31']);
   streams.bucket.put(`web/.stream/${name}`, Buffer.from(content));
   const { incompleteReasons } = await streams.checkOne(web);
-  expect(incompleteReasons).toEqual([expect.stringContaining('from starting: add --settle-time 0s')]);
+  expect(incompleteReasons).toEqual([
+    expect.stringContaining('from starting. To judge it now, add --settle-time 0s'),
+  ]);
 });
