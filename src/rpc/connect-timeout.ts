@@ -98,7 +98,10 @@ export class ConnectAttempts {
       return;
     }
     // A socket that is still connecting would keep the process alive after its channel was closed.
-    if (state === connectivityState.SHUTDOWN) for (const attempt of this.#pending.keys()) attempt.abort();
+    // The library can even begin an attempt after that. Its abort must wait until the socket exists: with a signal that is
+    // already aborted, `net.connect` reports an error but connects all the same, and nobody would close that socket.
+    if (state === connectivityState.SHUTDOWN)
+      for (const attempt of this.#pending.keys()) queueMicrotask(() => attempt.abort());
     for (const { timer } of this.#pending.values()) clearTimeout(timer);
     this.#pending.clear();
   }

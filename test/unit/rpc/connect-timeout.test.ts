@@ -1,7 +1,7 @@
 /** Tests connections to an address that accepts them and stays silent, as the old address of a moved pod may. */
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { createConnection, createServer, type AddressInfo, type Socket } from 'node:net';
 import { Client, connectivityState, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterEach, expect, it, vi } from 'vitest';
 import { openCredentials } from '../../../src/client/transport/credentials.js';
@@ -113,4 +113,17 @@ it('an attempt ends when its name gets another address', async () => {
   client.getChannel().getConnectivityState(true);
   await expect.poll(() => old!.aborted).toBe(true);
   expect(current!.aborted).toBe(false);
+});
+
+// grpc-js begins such an attempt when a back-off ends after the channel was closed.
+it('leaves no socket open for an attempt that begins on a closed channel', async () => {
+  const address = { host: '127.0.0.1', port: (await silentServer()).port };
+  const client = connect(`${address.host}:${address.port}`, 60_000);
+  const attempts = new ConnectAttempts(60_000);
+  attempts.bind(client.getChannel());
+  client.close();
+  const socket = createConnection({ ...address, signal: attempts.begin(address) });
+  cleanUp.push(() => socket.destroy());
+  await once(socket, 'error');
+  expect(socket.destroyed).toBe(true);
 });
