@@ -39,13 +39,13 @@ Parseable's own variables: P_S3_*, P_AZR_*, P_FS_DIR, P_USERNAME, P_PASSWORD, P_
 The first start waits for Parseable, adopts its streams, and sets the recommended policy unless one exists. It deletes
 nothing. Later starts change nothing. Every other setting of 'serve', 'parseable sync' and 'parseable gateway' can be given
 as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
-With SEXTON_DISCOVER, the helper finds the nodes itself, and only the gateway uses --query and --ingest.
+With --discover, the helper finds the nodes itself, and only the gateway uses --query and --ingest.
 
 The systemd unit keeps the catalog in /var/lib/sexton-parseable. With that --data-dir, a trial can later become the service.
 
 Examples:
   sexton parseable run --parseable-env /etc/default/parseable --data-dir /var/lib/sexton-parseable
-  SEXTON_DISCOVER=query-1:8000 sexton parseable run --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000`;
+  sexton parseable run --discover query-1:8000 --query query-1:8000 --ingest ingest-1:8000,ingest-2:8000`;
 
 const ENDPOINT = '127.0.0.1:7401';
 
@@ -73,6 +73,7 @@ const RUN_FLAGS = [
   flag('--node <url>', 'a Parseable that runs as a single process; default: P_ADDR on this machine'),
   flag('--query <url>', 'the query node of a distributed Parseable; default with P_MODE=query: P_ADDR'),
   nodesFlag('--ingest <urls>', 'all its ingest nodes, separated by commas; may be repeated'),
+  flag('--discover <url>', 'a query node from which the helper learns all nodes of a distributed Parseable'),
   SAME_STORE,
   CA_FILE,
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
@@ -139,6 +140,8 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     ...io.env,
     ...Object.fromEntries(fromFiles),
     ...onlyGiven({ SEXTON_CA_FILE: flags.caFile }),
+    // An env file overrides the variable, but not the command line.
+    ...(command.getOptionValueSource('discover') === 'cli' && { SEXTON_DISCOVER: flags.discover }),
     SEXTON_SAME_STORE: flags.sameStore.join(','),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),

@@ -36,6 +36,12 @@ const UNREACHABLE: Refusal = {
   retryAfterMs: 1_000,
 };
 
+const ONLY_RELEASED: Refusal = {
+  ...UNREACHABLE,
+  status: 503,
+  error: 'every Parseable node is unreachable or released',
+};
+
 export class Forwarder {
   readonly #settings: ForwarderSettings;
   /** Only for WebSockets. The library would add too much CPU time to each event. */
@@ -71,7 +77,9 @@ export class Forwarder {
     }
     body?.discard();
     options.onSettled?.('answered');
-    return res.destroyed ? { kind: 'aborted' } : { kind: 'failed', refusal: late ?? UNREACHABLE };
+    if (res.destroyed) return { kind: 'aborted' };
+    const hasReleased = options.pool.upstreams.some(({ isReleased }) => isReleased);
+    return { kind: 'failed', refusal: late ?? (hasReleased ? ONLY_RELEASED : UNREACHABLE) };
   }
 
   /** Undefined: the body has begun, or the client is gone. */

@@ -15,23 +15,22 @@ export interface ReleasedNodesDeps {
   readonly logger: Logger;
 }
 
-/** Runs until `signal` aborts. While the catalog is away, its last answer holds. */
+/** Runs until `signal` aborts. While the catalog is unavailable, its last answer holds. */
 export async function followReleases(
   pools: Pools,
   deps: ReleasedNodesDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const { sessions, clock, logger } = deps;
-  // A single node is used in any case.
-  const nodes = [...new Set([pools.ingest, pools.query])].flatMap(({ upstreams }) =>
-    upstreams.length > 1 ? upstreams : [],
+  const withChoice = [...new Set([pools.ingest, pools.query])].filter(
+    ({ upstreams }) => upstreams.length > 1,
   );
   let problem: string | undefined;
-  while (nodes.length > 0 && !signal.aborted) {
+  while (withChoice.length > 0 && !signal.aborted) {
     const earlier = problem;
     try {
       const { releasedNodeIds = [] } = await sessions.listPage({ pageSize: 1 }, { signal });
-      mark(nodes, releasedNodeIds, logger);
+      for (const { upstreams } of withChoice) mark(upstreams, releasedNodeIds, logger);
       problem = undefined;
     } catch (error) {
       if (signal.aborted) return;
@@ -44,11 +43,16 @@ export async function followReleases(
   }
 }
 
+/**
+ * Releases never empty a pool. An operator who retires the helper, or gives it other addresses, releases all nodes although they run.
+ * That must not stop ingestion.
+ */
 function mark(nodes: readonly Upstream[], releasedNodeIds: readonly string[], logger: Logger): void {
+  const released = nodes.filter(({ url }) => releasedNodeIds.some((id) => isSameNodeUrl(id, url)));
   for (const node of nodes) {
-    const isReleased = releasedNodeIds.some((id) => isSameNodeUrl(id, node.url));
+    const isReleased = released.includes(node) && released.length < nodes.length;
     if (isReleased === node.isReleased) continue;
     node.isReleased = isReleased;
-    logger.info({ node: node.url }, isReleased ? 'node is released' : 'node is no longer released');
+    logger.info({ node: node.url }, isReleased ? 'node is released' : 'node is in use again');
   }
 }

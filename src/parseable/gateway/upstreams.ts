@@ -7,8 +7,7 @@
  *   refuses events.
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
- * - A released node is the last resort, because its address may belong to another deployment by now. It gets a request only if
- *   the others cannot be reached, or have been down for several checks. It may have returned before the catalog knows that.
+ * - A released node gets no request and does not count for readiness, because its address may belong to another deployment by now.
  * - An error that the request itself may have caused never marks a node as down. For a while it counts as a request in flight.
  *   A node that fails quickly therefore looks busy instead of idle, and a client's bad events weigh on all nodes alike.
  */
@@ -91,8 +90,9 @@ export class Upstream {
     return this.#servedAtMs > sinceMs;
   }
 
-  /** Why the node has been down for several checks in a row. Undefined: it has not, or it is only slow and still serves requests. */
+  /** Why the node is out of use: it is released, or has been down for several checks. A slow node that still serves requests is in use. */
   outage(nowMs: number): string | undefined {
+    if (this.isReleased) return `${this.url}: it is released`;
     const { sinceMs, problem } = this.#outage;
     const silentMs = nowMs - Math.max(sinceMs, this.#servedAtMs);
     return this.#isDown && silentMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
@@ -168,7 +168,7 @@ export class UpstreamPool {
     this.upstreams = spelt.map((url) => new Upstream(url, options));
   }
 
-  /** Undefined: all nodes were tried. */
+  /** Undefined: all nodes were tried, or are released. */
   next(nowMs: number, tried: readonly Upstream[] = []): Upstream | undefined {
     const { upstreams } = this;
     const first = this.#turn;
@@ -176,7 +176,7 @@ export class UpstreamPool {
     for (let step = 0; step < upstreams.length; step++) {
       const at = (first + step) % upstreams.length;
       const each = upstreams[at];
-      if (each === undefined || tried.includes(each)) continue;
+      if (each === undefined || each.isReleased || tried.includes(each)) continue;
       if (best !== undefined && !isBetter(each, best, nowMs)) continue;
       best = each;
       this.#turn = at + 1;
@@ -218,8 +218,7 @@ function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
 
 /** The lowest is the best. */
 function rankOf(upstream: Upstream, nowMs: number): number {
-  if (upstream.outage(nowMs) !== undefined) return 4;
-  return upstream.isReleased ? 3 : upstream.sickness(nowMs);
+  return upstream.outage(nowMs) === undefined ? upstream.sickness(nowMs) : 3;
 }
 
 function loadOf(upstream: Upstream, nowMs: number): number {

@@ -21,7 +21,7 @@ const AFTER_FAILURE_MS = 5_000;
 /** The list also fails for a moment whenever a node shuts down. */
 const ALARM_AFTER_MS = 30_000;
 const NO_QUERIER_ADVICE =
-  "Start that node, or put another query node into --discover (for 'parseable run', SEXTON_DISCOVER) and into the gateway's --query. " +
+  "Start that node, or put another query node into --discover and into the gateway's --query. " +
   'To purge without a query node, see docs/parseable/helper.md#the-helper-must-know-all-nodes';
 const NO_QUERIER_LEFT = `is released, and no other query node answers. ${NO_QUERIER_ADVICE}`;
 /** The operator must remove a file: Parseable's own call refuses to remove a node while anything answers at its address. */
@@ -195,7 +195,7 @@ export class Discovery {
     const urls = excerpt(surplus.map(({ url }) => url).join(', '));
     return (
       this.#take(surplus) ??
-      `reaches ${excess} more ${kind} ${excess === 1 ? 'node' : 'nodes'} than the helper has; look at ${urls}. Restart the helper with all nodes, or with --discover (for 'parseable run', SEXTON_DISCOVER)`
+      `reaches ${excess} more ${kind} ${excess === 1 ? 'node' : 'nodes'} than the helper has; look at ${urls}. Restart the helper with all nodes, or with --discover`
     );
   }
 

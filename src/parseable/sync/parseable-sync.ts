@@ -69,7 +69,7 @@ interface Member {
 const SESSION_KIND = { ingest: 'INGEST', query: 'QUERY', standalone: 'STANDALONE' } as const;
 
 const NO_QUERY_NODE =
-  "purges wait, because the helper knows ingest nodes but no query node, which must forget deleted streams too. Restart the helper with --query-node or --discover (for 'parseable run', --query or SEXTON_DISCOVER)";
+  "purges wait, because the helper knows ingest nodes but no query node, which must forget deleted streams too. Restart the helper with --query-node or --discover (for 'parseable run', --query or --discover)";
 const AWAITS_UPGRADE =
   'the helper waits for feature level 35. Purges continue by themselves when every member has run the new version for its rollback window, which is one hour by default';
 

@@ -140,3 +140,9 @@ it('run compares the settings with a data directory that is in use', async () =>
   for (const env of [{ SEXTON_CLUSTER_ID: 'wrong' }, { SEXTON_MEMBER_ID: '2' }])
     expect(await outcome(env)).toEqual([82, expect.stringContaining('member 1 of cluster "logs"')]);
 });
+
+it('passes --discover of run to the helper, in place of the variable', async () => {
+  const env = { SEXTON_QUERY: node, SEXTON_INGEST: other, SEXTON_DISCOVER: 'ftp://query' };
+  expect(await dryRun('run', env)).toMatchObject({ status: 3, stderr: expect.stringContaining('discover') });
+  expect(await dryRun('run', env, ['--dry-run', `--discover=${node}`])).toMatchObject({ status: 0 });
+});
