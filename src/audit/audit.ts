@@ -26,7 +26,7 @@ import {
 import { HiddenPrefixes } from './hidden-prefixes.js';
 import type { Ages } from './judgement.js';
 import { isHidden } from '../bucket-layout/segments.js';
-import { Lister, ListingFailed } from './lister.js';
+import { Lister, ListingFailed, probeWithRetries } from './lister.js';
 import { auditMetadata } from './missing-metadata.js';
 import {
   AUDIT_LIMITS,
@@ -91,7 +91,7 @@ export async function openLister(
 ): Promise<{ readonly lister: Lister; readonly capabilities: ReadCapabilities }> {
   let capabilities: ReadCapabilities;
   try {
-    capabilities = await store.probe({ signal });
+    capabilities = await probeWithRetries({ store, clock, random, signal });
   } catch (error) {
     if (error instanceof ObjectStoreError) throw notReady(store.description, error.message, error);
     throw error;

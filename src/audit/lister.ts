@@ -14,6 +14,7 @@ import {
   type ListedPage,
 } from '../objectstore/lister.js';
 import {
+  isStoreError,
   mayHaveVersions,
   ObjectStoreError,
   type ReadCapabilities,
@@ -32,6 +33,8 @@ import type { AuditCounts } from './findings.js';
 
 const THROTTLED_TRIES_MAX = 10;
 const DIED_TRIES_MAX = 5;
+/** The caller hears nothing during a probe, so one that has run into a timeout is not repeated. */
+const PROBE_RETRY_MS_MAX = 10_000;
 const BACKOFF = { initialMs: 200, maxMs: 5_000 };
 const QUIET = { quietInitialMs: 1_000, quietMaxMs: 32_000 };
 
@@ -80,6 +83,25 @@ export interface ListerDeps {
   readonly requestsPerSecondMax?: number;
   /** Aborts when the audit ends, for any reason. */
   readonly signal: AbortSignal;
+}
+
+/** The probe that precedes the listings survives the same passing failures as they do. Throws the store's last error. */
+export async function probeWithRetries({
+  store,
+  clock,
+  random,
+  signal,
+}: Pick<ListerDeps, 'store' | 'clock' | 'random' | 'signal'>): Promise<ReadCapabilities> {
+  const untilMs = clock.monotonicMs() + PROBE_RETRY_MS_MAX;
+  for (let tries = 1; ; tries++) {
+    try {
+      return await store.probe({ signal });
+    } catch (error) {
+      const mayPass = isStoreError(error, 'TRANSIENT') || isStoreError(error, 'THROTTLED');
+      if (!mayPass || tries >= DIED_TRIES_MAX || clock.monotonicMs() >= untilMs) throw error;
+    }
+    await delay(clock, backoffMs(BACKOFF, tries, random), signal);
+  }
 }
 
 export class Lister {

@@ -1,6 +1,7 @@
 /** Incomplete listings and changed answers of the catalog: the audit must conclude nothing from them. */
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { inspectForAdoption } from '../../../src/audit/adoption.js';
 import { audit } from '../../../src/audit/audit.js';
 import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
@@ -307,3 +308,24 @@ describe('failing closed', () => {
     expect(after).toBeLessThan(400);
   });
 });
+
+it.each([
+  ['TRANSIENT', 1, 2, { objects: 1 }],
+  ['THROTTLED', 4, 5, { objects: 1 }],
+  ['TRANSIENT', 5, 5, { reason: 'STORAGE_NOT_READY' }],
+  ['ACCESS_DENIED', 1, 1, { reason: 'STORAGE_NOT_READY' }],
+] as const)(
+  'an adoption whose probe fails as %s %i times makes %i tries',
+  async (kind, failures, tries, outcome) => {
+    const world = new World();
+    world.bucket.put(dataKey('web'));
+    const deps = { ...world.deps, clock: hasty };
+    const probe = vi.spyOn(deps.store, 'probe');
+    for (let count = 0; count < failures; count++)
+      probe.mockRejectedValueOnce(new ObjectStoreError(kind, undefined, 'injected'));
+    const adoption = { prefix: 'web/', as: 'ACTIVE', minimumAgeMs: 0, force: false } as const;
+    const inspected = inspectForAdoption(deps, adoption, new AbortController().signal);
+    expect(await inspected.catch((error: unknown) => error)).toMatchObject(outcome);
+    expect(probe).toHaveBeenCalledTimes(tries);
+  },
+);
