@@ -13,6 +13,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { dirname, join, relative } from 'node:path';
 import { argv } from 'node:process';
 import { fileURLToPath } from 'node:url';
+import { DOCUMENTS, withPackedLinks } from './links.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const NAME = 'sexton-client';
@@ -45,10 +46,11 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
   for (const file of modules.files) copy(file, relative(ROOT, file));
   // `rpc/proto.ts` loads these at start, from the same relative place.
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
-  copy(join(ROOT, 'proto/INGEST_CLIENT.md'), 'proto/INGEST_CLIENT.md');
-  copy(join(ROOT, 'docs/client.md'), 'README.md');
-  for (const file of ['ingest-node.ts', 'ingest_node.py', 'requirements.txt'])
-    copy(join(ROOT, 'docs/example', file), join('example', file));
+  for (const [from, to] of Object.entries(DOCUMENTS)) {
+    copy(join(ROOT, from), to);
+    if (to.endsWith('.md'))
+      writeFileSync(join(directory, to), withPackedLinks(readFileSync(join(ROOT, from), 'utf8'), from, to));
+  }
   copy(join(ROOT, 'LICENSE'), 'LICENSE');
   const { version, license, engines, type } = root;
   const manifest = {

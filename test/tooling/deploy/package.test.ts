@@ -1,7 +1,8 @@
 /** What `npm pack` puts into the package. This reads the files that decide it, because a pack and an install take minutes. */
 import { lstatSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { withPackedLinks } from '../../../deploy/client-package/links.js';
 import { checkoutFiles } from '../../support/checkout-files.js';
 import { readText, root } from './deploy-files.js';
 
@@ -16,6 +17,7 @@ interface Locked {
 const manifest = JSON.parse(readText('package.json')) as {
   dependencies: Record<string, string>;
   bundleDependencies: unknown;
+  files: readonly string[];
 };
 const { packages } = JSON.parse(readText('package-lock.json')) as { packages: Record<string, Locked> };
 
@@ -36,4 +38,38 @@ it('has no symbolic link, which npm would drop', () => {
 // The client uses experimental parts of grpc-js, and texts of its errors. The client package takes its versions from here.
 it('pins the grpc-js that the tests use', () => {
   expect(manifest.dependencies['@grpc/grpc-js']).toBe(packages['node_modules/@grpc/grpc-js']?.version);
+});
+
+it('contains every file to which one of its pages links', () => {
+  const excluded = manifest.files.filter((entry) => entry.startsWith('!')).map((entry) => entry.slice(1));
+  const packed = ['package.json', ...manifest.files]
+    .filter((entry) => entry !== 'dist' && !entry.startsWith('!'))
+    .flatMap((entry) =>
+      lstatSync(join(root, entry)).isDirectory()
+        ? checkoutFiles(entry).map((file) => join(entry, file))
+        : entry,
+    )
+    .filter((file) => !excluded.some((folder) => file.startsWith(`${folder}/`)));
+  const links = packed
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((page) =>
+      [...readText(page).matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, path = '']) => ({
+        page,
+        target: join(dirname(page), path),
+      })),
+    );
+  const isPacked = (target: string): boolean => {
+    const folder = join(target, '/');
+    return packed.some((file) => file === target || file.startsWith(folder));
+  };
+  expect(links.length).toBeGreaterThan(100);
+  expect(links.filter(({ target }) => !isPacked(target))).toEqual([]);
+});
+
+it.each([
+  ['[a](../docs/client.md#errors)', '[a](../README.md#errors)'],
+  ['[a](../docs/operating/backup.md#restore)', "a (`docs/operating/backup.md` in Sexton's repository)"],
+  ['[a](#here), [b](https://example.org/)', '[a](#here), [b](https://example.org/)'],
+])('the client package has %s as %s', (link, packed) => {
+  expect(withPackedLinks(link, 'proto/INGEST_CLIENT.md', 'proto/INGEST_CLIENT.md')).toBe(packed);
 });
