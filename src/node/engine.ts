@@ -66,8 +66,8 @@ export interface EngineDeps {
   readonly random: Random;
   /** Of this program. */
   readonly version: string;
-  /** This process took part in the first start of the cluster. */
-  readonly isFirstStart: boolean;
+  /** This process has converted a directory of the first release. */
+  readonly isConverted: boolean;
   readonly defer: (callback: () => void) => void;
   /** Runs a step of the watches when the process has time for clients. Default: {@link defer}. */
   readonly deferClientWork?: (step: () => void) => void;
@@ -301,7 +301,8 @@ function buildParts(deps: EngineDeps): EngineParts {
     logger,
     programVersion: deps.version,
     rollbackWindowMs: options.rollbackWindowMs,
-    isFirstStart: deps.isFirstStart,
+    isConverted: deps.isConverted,
+    firstStartLevel: storage.membership.firstStartLevel,
     lowestLevel: () => reports.lowestLevel,
     lowestCurrentLevel: () => reports.lowestCurrentLevel,
     isServing: () => leadership.isServing,

@@ -143,14 +143,14 @@ export class SextonNode implements NodeApi {
     const entry = { storage, transport, clock, logger, signal, owner: this.#handshakes.owner };
     const members = options.initialMembers;
     // There is no way back to the first release, and therefore no rollback window to wait for.
-    const isFirstStart = storage.needsConversion || (!storage.membership.initialized && !options.join);
+    const isConverted = storage.needsConversion;
     if (storage.needsConversion) {
       await awaitUpgradedMajority({ ...entry, members });
       await storage.convert(this.#deps.version);
     }
     if (options.join) await joinCluster({ ...entry, contacts: members });
     else await bootstrap({ ...entry, members });
-    const engine = this.#openEngine(isFirstStart);
+    const engine = this.#openEngine(isConverted);
     phase.current = { kind: 'running', engine };
     engine.start();
   }
@@ -219,11 +219,11 @@ export class SextonNode implements NodeApi {
     return this.#cluster.alarms();
   }
 
-  #openEngine(isFirstStart: boolean): Engine {
+  #openEngine(isConverted: boolean): Engine {
     const departure = this.#departure;
     const engine = openEngine({
       ...this.#deps,
-      isFirstStart,
+      isConverted,
       metrics: this.#metrics,
       owner: () => this.#handshakes.owner,
       leaderChanged: ({ leader }) => {

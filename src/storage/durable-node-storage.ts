@@ -231,6 +231,7 @@ export class DurableNodeStorage implements NodeStorage {
       await this.#replaceIdentity({
         ...this.#identity,
         initialized: true,
+        firstStartLevel: bootstrap.firstStartLevel,
         knownDirectories: new Map(directories),
       });
     });

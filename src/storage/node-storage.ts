@@ -37,6 +37,8 @@ export interface Bootstrap {
   readonly configuration: Configuration;
   /** Changes of a restored catalog that the members had to agree on first. */
   readonly catalogWrites?: readonly CatalogWrite[];
+  /** See {@link MembershipState.firstStartLevel}. */
+  readonly firstStartLevel?: number;
 }
 
 /** How this directory stands in the first start (S6). */
@@ -47,6 +49,8 @@ export interface MembershipState {
   readonly knownDirectories: ReadonlyMap<MemberId, string>;
   /** Identifies the backup that this directory began with. Absent: it began empty. */
   readonly restoredFrom?: string | undefined;
+  /** The newest feature level of the program that created the cluster here. Absent: this member joined later, or it is not known. */
+  readonly firstStartLevel?: number | undefined;
 }
 
 /** The snapshot of a log position, with what a receiver needs to continue the checksum chain (S1). */

@@ -97,7 +97,10 @@ export async function bootstrap(deps: BootstrapDeps): Promise<void> {
       const voters = members.map((member) => ({ ...member, directoryId: directories.get(member.id) }));
       const catalogWrites =
         storage.membership.restoredFrom === undefined ? [] : [clusterUidWrite(uidOf(directories))];
-      await storage.initialize({ configuration: { voters, learners: [] }, catalogWrites }, directories);
+      await storage.initialize(
+        { configuration: { voters, learners: [] }, catalogWrites, firstStartLevel: NEWEST_LEVEL },
+        directories,
+      );
       logger.info({ members: members.map((member) => member.id) }, 'first start: directory initialised');
       return;
     }

@@ -5,8 +5,8 @@
  *   |<---- the version before can come back, on any member, until the level is committed ---->|
  *
  * A member accepts a new level only after its program has run for the rollback window. One member that is still in its window, or
- * is down, therefore keeps the whole cluster at the old level. A cluster that starts for the first time has no version before, and
- * gets the newest level at once.
+ * is down, therefore keeps the whole cluster at the old level. A cluster that this version has created has no earlier version to go
+ * back to, so its initial members have no window. A member that joins has one, because replacing the members is a way to upgrade.
  *
  * Features from the time before agreement go by the reports alone, as in the versions that introduced them.
  */
@@ -24,8 +24,10 @@ export interface FeatureLevelsDeps {
   /** Of this program. */
   readonly programVersion: string;
   readonly rollbackWindowMs: number;
-  /** This process took part in the first start of the cluster, or converted a directory of the first release. */
-  readonly isFirstStart: boolean;
+  /** This process has converted a directory of the first release, which cannot be undone. */
+  readonly isConverted: boolean;
+  /** See `MembershipState.firstStartLevel`. */
+  readonly firstStartLevel: number | undefined;
   /** The lowest level that any member has reported. 0: one has not reported. */
   readonly lowestLevel: () => number;
   /** The same, but a report that is not recent does not count. */
@@ -44,7 +46,8 @@ export class FeatureLevels {
 
   constructor(deps: FeatureLevelsDeps) {
     this.#deps = deps;
-    this.#acceptAtMs = deps.clock.monotonicMs() + (deps.isFirstStart ? 0 : deps.rollbackWindowMs);
+    const canRollBack = !deps.isConverted && deps.firstStartLevel !== NEWEST_LEVEL;
+    this.#acceptAtMs = deps.clock.monotonicMs() + (canRollBack ? deps.rollbackWindowMs : 0);
     this.#agreed = readFeatureLevel(deps.storage.catalog);
   }
 

@@ -26,6 +26,7 @@ export interface IdentityRecord extends Identity {
   readonly initialized: boolean;
   readonly knownDirectories: ReadonlyMap<MemberId, string>;
   readonly restoredFrom: string | undefined;
+  readonly firstStartLevel?: number | undefined;
   /** Why this directory must never be used again. Undefined: it may be used. */
   readonly condemned: { readonly what: string; readonly as: CondemnedAs } | undefined;
   /** Never lower than the level in the catalog. Undefined: the members have not agreed on one yet. */
@@ -43,6 +44,8 @@ interface StoredIdentity {
   readonly known_directories: readonly (readonly [member: number, directoryId: string])[];
   /** This field is absent if the directory began empty. */
   readonly restored_from?: string;
+  /** Programs that do not know this field ignore it, and drop it when they write the file. That only restores the rollback window. */
+  readonly first_start_level?: number;
   /** This field is absent unless the directory is condemned. */
   readonly condemned?: string;
   /** If this field is absent, it means CATALOG_DIVERGED, which was the only value in earlier versions. */
@@ -63,6 +66,7 @@ export async function writeIdentity(files: DurableFiles, record: IdentityRecord)
     initialized: record.initialized,
     known_directories: [...record.knownDirectories].sort(([a], [b]) => a - b),
     ...(record.restoredFrom === undefined ? {} : { restored_from: record.restoredFrom }),
+    ...(record.firstStartLevel === undefined ? {} : { first_start_level: record.firstStartLevel }),
     ...(record.condemned === undefined
       ? {}
       : { condemned: record.condemned.what, condemned_as: record.condemned.as }),
@@ -109,6 +113,7 @@ export async function readIdentity(
     initialized: stored.initialized,
     knownDirectories: new Map(stored.known_directories),
     restoredFrom: stored.restored_from,
+    firstStartLevel: stored.first_start_level,
     condemned:
       stored.condemned === undefined
         ? undefined
