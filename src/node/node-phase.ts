@@ -1,6 +1,7 @@
 /** The phases of a node, and what calls get when there is no running member to answer them. */
 import { SextonError } from '../shared/errors.js';
 import type { NodeStorage } from '../storage/node-storage.js';
+import type { Transport } from '../transport/transport.js';
 import type { NodeOptions } from './api/options.js';
 import type { Engine } from './engine.js';
 import { waitingToBeAdded } from './membership/join.js';
@@ -17,6 +18,7 @@ export type Phase =
 export interface NodePhaseDeps {
   readonly options: NodeOptions;
   readonly storage: Pick<NodeStorage, 'membership'>;
+  readonly transport: Pick<Transport, 'refusals'>;
 }
 
 export class NodePhase {
@@ -66,8 +68,10 @@ export class NodePhase {
   }
 
   #whyNotYet(): string {
-    const { options, storage } = this.#deps;
+    const { options, storage, transport } = this.#deps;
     if (storage.membership.initialized) return 'this node is starting';
+    const [refusal] = transport.refusals?.values() ?? [];
+    if (refusal !== undefined) return `this node is in its first start: ${refusal}`;
     return options.join
       ? waitingToBeAdded(options)
       : 'this node is in its first start: every initial member must be reachable once';

@@ -107,6 +107,7 @@ export class GrpcTransport implements Transport {
       if (wanted.get(id)?.address === link.member.address) continue;
       link.close();
       this.#links.delete(id);
+      this.#failures.forget(id);
       if (!wanted.has(id)) this.handlers.dismiss(id);
     }
     for (const member of wanted.values()) {
@@ -120,6 +121,10 @@ export class GrpcTransport implements Transport {
 
   isConnected(member: MemberId): boolean {
     return this.#links.get(member)?.isConnected ?? false;
+  }
+
+  get refusals(): ReadonlyMap<MemberId, string> {
+    return this.#failures.refusals;
   }
 
   /** The established connection to the member at this address, for small calls that must work whenever Raft does. */
@@ -139,6 +144,7 @@ export class GrpcTransport implements Transport {
         else if (response === undefined)
           answer.resolve({ kind: 'unreachable', message: 'the peer sent an empty response' });
         else {
+          if (!this.#links.has(member.id)) this.#failures.forget(member.id);
           const decoded = fromHandshake(response);
           answer.resolve(
             decoded.ok

@@ -8,23 +8,35 @@ import type { Logger } from '../shared/logger.js';
 
 /** Distinct causes that are logged during one outage of a peer. */
 const CAUSES_MAX = 16;
+/** The peer chooses the text of a refusal, and alarms repeat it. */
+const REFUSAL_LENGTH_MAX = 300;
 
 export class PeerFailures {
   readonly #logger: Logger;
   readonly #logged = new Map<MemberId, Set<string>>();
+  readonly #refusals = new Map<MemberId, string>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
   }
 
+  /** See `Transport.refusals`. */
+  get refusals(): ReadonlyMap<MemberId, string> {
+    return this.#refusals;
+  }
+
   failed({ id, address }: Member, text: string, code: number | undefined): void {
     const cause = causeOf(text);
+    const isRefused = code === grpcStatus.FAILED_PRECONDITION || code === grpcStatus.UNAUTHENTICATED;
+    if (isRefused || isSecurityFailure(cause)) {
+      const shown = cause.slice(0, REFUSAL_LENGTH_MAX).trim();
+      this.#refusals.set(id, `member ${id} at ${address} answers, but the handshake fails: ${shown}`);
+    } else this.#refusals.delete(id);
     const logged = this.#logged.get(id) ?? new Set();
     if (logged.has(cause) || logged.size >= CAUSES_MAX) return;
     this.#logged.set(id, logged.add(cause));
     const fields = { peer: id, address, cause };
-    if (code === grpcStatus.FAILED_PRECONDITION || code === grpcStatus.UNAUTHENTICATED)
-      this.#logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
+    if (isRefused) this.#logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
     else if (isSecurityFailure(cause))
       this.#logger.error(
         { event: 'peer.refused', ...fields },
@@ -33,8 +45,9 @@ export class PeerFailures {
     else this.#logger.debug(fields, 'a peer does not answer');
   }
 
-  /** The outage is over. */
-  connected(id: MemberId): void {
+  /** The outage is over, or the member is no longer at that address. */
+  forget(id: MemberId): void {
+    this.#refusals.delete(id);
     this.#logged.delete(id);
   }
 }

@@ -234,7 +234,7 @@ export class PeerLink {
     this.#state = { kind: 'connected', call, client: state.client, bootId: response.helloAck?.bootId };
     this.#failures = 0;
     this.#wasConnected = true;
-    this.#deps.failures.connected(this.member.id);
+    this.#deps.failures.forget(this.member.id);
     this.#deps.logger.info({ event: 'peer.connected', peer: this.#deps.member.id }, 'connected to peer');
   }
 

@@ -229,6 +229,8 @@ export interface Transport {
     signal: AbortSignal,
   ): Promise<SnapshotSendOutcome>;
   isConnected(member: MemberId): boolean;
+  /** A sentence for each member whose last connection failed because of a secret, a certificate or its identity. Only for messages. */
+  readonly refusals?: ReadonlyMap<MemberId, string>;
   close(): Promise<void>;
 }
 

@@ -8,6 +8,7 @@ import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js
 import type { Clock } from '../../shared/clock.js';
 import { counted } from '../../shared/text.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
+import type { Transport } from '../../transport/transport.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
 import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
@@ -36,6 +37,7 @@ export interface ViewSources {
   readonly clock: Clock;
   readonly options: NodeOptions;
   readonly storage: NodeStorage;
+  readonly transport: Pick<Transport, 'refusals'>;
   readonly engine: Engine;
   readonly version: string;
   readonly purgeStatus: () => PurgeStatus;
@@ -110,6 +112,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
     canStore: ({ id }) => engine.disks.canStore(id),
+    refusals: sources.transport.refusals,
     disks: engine.disks.troubles(),
     storeProblem: sources.storeProblem?.(),
     isNewLeader: engine.clusterClock.wallMs() - leaderSinceMs < NEW_LEADER_MS,
@@ -232,6 +235,7 @@ interface AlarmFacts {
   readonly voters: readonly PeerView[];
   readonly isAway: (peer: PeerView) => boolean;
   readonly canStore: (peer: PeerView) => boolean;
+  readonly refusals: Transport['refusals'];
   readonly disks: readonly DiskTrouble[];
   readonly isNewLeader: boolean;
   readonly storeProblem: string | undefined;
@@ -259,7 +263,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   }
   found.push(...disks.map(slowDiskAlarm));
   for (const { id, address } of away) {
-    add('MEMBER_UNREACHABLE', id, `member ${id} at ${address} is unreachable`);
+    add('MEMBER_UNREACHABLE', id, facts.refusals?.get(id) ?? `member ${id} at ${address} is unreachable`);
   }
   for (const voter of voters) {
     const { id, trailingEntries, progress } = voter;

@@ -1,12 +1,14 @@
 /** Tests what a node logs when TLS to a peer fails at a first start, with real certificates. */
-import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { openCredentials } from '../../../src/client/transport/credentials.js';
+import { handshakeProblem } from '../../../src/node/driver/refusals.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { GrpcTransport } from '../../../src/transport/grpc-transport.js';
 import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
+import { PeerFailures } from '../../../src/transport/peer-failures.js';
 import { clientTls } from '../../support/tls/files.js';
 
 function certificatesOf(name: Parameters<typeof clientTls>[0]) {
@@ -52,4 +54,19 @@ it.each([
   expect(error.mock.calls).toMatchObject([
     [{ event: 'peer.refused', cause: expect.stringMatching(cause) }, expect.any(String)],
   ]);
+  expect(transport.refusals.get(2)).toMatch(cause);
+});
+
+it('names a wrong secret until the member is down or connected', () => {
+  const failures = new PeerFailures(silentLogger);
+  const problemAfter = (cause: string): string | undefined => {
+    failures.failed({ id: 2, address: 'b:1', directoryId: undefined }, cause, status.UNAVAILABLE);
+    return handshakeProblem(failures);
+  };
+  const wrong = 'the peer does not know the secret in --cluster-secret-file';
+  expect(problemAfter(wrong)).toContain(`member 2 at b:1 answers, but the handshake fails: ${wrong}`);
+  expect(problemAfter('connect ECONNREFUSED')).toBeUndefined();
+  expect(problemAfter(wrong)).toContain(wrong);
+  failures.forget(2);
+  expect(handshakeProblem(failures)).toBeUndefined();
 });
