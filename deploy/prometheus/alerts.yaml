@@ -793,6 +793,15 @@ groups:
             `sexton audit` lists them. `sexton adopt --all --as deleted --grace-period 7d` shows what can be purged. After the
             adoption, `sexton usage --scan` ends the alert.
 
+      - alert: SextonStreamsUnchecked
+        expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="streams_unchecked"}[5m])) > 0
+        labels:
+          severity: info
+        annotations:
+          summary: 'Some streams of {{ $labels.job }} are too large to be checked for damage'
+          description: >-
+            `sexton check` names the file or the day that exceeds a limit. Verify that data with a query.
+
       - alert: SextonScanFailing
         expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="scan_failing"}[5m])) > 0
         labels:

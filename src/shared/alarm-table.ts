@@ -148,7 +148,7 @@ export const ALARMS = {
   MEMBER_UNREACHABLE: {
     severity: 'warning',
     title: 'A member does not answer the leader.',
-    advice: (member) => `start the node of ${member}, or repair its network`,
+    advice: (member) => `start the node of ${member}, or repair its network, secret or certificate`,
     next: MEMBERS,
     mayNameStreams: false,
   },
@@ -344,6 +344,13 @@ export const ALARMS = {
     advice: () =>
       'if a query node has folders of these streams in its P_HOT_TIER_DIR, stop it, remove them, and start it again. The alarm ends a day after the purge',
     next: 'sexton purge history',
+    mayNameStreams: true,
+  },
+  STREAMS_UNCHECKED: {
+    severity: 'info',
+    title: 'Some streams are too large to be checked for damage.',
+    advice: () => 'find the days that were left out, and verify them with a query',
+    next: 'sexton check',
     mayNameStreams: true,
   },
   RESIDUE_FOUND: {

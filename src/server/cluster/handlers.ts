@@ -42,7 +42,12 @@ export function clusterHandlers({
       return view === undefined ? undefined : toLeaderStatus(view);
     },
     GetNodeStatus: async () =>
-      toNodeStatus(await cluster.nodeView(), cluster.leaderHint()?.address ?? '', backupTo),
+      toNodeStatus(
+        await cluster.nodeView(),
+        cluster.leaderHint()?.address ?? '',
+        backupTo,
+        cluster.unlinkedMembers(),
+      ),
     TransferLeadership: async ({ targetMemberId }, call) => {
       if (!leader.isLeader) return undefined;
       const { leaderId, term } = await cluster.transferLeadership(targetMemberId || undefined, call);

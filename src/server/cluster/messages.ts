@@ -204,11 +204,13 @@ export function toNodeStatus(
   view: NodeView,
   leaderAddress: string,
   backupTo = '',
+  unlinkedMemberIds: readonly number[] = [],
 ): GetNodeStatusResponse__Output {
   const { core } = view;
   return {
     ...view,
     backupTo,
+    unlinkedMemberIds: [...unlinkedMemberIds],
     role: roleOf(view),
     term: core.term,
     votedFor: core.votedFor ?? 0,

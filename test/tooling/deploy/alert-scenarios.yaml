@@ -1299,6 +1299,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonScanFoundResidue", severity="info", job="logs"}
             value: 1
+  - name: a stream is too large for the check
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="streams_unchecked", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonStreamsUnchecked", severity="info", job="logs"}
+            value: 1
   - name: scans keep failing
     interval: 1m
     input_series:
