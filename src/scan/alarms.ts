@@ -6,14 +6,15 @@ import type { ScannedStream, ScanReport } from './report.js';
 import type { ScanState } from './state.js';
 
 export interface ScanAlarm {
-  readonly kind: 'STREAMS_DAMAGED' | 'RESIDUE_FOUND' | 'SCAN_FAILING';
+  readonly kind: 'STREAMS_DAMAGED' | 'RESIDUE_FOUND' | 'SCAN_FAILING' | 'STREAMS_UNCHECKED';
   readonly message: string;
 }
 
 export interface AlarmFacts {
   readonly state: ScanState;
-  /** Those that count now: see `isKept`. */
+  /** These two lists have only the streams that count now: see `isKept`. */
   readonly damaged: readonly ScannedStream[];
+  readonly incomplete: readonly ScannedStream[];
   readonly everyMs: number | undefined;
   readonly nowMs: number;
   /** The age of the term. */
@@ -35,20 +36,37 @@ export function scanAlarms(facts: AlarmFacts): ScanAlarm[] {
     ['STREAMS_DAMAGED', report && damageText(report, facts.damaged)],
     ['RESIDUE_FOUND', report && residueText(report)],
     ['SCAN_FAILING', failureText(facts)],
+    ['STREAMS_UNCHECKED', report && uncheckedText(report, facts.incomplete)],
   ] as const;
   return messages.flatMap(([kind, message]) => (message === undefined ? [] : [{ kind, message }]));
 }
 
 function damageText({ endMs }: ScanReport, damaged: readonly ScannedStream[]): string | undefined {
   if (damaged.length === 0) return undefined;
-  const names = examples(damaged, damaged.length, ({ tenant, name, findings }) => {
-    const kind = findings.find(isDamage)?.kind;
-    return `${tenant === '' ? name : `${tenant}/${name}`}${kind === undefined ? '' : `: ${kind}`}`;
+  const names = examples(damaged, damaged.length, (stream) => {
+    const kind = stream.findings.find(isDamage)?.kind;
+    return `${nameOf(stream)}${kind === undefined ? '' : `: ${kind}`}`;
   });
   return (
     `the scan of ${timeText(endMs)} found damage in ${counted(damaged.length, 'stream')} (${names}). ` +
     `'sexton check' shows the effect and the remedy, and its flag --acknowledge records known damage. ${SCAN_AGAIN}`
   );
+}
+
+/** Only limits count here. A failed request leads to SCAN_FAILING, and a corrupt file is damage, which may be acknowledged. */
+function uncheckedText({ endMs }: ScanReport, incomplete: readonly ScannedStream[]): string | undefined {
+  const oversized = incomplete.filter(({ findings }) =>
+    findings.some(({ kind }) => kind === 'OVERSIZED_METADATA'),
+  );
+  if (oversized.length === 0) return undefined;
+  return (
+    `the scan of ${timeText(endMs)} could not fully check ${counted(oversized.length, 'stream')} ` +
+    `(${examples(oversized, oversized.length, nameOf)}), because a file or a day exceeds a limit of the check. Damage there may go unnoticed`
+  );
+}
+
+function nameOf({ tenant, name }: ScannedStream): string {
+  return tenant === '' ? name : `${tenant}/${name}`;
 }
 
 function residueText({ endMs, totals, prefixFindings }: ScanReport): string | undefined {

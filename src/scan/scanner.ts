@@ -131,7 +131,13 @@ export class Scanner implements Scans {
   alarms(): readonly ScanAlarm[] {
     const { everyMs } = this.#deps.settings;
     const state = { ...this.#state, failures: allFailures(this.#state) };
-    return scanAlarms({ state, damaged: this.keptStreams('DAMAGE'), everyMs, ...this.#times() });
+    return scanAlarms({
+      state,
+      damaged: this.keptStreams('DAMAGE'),
+      incomplete: this.keptStreams('INCOMPLETE'),
+      everyMs,
+      ...this.#times(),
+    });
   }
 
   async #run(): Promise<void> {

@@ -75,7 +75,10 @@ export class DetailBudget {
 
   /** Returns the stream without the details that no longer fit. Its verdict and its retention policy always stay. */
   admit(stream: ScannedStream): ScannedStream {
-    const findings = stream.findings.filter(({ severity }) => this.#findingsLeft[severity]-- > 0);
+    // An alarm depends on OVERSIZED_METADATA, so other notices must not crowd it out.
+    const findings = stream.findings.filter(
+      ({ kind, severity }) => this.#findingsLeft[kind === 'OVERSIZED_METADATA' ? 'DAMAGE' : severity]-- > 0,
+    );
     const days = Object.keys(stream.memo?.days ?? {}).length;
     const doDaysFit = days <= this.#memoDaysLeft;
     if (doDaysFit) this.#memoDaysLeft -= days;

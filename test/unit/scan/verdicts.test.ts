@@ -238,9 +238,11 @@ it('ends earlier damage when its day is sound again, also while a limit hides an
   expect(alarmKinds(leader)).toEqual(['STREAMS_DAMAGED']);
   await world.scan(leader);
   expect([alarmKinds(leader), leader.scanner.keptStreams('INCOMPLETE')]).toMatchObject([
-    [],
+    ['STREAMS_UNCHECKED'],
     [{ name: web.name }],
   ]);
+  world.delete(web);
+  expect(alarmKinds(leader)).toEqual([]);
 });
 
 it('ends acknowledged damage, also while another day cannot be read', async () => {
