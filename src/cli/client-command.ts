@@ -12,7 +12,14 @@ import { EXIT_STATUS } from '../shared/fatal.js';
 import { printable } from '../shared/text.js';
 import { MINUTE_MS } from '../shared/time-units.js';
 import { type AddCommand, type CommandSyntax, localCommand, type Outcome } from './command.js';
-import { adviceLine, forCaller, localAdviceLine, nextCommandFor, nextForFile } from './error-advice.js';
+import {
+  adviceLine,
+  forCaller,
+  localAdviceLine,
+  type NextCommand,
+  nextCommandFor,
+  nextForFile,
+} from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
 import { durationFlag, flag, type Flag, type FlagValues, onlyGiven } from './flags/flag.js';
 import type { CliIo } from './io.js';
@@ -177,6 +184,11 @@ export function reportError(
   const advice = hasReason ? adviceLine(io, error) : localAdviceLine(io, error, nextCommand);
   if (advice !== undefined) io.stderr(`${printable(advice)}\n`);
   return status;
+}
+
+/** The last line of a command that fails without an error to report, because its output has the cause. JSON gets no such line. */
+export function reportNext(io: CliIo, output: OutputFormat, next: NextCommand): void {
+  if (output === 'table' && !io.interrupt.aborted) io.stderr(`Next: ${printable(forCaller(io, next))}\n`);
 }
 
 function describeError(io: CliIo, error: unknown, nextCommand: string | undefined): object {

@@ -2,6 +2,8 @@
 import type { RepairAnswer, RepairInput, SextonClient, StreamName } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
+import { reportNext } from '../client-command.js';
+import { DOCTOR } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { counted, qualifiedName } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
@@ -40,7 +42,9 @@ export async function repairStreams(
   const repairs = await repairEach(io, flags, client, planned);
   io.stderr(`\n${nextSteps([...previews, ...repairs])}`);
   const hasFailed = repairs.some(({ steps }) => steps.some(({ outcome }) => outcome === 'FAILED'));
-  return hasFailed ? EXIT_STATUS.ERROR : undefined;
+  if (!hasFailed) return undefined;
+  reportNext(io, flags.output, DOCTOR);
+  return EXIT_STATUS.ERROR;
 }
 
 /** Prints the answers, also those before a failure. */

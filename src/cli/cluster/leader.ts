@@ -1,10 +1,11 @@
 /** `sexton health` and `sexton leader transfer`. */
 import type { Command } from 'commander';
-import type { SextonClient } from '../../client/index.js';
+import type { HealthAnswer, SextonClient } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { clientCommand, type ClientFlags } from '../client-command.js';
+import { clientCommand, type ClientFlags, reportNext } from '../client-command.js';
 import { commandGroup } from '../command.js';
-import { DOCTOR, forCaller } from '../error-advice.js';
+import { DOCTOR } from '../error-advice.js';
 import { flag } from '../flags/flag.js';
 import { wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -17,7 +18,9 @@ export const healthCommand = clientCommand({
   name: 'health',
   description: 'make a linearizable read through each endpoint; exit status 0 only if all succeed',
   effect: 'reads',
-  help: '\nExample:\n  sexton health --endpoints 127.0.0.1:7401 --timeout 2s',
+  help:
+    '\nA member that has just started must also be connected with every other running member, as for /readyz.\n' +
+    '\nExample:\n  sexton health --endpoints 127.0.0.1:7401 --timeout 2s',
   run: health,
 });
 
@@ -55,13 +58,32 @@ async function health(
 ): Promise<number> {
   const endpoints = await expectedEndpoints(client, command, flags.timeout);
   const answers = await Promise.all(
-    endpoints.map((endpoint) => client.checkHealth(endpoint, { timeoutMs: flags.timeout })),
+    endpoints.map((endpoint) => checkReadiness(client, endpoint, flags.timeout)),
   );
   const json = answers.map((answer) =>
     answer.healthy ? answer : { ...answer, error: answer.error.message },
   );
   printAnswer(io, flags, json, () => answers.map((answer) => healthLine(answer, paintFor(io))).join(''));
   if (answers.every(({ healthy }) => healthy)) return EXIT_STATUS.OK;
-  if (flags.output === 'table' && !io.interrupt.aborted) io.stderr(`Next: ${forCaller(io, DOCTOR)}\n`);
+  reportNext(io, flags.output, DOCTOR);
   return EXIT_STATUS.UNAVAILABLE;
+}
+
+/** The rule of /readyz (`server/process/read-probe.ts`), because a rolling restart stops the next member as soon as this succeeds. */
+async function checkReadiness(
+  client: SextonClient,
+  endpoint: string,
+  timeoutMs: number,
+): Promise<HealthAnswer> {
+  const read = await client.checkHealth(endpoint, { timeoutMs });
+  if (!read.healthy) return read;
+  try {
+    const unlinked = (await client.nodeStatus(endpoint, { timeoutMs })).unlinkedMemberIds?.[0];
+    if (unlinked === undefined) return read;
+    const error = new SextonError('UNREACHABLE', `this member is still connecting with member ${unlinked}`);
+    return { ...read, healthy: false, error };
+  } catch (error) {
+    if (!(error instanceof SextonError)) throw error;
+    return { ...read, healthy: false, error };
+  }
 }

@@ -9,7 +9,8 @@ import { silentLogger } from '../../shared/logger.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import { printable } from '../../shared/text.js';
 import { HOUR_MS, SECOND_MS } from '../../shared/time-units.js';
-import { clientCommand, type ClientFlags } from '../client-command.js';
+import { clientCommand, type ClientFlags, reportNext } from '../client-command.js';
+import { SESSIONS } from '../error-advice.js';
 import { flag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -114,6 +115,7 @@ async function release(
   } finally {
     registry?.close();
   }
+  if (status !== EXIT_STATUS.OK) reportNext(io, flags.output, SESSIONS);
   return status;
 }
 

@@ -66,7 +66,12 @@ function obstacleOf(
   if (phase === 'BLOCKED') return { cause: blockedReason, text: `is BLOCKED: ${lastError}` };
   if (phase === 'PAUSED')
     return { cause: phase, text: `is PAUSED: 'sexton purge list ${streamWord(stream)}' says why` };
-  return awaitsApproval === true ? { cause: 'approval', text: "waits for an admin's approval" } : undefined;
+  return awaitsApproval === true
+    ? {
+        cause: 'approval',
+        text: `waits for an admin's approval with 'sexton purge approve ${streamWord(stream)}'`,
+      }
+    : undefined;
 }
 
 function tooLate(stream: Stream, limitMs: number): SextonError {

@@ -5,6 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { forEachParallel } from '../../shared/parallel.js';
 import { printable } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
+import { adviceLine } from '../error-advice.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, counted, qualifiedName } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
@@ -94,6 +95,7 @@ export async function changeEach(
   }
   const verb = validateOnly ? `would be ${done}` : done;
   let changed = 0;
+  const firstRefusals = new Map<Reason, SextonError>();
   const changeOne = async (stream: Stream): Promise<void> => {
     const name = printable(`${qualifiedName(stream)}, incarnation ${stream.incarnation}`);
     try {
@@ -102,6 +104,7 @@ export async function changeEach(
       io.stdout(output === 'json' ? jsonLine(after) : `${name}: ${verb}\n`);
     } catch (error) {
       if (!(error instanceof SextonError) || !OF_ONE_STREAM.has(error.reason)) throw error;
+      if (!firstRefusals.has(error.reason)) firstRefusals.set(error.reason, error);
       io.stderr(`${name}: not ${done}: ${printable(error.message)}\n`);
     }
     await io.drained();
@@ -113,6 +116,8 @@ export async function changeEach(
   } finally {
     io.stderr(`${count(changed)} of ${counted(streams.length, 'stream')} ${verb}\n`);
   }
+  const advice = new Set([...firstRefusals.values()].flatMap((error) => adviceLine(io, error) ?? []));
+  if (output === 'table') for (const line of advice) io.stderr(`${printable(line)}\n`);
   return changed === streams.length ? EXIT_STATUS.OK : EXIT_STATUS.REFUSED;
 }
 

@@ -170,7 +170,11 @@ export function scanFields(scans: ScanState, nowMs: number): readonly Field[] {
   const incomplete = last?.incompleteReason ?? '';
   return [
     ['last scan', `${ago(last?.endTimeMs, nowMs)}; ${nextScanText(scans, nowMs)}`],
-    ...optional(incomplete !== '', 'NOT COMPLETE', incomplete),
+    ...optional(
+      incomplete !== '',
+      'NOT COMPLETE',
+      `${incomplete}; when the cause is gone, run 'sexton usage --scan'`,
+    ),
     ...optional(failureCount > 0 && lastFailure !== incomplete, 'FAILED since', lastFailure),
     ...optional(storeProblem !== '', 'warning', storeProblem),
   ];

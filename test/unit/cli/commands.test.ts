@@ -54,7 +54,7 @@ describe('status', () => {
     expect(status).toBe(0);
     expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
-      ALARM  MEMBER_UNREACHABLE: start the node of member 3, or repair its network; see 'sexton member list'
+      ALARM  MEMBER_UNREACHABLE: start the node of member 3, or repair its network, secret or certificate; see 'sexton member list'
 
       cluster       logs-eu-1
       leader        member 2 at b:7401, term 5
@@ -287,9 +287,18 @@ describe('status', () => {
 });
 
 describe('health', () => {
+  it('fails while a member that can read is still connecting with another one', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('ListStreams', () => ({}));
+    node.on('GetNodeStatus', () => ({ unlinkedMemberIds: [3] }));
+    const { status, stdout } = await ask([node], ['health']);
+    expect([status, stdout]).toEqual([2, expect.stringContaining('still connecting with member 3')]);
+  });
+
   it('exits with 0 only if a linearizable read succeeds through every endpoint', async () => {
     const [good, bad] = (await cluster(2)) as [ScriptedNode, ScriptedNode];
     good.on('ListStreams', () => ({}));
+    good.on('GetNodeStatus', () => ({}));
     bad.on('ListStreams', () => refuse('NO_LEADER'));
     const fine = await ask([good], ['health']);
     expect(fine.status).toBe(0);

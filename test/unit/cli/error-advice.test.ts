@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { reportError } from '../../../src/cli/client-command.js';
 import { createProgram } from '../../../src/cli/run-cli.js';
+import { changeEach } from '../../../src/cli/streams/many-streams.js';
+import type { Stream } from '../../../src/client/index.js';
 import { REASONS, SextonError, type SextonErrorDetails } from '../../../src/shared/errors.js';
 import { FatalError } from '../../../src/shared/fatal.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
@@ -157,4 +159,16 @@ it('a backup that is missing in a bucket points to the others, and a missing buc
   };
   expect(await verify('vault')).toContain("Next: aws s3 ls 's3://vault/daily/' --endpoint-url 'http");
   expect(await verify('other')).toContain(`Next: sexton doctor --object-store '${s3.storeUrl('other')}'`);
+});
+
+it('a command for many streams ends with one next command for each kind of refusal', async () => {
+  let stderr = '';
+  const io = testIo({ stderr: (text) => (stderr += text) });
+  const streams = ['a', 'b', 'c'].map((name, incarnation) => ({ tenant: '', name, incarnation }) as Stream);
+  await changeEach(io, { output: 'table', validateOnly: false }, streams, 'deleted', ({ name }) =>
+    Promise.reject(
+      new SextonError(name === 'c' ? 'PURGE_STARTED' : 'STREAM_HELD', `stream '${name}' is not free`),
+    ),
+  );
+  expect(stderr).toMatch(/0 of 3 streams deleted\nNext: sexton stream get a\nNext: sexton purge list\n$/);
 });

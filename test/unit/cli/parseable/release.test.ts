@@ -52,7 +52,7 @@ describe('parseable release --unregister-at', () => {
     });
     expect(await leave(' --wait', { ...LOGIN, P_PASSWORD: 'wrong' })).toMatchObject({
       status: 4,
-      stderr: expect.stringMatching(/is not released: .* refuses the login/),
+      stderr: expect.stringMatching(/is not released: .* refuses the login.*\nNext: sexton session list/),
     });
     expect([released(), query.deletes]).toEqual([[], []]);
   });

@@ -62,7 +62,10 @@ it.each([
 it.each([
   [{ phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED', lastError: 'allow it' }, 'is BLOCKED: allow it'],
   [{ phase: 'PAUSED' }, "is PAUSED: 'sexton purge list web' says why"],
-  [{ phase: 'WAITING', awaitsApproval: true }, "waits for an admin's approval"],
+  [
+    { phase: 'WAITING', awaitsApproval: true },
+    "waits for an admin's approval with 'sexton purge approve web'",
+  ],
 ])('delete --wait reports %j once, also without a terminal, and keeps waiting', async (purge, text) => {
   const blocked = stream('PURGING', purge);
   const answers = [blocked, stream('PURGED', {})];
