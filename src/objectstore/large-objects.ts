@@ -11,6 +11,7 @@ export interface LargeObjects {
    * Its command lists the objects beside the missing one.
    */
   read(key: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
+  /** Lists one level: the keys, and the folders, which end with a slash. A page is requested only when the caller reaches it. */
   list(prefix: string): AsyncIterable<string>;
   /** Succeeds if the object is already gone. */
   delete(key: string): Promise<void>;

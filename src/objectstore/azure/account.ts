@@ -1,12 +1,10 @@
 /** The SDK's clients for one container, and what every request of the store shares: a deadline, the store's time, and errors. */
-import {
+import type {
   BlobServiceClient,
-  StorageSharedKeyCredential,
-  type BlockBlobClient,
-  type ContainerClient,
-  type StoragePipelineOptions,
+  BlockBlobClient,
+  ContainerClient,
+  StoragePipelineOptions,
 } from '@azure/storage-blob';
-import type { TokenCredential } from '@azure/identity';
 import { abortable, onAbort } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { nameLookups } from '../../shared/name-lookups.js';
@@ -15,6 +13,7 @@ import { ObjectStoreError, type CallOptions } from '../object-store.js';
 import { LoopTurns } from '../pacing/loop-turns.js';
 import { StoreTime } from '../store-time.js';
 import type { AzureConfig } from './config.js';
+import type { AzureConnection } from './connection.js';
 import { azureError } from './errors.js';
 import { proxyRemedy } from './proxy.js';
 
@@ -27,24 +26,6 @@ export const ONE_TRY: StoragePipelineOptions = { retryOptions: { maxTries: 1 } }
 
 interface RawResponse {
   readonly headers: { get(name: string): string | undefined };
-}
-
-/** Sends nothing. A token is fetched with the first request. */
-export async function openService(
-  config: AzureConfig,
-  options: StoragePipelineOptions,
-): Promise<BlobServiceClient> {
-  const { endpoint, account, credentials } = config;
-  if (credentials.kind === 'sas')
-    return new BlobServiceClient(`${endpoint}?${credentials.token}`, undefined, options);
-  if (credentials.kind === 'key')
-    return new BlobServiceClient(endpoint, new StorageSharedKeyCredential(account, credentials.key), options);
-  const { ClientSecretCredential, DefaultAzureCredential } = await import('@azure/identity');
-  const identity: TokenCredential =
-    credentials.kind === 'client'
-      ? new ClientSecretCredential(credentials.tenantId, credentials.clientId, credentials.secret)
-      : new DefaultAzureCredential();
-  return new BlobServiceClient(endpoint, identity, options);
 }
 
 /** Throws INVALID for a key that a URL cannot carry: `a/../b` would address the blob `b`, and `a\b` the blob `a/b`. */
@@ -65,24 +46,30 @@ export function describe({ container, endpoint }: AzureConfig): string {
 
 export class AzureAccount {
   readonly config: AzureConfig;
-  readonly service: BlobServiceClient;
-  readonly container: ContainerClient;
+  readonly connection: AzureConnection;
   readonly clock: Clock;
   readonly time: StoreTime;
   readonly turns: LoopTurns;
 
   constructor(
     config: AzureConfig,
-    service: BlobServiceClient,
+    connection: AzureConnection,
     clock: Clock,
     areWritesWaiting?: () => boolean,
   ) {
     this.config = config;
-    this.service = service;
-    this.container = service.getContainerClient(config.container);
+    this.connection = connection;
     this.clock = clock;
     this.time = new StoreTime(clock);
     this.turns = new LoopTurns(clock, areWritesWaiting);
+  }
+
+  get service(): BlobServiceClient {
+    return this.connection.service;
+  }
+
+  get container(): ContainerClient {
+    return this.connection.container;
   }
 
   /** For messages. */
@@ -99,7 +86,9 @@ export class AzureAccount {
     signal.throwIfAborted();
     const stop = new AbortController();
     const forget = onAbort(signal, () => stop.abort(signal.reason));
-    const timer = this.clock.setTimer(DEADLINE_MS, () => stop.abort(this.#timeout(doing)));
+    const timer = this.clock.setTimer(DEADLINE_MS, () =>
+      stop.abort(this.connection.failed(this.#timeout(doing))),
+    );
     const sentMs = this.clock.monotonicMs();
     try {
       const sendOnce = (): Promise<T> => abortable(send({ abortSignal: stop.signal }), stop.signal);
@@ -116,7 +105,7 @@ export class AzureAccount {
       stop.signal.throwIfAborted();
       const { response } = error as { readonly response?: RawResponse };
       if (response !== undefined) this.time.answered(response.headers.get('date'), sentMs);
-      throw azureError(error, this.what(doing), proxyRemedy(this.config.endpoint));
+      throw this.connection.failed(azureError(error, this.what(doing), proxyRemedy(this.config.endpoint)));
     } finally {
       timer.cancel();
       forget();

@@ -178,7 +178,7 @@ async function sendStep(
     if (answer === undefined) return { kind: 'unaccounted' };
     if (answer.status === 202) return { kind: 'deleted' };
     const refusal = { status: answer.status, code: answer.errorCode ?? '', message: answer.statusMessage };
-    return outcomeOf(refusalError(refusal, account.what(doingFor(operation))));
+    return outcomeOf(account.connection.failed(refusalError(refusal, account.what(doingFor(operation)))));
   });
 }
 

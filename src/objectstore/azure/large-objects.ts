@@ -1,12 +1,14 @@
 /** Blobs of any size, as streams. These requests have no condition and no fence, so the SDK sends them with its own retries. */
 import type { Readable } from 'node:stream';
-import type { ContainerClient } from '@azure/storage-blob';
 import { abortable, onAbort } from '../../shared/abort.js';
+import { type Clock, systemClock } from '../../shared/clock.js';
 import { quoted } from '../../shared/text.js';
 import { uploadContent, type LargeObjects } from '../large-objects.js';
+import { PAGE_KEYS_MAX } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
-import { blobOf, describe, openService } from './account.js';
+import { blobOf, describe } from './account.js';
 import type { AzureConfig } from './config.js';
+import { AzureConnection } from './connection.js';
 import { azureError, isBlobAbsent } from './errors.js';
 import { proxyRemedy } from './proxy.js';
 
@@ -18,19 +20,19 @@ const BLOCKS_AT_ONCE = 2;
 const SILENCE_MS_MAX = 300_000;
 
 export class AzureLargeObjects implements LargeObjects {
-  readonly #container: ContainerClient;
+  readonly #connection: AzureConnection;
   readonly #where: string;
   readonly #proxyRemedy: string | undefined;
 
-  private constructor(container: ContainerClient, where: string) {
-    this.#container = container;
-    this.#where = where;
-    this.#proxyRemedy = proxyRemedy(container.url);
+  private constructor(connection: AzureConnection, config: AzureConfig) {
+    this.#connection = connection;
+    this.#where = describe(config);
+    this.#proxyRemedy = proxyRemedy(config.endpoint);
   }
 
-  static async open(config: AzureConfig): Promise<AzureLargeObjects> {
-    const service = await openService(config, { retryOptions: { maxTries: 3, retryDelayInMs: 500 } });
-    return new AzureLargeObjects(service.getContainerClient(config.container), describe(config));
+  static async open(config: AzureConfig, clock: Clock = systemClock): Promise<AzureLargeObjects> {
+    const options = { retryOptions: { maxTries: 3, retryDelayInMs: 500 } };
+    return new AzureLargeObjects(await AzureConnection.open(config, options, clock), config);
   }
 
   /** Blocks become a blob only when the last request commits their list. */
@@ -40,7 +42,7 @@ export class AzureLargeObjects implements LargeObjects {
       send: async (body) => {
         const forget = signal && onAbort(signal, () => watch.abort());
         try {
-          const blob = blobOf(this.#container, key);
+          const blob = blobOf(this.#connection.container, key);
           const options = { abortSignal: watch.signal };
           await abortable(blob.uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options), watch.signal);
         } finally {
@@ -48,7 +50,7 @@ export class AzureLargeObjects implements LargeObjects {
           watch.abort();
         }
       },
-      toStoreError: (error) => azureError(error, `writing ${key} to ${this.#where}`, this.#proxyRemedy),
+      toStoreError: (error) => this.#failure(error, `writing ${key} to ${this.#where}`),
       onProgress: () => watch.progress(),
     });
   }
@@ -56,7 +58,7 @@ export class AzureLargeObjects implements LargeObjects {
   async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const watch = new Watchdog();
     try {
-      const download = await blobOf(this.#container, key).download(0, undefined, {
+      const download = await blobOf(this.#connection.container, key).download(0, undefined, {
         abortSignal: watch.signal,
       });
       if (download.contentLength !== undefined) onSize?.(download.contentLength);
@@ -65,9 +67,9 @@ export class AzureLargeObjects implements LargeObjects {
         yield bytes as Buffer;
       }
     } catch (cause) {
-      const error = azureError(cause, `reading ${key} from ${this.#where}`, this.#proxyRemedy);
+      const error = this.#failure(cause, `reading ${key} from ${this.#where}`);
       if (!isBlobAbsent(error)) throw error;
-      const { accountName, containerName } = this.#container;
+      const { accountName, containerName } = this.#connection.container;
       const prefix = quoted(key.slice(0, key.lastIndexOf('/') + 1));
       const command =
         `az storage blob list --account-name ${accountName} --container-name ${containerName} --prefix ${prefix}` as const;
@@ -80,23 +82,32 @@ export class AzureLargeObjects implements LargeObjects {
   async *list(prefix: string): AsyncGenerator<string, void, undefined> {
     try {
       const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
-      for await (const { name } of this.#container.listBlobsFlat({ prefix, abortSignal })) yield name;
+      const listing = this.#connection.container.listBlobsByHierarchy('/', { prefix, abortSignal });
+      for await (const { segment } of listing.byPage({ maxPageSize: PAGE_KEYS_MAX }))
+        for (const { name } of [...segment.blobItems, ...(segment.blobPrefixes ?? [])]) yield name;
     } catch (error) {
-      throw azureError(error, `listing ${prefix} in ${this.#where}`, this.#proxyRemedy);
+      throw this.#failure(error, `listing ${prefix} in ${this.#where}`);
     }
   }
 
   async delete(key: string): Promise<void> {
     try {
       const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
-      await blobOf(this.#container, key).deleteIfExists({ deleteSnapshots: 'include', abortSignal });
+      await blobOf(this.#connection.container, key).deleteIfExists({
+        deleteSnapshots: 'include',
+        abortSignal,
+      });
     } catch (error) {
-      throw azureError(error, `deleting ${key} from ${this.#where}`, this.#proxyRemedy);
+      throw this.#failure(error, `deleting ${key} from ${this.#where}`);
     }
   }
 
   close(): void {
-    // The SDK shares its connections in the process.
+    this.#connection.close();
+  }
+
+  #failure(error: unknown, what: string): ObjectStoreError {
+    return this.#connection.failed(azureError(error, what, this.#proxyRemedy));
   }
 }
 

@@ -7,12 +7,13 @@ import {
   ContainerSASPermissions,
   generateBlobSASQueryParameters,
   StorageSharedKeyCredential,
+  type BlobServiceClient,
   type UserDelegationKey,
 } from '@azure/storage-blob';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { DELETE_EXPIRY_MS } from '../limits.js';
 import { ObjectStoreError, type CallOptions, isStoreError } from '../object-store.js';
-import { ONE_TRY, type AzureAccount } from './account.js';
+import type { AzureAccount } from './account.js';
 
 /** Fixes the form of the signature, so that a newer SDK does not change it. */
 const SAS_VERSION = '2020-12-06';
@@ -29,7 +30,10 @@ export type Sign = (diesAtMs: number) => ContainerClient;
 
 export class Signer {
   readonly #account: AzureAccount;
-  #delegation: { readonly key: UserDelegationKey; readonly renewAtMs: number } | undefined;
+  /** A key can be revoked. It is therefore replaced together with the login of `service`. */
+  #delegation:
+    | { readonly key: UserDelegationKey; readonly service: BlobServiceClient; readonly renewAtMs: number }
+    | undefined;
 
   constructor(account: AzureAccount) {
     this.#account = account;
@@ -37,7 +41,7 @@ export class Signer {
 
   /** Undefined: a SAS cannot sign. Throws ACCESS_DENIED if the identity gets no key. */
   async ready(call: CallOptions): Promise<Sign | undefined> {
-    const { config, service } = this.#account;
+    const { config, connection, service } = this.#account;
     if (config.credentials.kind === 'sas') return undefined;
     const { credential } = service;
     const key =
@@ -57,7 +61,7 @@ export class Signer {
       return new ContainerClient(
         `${config.endpoint}/${config.container}?${sas.toString()}`,
         undefined,
-        ONE_TRY,
+        connection.options,
       );
     };
   }
@@ -65,7 +69,8 @@ export class Signer {
   async #delegationKey(call: CallOptions): Promise<UserDelegationKey> {
     const { service, time } = this.#account;
     const nowMs = time.nowMs();
-    if (this.#delegation !== undefined && nowMs < this.#delegation.renewAtMs) return this.#delegation.key;
+    if (this.#delegation?.service === service && nowMs < this.#delegation.renewAtMs)
+      return this.#delegation.key;
     try {
       const key = await this.#account.request('getting a user delegation key', call, (abort) =>
         service.getUserDelegationKey(
@@ -74,7 +79,7 @@ export class Signer {
           abort,
         ),
       );
-      this.#delegation = { key, renewAtMs: nowMs + KEY_LIFETIME_MS - KEY_MARGIN_MS };
+      this.#delegation = { key, service, renewAtMs: nowMs + KEY_LIFETIME_MS - KEY_MARGIN_MS };
     } catch (error) {
       if (!isStoreError(error, 'ACCESS_DENIED')) throw error;
       const remedy = "give Sexton's identity the role Storage Blob Delegator on the account";

@@ -27,8 +27,9 @@ import {
   type RetainedCopies,
 } from '../object-store.js';
 import { readBody } from '../read-body.js';
-import { AzureAccount, blobOf, describe, ONE_TRY, openService } from './account.js';
+import { AzureAccount, blobOf, describe, ONE_TRY } from './account.js';
 import type { AzureConfig } from './config.js';
+import { AzureConnection } from './connection.js';
 import { prepareDelete } from './delete.js';
 import { isBlobAbsent } from './errors.js';
 import { listBlobs } from './listing.js';
@@ -71,8 +72,8 @@ export class AzureStore implements ObjectStore {
 
   static async open(config: AzureConfig, deps: AzureStoreDeps): Promise<AzureStore> {
     const userAgentOptions = { userAgentPrefix: deps.userAgent ?? 'sexton' };
-    const service = await openService(config, { ...ONE_TRY, userAgentOptions });
-    return new AzureStore(new AzureAccount(config, service, deps.clock, deps.areWritesWaiting));
+    const connection = await AzureConnection.open(config, { ...ONE_TRY, userAgentOptions }, deps.clock);
+    return new AzureStore(new AzureAccount(config, connection, deps.clock, deps.areWritesWaiting));
   }
 
   /** Only the methods that read. They send no other request. */
@@ -208,8 +209,8 @@ export class AzureStore implements ObjectStore {
     return `az storage account ${SHOW_SETTING[setting]} --account-name ${this.#account.config.account}`;
   }
 
-  /** The SDK shares its connections in the process, and idle ones do not keep it alive. */
   close(): Promise<void> {
+    this.#account.connection.close();
     return Promise.resolve();
   }
 }

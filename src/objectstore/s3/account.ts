@@ -1,19 +1,30 @@
 /**
- * The address of the bucket, and the credentials for it. The rules of the AWS SDK determine the address: endpoints by region and
+ * The address of the bucket, and the credentials and connections for it.
+ * The rules of the AWS SDK determine the address: endpoints by region and
  * partition, and the place of the bucket's name. All requests therefore reach the same address, whether the SDK's client
  * (`client.ts`) or `transport.ts` builds them.
  */
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
+import { type Clock, systemClock } from '../../shared/clock.js';
+import { Renewal } from '../../shared/renewal.js';
+import type { ObjectStoreError } from '../object-store.js';
 import type { S3Config } from './config.js';
 import { S3Credentials } from './credentials.js';
+import { isGone } from './errors.js';
+import { KeptConnections } from './kept-connections.js';
 
 // On Node 20 the SDK warns that its future releases need a newer Node. That concerns whoever updates it, not an operator.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+
+export type Failure = Pick<ObjectStoreError, 'kind' | 'code'>;
 
 export interface S3Account {
   /** The URL of the bucket, without a trailing slash: `http://host:port/bucket` or `https://bucket.host`. */
   readonly bucketUrl: string;
   readonly credentials: S3Credentials;
+  readonly connections: KeptConnections;
+  /** Renews both (`renewal.ts`). A missing object and an unmet condition are ordinary answers. */
+  readonly failed: (failure: Failure) => void;
 }
 
 /** The settings that select the server. Endpoints in files and variables that only the SDK reads have no effect. */
@@ -41,7 +52,7 @@ function variantOf({ endpoint, usesFips = false, usesDualStack = false }: S3Conf
   };
 }
 
-export function openS3Account(config: S3Config): S3Account {
+export function openS3Account(config: S3Config, clock: Clock = systemClock): S3Account {
   const { endpoint, region, bucket, pathStyle } = config;
   const client = new S3Client(addressOf(config));
   const { url } = client.config.endpointProvider({
@@ -53,5 +64,14 @@ export function openS3Account(config: S3Config): S3Account {
   });
   client.destroy();
   const bucketUrl = url.href.replace(/\/+$/, '');
-  return { bucketUrl, credentials: new S3Credentials(config, bucketUrl) };
+  const credentials = new S3Credentials(config, bucketUrl);
+  const connections = new KeptConnections(config);
+  const renewal = new Renewal(clock, () => {
+    connections.renew();
+    credentials.renew();
+  });
+  const failed = ({ kind, code }: Failure): void => {
+    if (kind !== 'PRECONDITION_FAILED' && !isGone(code)) renewal.requestFailed();
+  };
+  return { bucketUrl, credentials, connections, failed };
 }

@@ -61,6 +61,8 @@ export interface S3Config {
   readonly proxy?: string | undefined;
   /** The CA certificates to trust, in PEM. Default: those that Node trusts. */
   readonly caBundle?: string | undefined;
+  /** The file from which `caBundle` is read again after a failure. */
+  readonly caBundlePath?: string | undefined;
   /** These two select one of the endpoints of AWS. They have no effect beside `endpoint`. */
   readonly usesFips?: boolean | undefined;
   readonly usesDualStack?: boolean | undefined;
@@ -105,6 +107,7 @@ export function resolveS3Config(options: S3Options, env: Environment): S3Config 
     softDelete: options.softDelete,
     proxy: readProxy(options, env),
     caBundle: caPath && readUserFile({ field: 'AWS_CA_BUNDLE', path: caPath }, parseCertificates).pem,
+    caBundlePath: caPath,
     usesFips,
     usesDualStack: readBoolean(env, 'AWS_USE_DUALSTACK_ENDPOINT'),
   };

@@ -1,7 +1,7 @@
 /**
  * The credentials that sign requests. Credentials from the environment are fixed for the lifetime of the process. All others come
  * from the SDK's chain of providers (shared credentials file, web identity token, container and instance roles) and can change
- * while the node runs: when the store refuses them, they are read again from their source.
+ * while the node runs: after a failure, they are read again from their source (`renewal.ts`).
  *
  * A source that fails is a temporary error. The SDK reports an outage of the instance metadata service in the same words as a machine
  * that has none.
@@ -9,9 +9,10 @@
 import { homedir } from 'node:os';
 import type { S3Config, StaticCredentials } from './config.js';
 import { KeptConnections } from './kept-connections.js';
-import { ObjectStoreError } from '../object-store.js';
-import { systemClock } from '../../shared/clock.js';
+import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
+import { sleep, systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { Reload } from '../../shared/renewal.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 
 const MISSING_ADVICE =
@@ -27,6 +28,8 @@ export class S3Credentials {
   readonly #fixed: StaticCredentials | undefined;
   readonly #config: S3Config;
   readonly #bucketUrl: string;
+  readonly #toSts: KeptConnections;
+  readonly #reload = new Reload(() => this.#replaceChain());
   #chain: Promise<Chain> | undefined;
   #last = '';
   #generation = 0;
@@ -35,6 +38,7 @@ export class S3Credentials {
     this.#fixed = config.credentials;
     this.#config = config;
     this.#bucketUrl = bucketUrl;
+    this.#toSts = new KeptConnections({ ...config, tlsSkipVerify: false });
   }
 
   /** Increases with each change. Read it after signing, to know which credentials a request was signed with. */
@@ -47,16 +51,36 @@ export class S3Credentials {
     return this.#read(false);
   }
 
-  /** Call it after the store refused a request signed at `generation`. True: there are new credentials now. Throws as {@link current}. */
-  async renew(generation: number): Promise<boolean> {
-    if (this.#fixed !== undefined) return false;
-    if (generation === this.#generation) await this.#read(true);
+  /** Searches all sources again in the background, as a new process would. */
+  renew(): void {
+    if (this.#fixed !== undefined) return;
+    this.#toSts.renew();
+    this.#reload.start();
+  }
+
+  /** Whether a request that was signed at `generation` may succeed with newer credentials. Throws as {@link current}. */
+  async areReplaced(generation: number, refusal: StoreErrorKind): Promise<boolean> {
+    if (refusal !== 'BAD_CREDENTIALS' && refusal !== 'ACCESS_DENIED') return false;
+    const { running } = this.#reload;
+    if (running !== undefined) {
+      const ended = new AbortController();
+      void running.then(() => ended.abort());
+      await sleep(systemClock, SILENCE_MS_MAX, ended.signal);
+    }
+    // No request can succeed with credentials that the store calls invalid, so they do not wait for the next renewal.
+    if (refusal === 'BAD_CREDENTIALS' && generation === this.#generation) await this.#read(true);
     return generation !== this.#generation;
+  }
+
+  async #replaceChain(): Promise<void> {
+    const chain = await openChain(this.#config, this.#toSts);
+    this.#note(await chain());
+    this.#chain = Promise.resolve(chain);
   }
 
   async #read(forceRefresh: boolean): Promise<StaticCredentials> {
     if (this.#fixed !== undefined) return this.#fixed;
-    const chain = (this.#chain ??= openChain(this.#config));
+    const chain = (this.#chain ??= openChain(this.#config, this.#toSts));
     const late = (): Error => {
       // Every later call of this chain would wait for the same answer.
       if (this.#chain === chain) this.#chain = undefined;
@@ -79,10 +103,14 @@ export class S3Credentials {
       const message = `${said}; unless STS or the metadata service has an outage, ${MISSING_ADVICE}`;
       throw new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', message, { cause: error });
     }
+    this.#note(found);
+    return found;
+  }
+
+  #note(found: StaticCredentials): void {
     const identity = JSON.stringify([found.accessKeyId, found.secretAccessKey, found.sessionToken]);
     if (identity !== this.#last) this.#generation++;
     this.#last = identity;
-    return found;
   }
 }
 
@@ -104,11 +132,10 @@ function hasRemoteSource(env: NodeJS.ProcessEnv): boolean {
  * The SDK's default chain. Without `ignoreCache` it would read each file only once per process. Requests to STS use the proxy
  * and the certificate authorities of the store, but always verify the certificate. The local services for metadata are asked directly.
  */
-async function openChain(config: S3Config): Promise<Chain> {
+async function openChain({ region }: S3Config, toSts: KeptConnections): Promise<Chain> {
   provideHome();
   const { defaultProvider } = await import('@aws-sdk/credential-provider-node');
-  const { region } = config;
-  const { http: httpAgent, https: httpsAgent } = new KeptConnections({ ...config, tlsSkipVerify: false });
+  const { http: httpAgent, https: httpsAgent } = toSts;
   const clientConfig = {
     requestHandler: {
       connectionTimeout: SILENCE_MS_MAX,

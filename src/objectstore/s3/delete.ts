@@ -24,7 +24,7 @@ import {
 } from '../object-store.js';
 import { deleteExpiry, onlyOnce } from '../prepared-delete.js';
 import { parseDeleteAnswer } from './delete-answer.js';
-import { isGone, s3Error, type S3Failure } from './errors.js';
+import { classifyS3Error, isGone, s3Error, type S3Failure } from './errors.js';
 import { permissionToDelete } from './permissions.js';
 import type { S3Request, S3Response, S3Transport } from './transport.js';
 import { checksumHeader } from './write-headers.js';
@@ -100,7 +100,11 @@ export async function prepareDelete(
         : `deleting ${JSON.stringify(targets[part.indexes[0] as number]?.key)}`;
       const response = await transport.send(part.request, doing, call);
       const refusal = response.status < 400 ? undefined : transport.failureOf(response);
-      if (refusal !== undefined && (await transport.hasNewCredentials(refusal, signedWith))) {
+      // A plain denial is reported as it is. A role gets new credentials at each renewal, which would hide a missing permission.
+      const isKeyInvalid =
+        refusal !== undefined &&
+        classifyS3Error(refusal.status, refusal.code, refusal.message) === 'BAD_CREDENTIALS';
+      if (isKeyInvalid && (await transport.hasNewCredentials(refusal, signedWith))) {
         const message = `${refusal.message} (the credentials have been replaced)`.trim();
         throw s3Error({ ...refusal, message }, doing, transport.where, 'EXPIRED');
       }
@@ -116,6 +120,7 @@ export async function prepareDelete(
         outcomes[index] = results[at] as DeleteOutcome;
       });
     });
+    for (const outcome of outcomes) if (outcome.kind === 'failed') transport.failed(outcome.error);
     return outcomes;
   };
 

@@ -8,6 +8,10 @@ import { Agent as HttpsAgent } from 'node:https';
 import { isIPv6 } from 'node:net';
 import { unescape } from 'node:querystring';
 import type { Duplex } from 'node:stream';
+import { parseCertificates } from '../../shared/pem-file.js';
+import { Reload } from '../../shared/renewal.js';
+import { retireConnections } from '../../shared/retire-connections.js';
+import { readUserFileAsync } from '../../shared/user-file.js';
 import type { S3Config } from './config.js';
 
 /** More than the parallel requests that a purge may have, and never a reason to wait: a request that waits for a socket loses lifetime. */
@@ -20,16 +24,29 @@ export class KeptConnections {
   readonly http: HttpAgent;
   readonly https: HttpsAgent;
   readonly #closed = new WeakSet<Error>();
+  readonly #authorities: Reload;
 
-  constructor({ tlsSkipVerify, caBundle, proxy }: S3Config) {
+  constructor({ tlsSkipVerify, caBundle, caBundlePath, proxy }: S3Config) {
     const options = { keepAlive: true, maxSockets: SOCKETS_MAX };
     this.http = this.#watched(new HttpAgent(options));
     this.https = this.#watched(
       new HttpsAgent({ ...options, rejectUnauthorized: !tlsSkipVerify, ca: caBundle }),
     );
+    this.#authorities = new Reload(async () => {
+      if (caBundlePath === undefined) return;
+      const bytes = await readUserFileAsync({ field: 'AWS_CA_BUNDLE', path: caBundlePath });
+      this.https.options.ca = parseCertificates(bytes).pem;
+    });
     if (proxy === undefined) return;
     tunnelThrough(proxy, this.http, false);
     tunnelThrough(proxy, this.https, true);
+  }
+
+  /** Later requests open new connections, and the certificate authorities are read again. */
+  renew(): void {
+    retireConnections(this.http);
+    retireConnections(this.https);
+    this.#authorities.start();
   }
 
   /**

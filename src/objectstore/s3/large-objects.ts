@@ -8,13 +8,12 @@ import type { Readable } from 'node:stream';
 import { DeleteObjectCommand, GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { onAbort } from '../../shared/abort.js';
+import { type Clock, systemClock } from '../../shared/clock.js';
 import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
-import { addressOf, openS3Account } from './account.js';
+import { addressOf, openS3Account, type S3Account } from './account.js';
 import type { S3Config } from './config.js';
-import type { S3Credentials } from './credentials.js';
 import { networkError, s3Error } from './errors.js';
-import { KeptConnections } from './kept-connections.js';
 import { commandToList } from './vendor-commands.js';
 import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
 
@@ -27,17 +26,19 @@ const SILENCE_MS_MAX = 60_000;
 
 export class S3LargeObjects implements LargeObjects {
   readonly #config: S3Config;
+  readonly #account: S3Account;
   readonly #bucket: string;
   readonly #client: S3Client;
   readonly #where: string;
   /** The host to which connections are opened. */
   readonly #firstHost: string;
 
-  constructor(config: S3Config) {
+  constructor(config: S3Config, clock: Clock = systemClock) {
     const { bucket, endpoint } = config;
-    const { credentials, bucketUrl } = openS3Account(config);
+    this.#account = openS3Account(config, clock);
+    const { credentials, connections, bucketUrl } = this.#account;
     this.#firstHost = new URL(config.proxy ?? bucketUrl).hostname;
-    const { http: httpAgent, https: httpsAgent } = new KeptConnections(config);
+    const { http: httpAgent, https: httpsAgent } = connections;
     this.#config = config;
     this.#bucket = bucket;
     this.#where = endpoint === undefined ? `bucket ${bucket}` : `${endpoint}/${bucket}`;
@@ -55,7 +56,7 @@ export class S3LargeObjects implements LargeObjects {
       // Without a time that has passed, the SDK would keep the first credentials for ever.
       credentials: async () => ({ ...(await credentials.current()), expiration: new Date(0) }),
     });
-    this.#renewWhenRefused(credentials);
+    this.#resendWithNewCredentials();
     addChecksums(this.#client);
   }
 
@@ -94,12 +95,16 @@ export class S3LargeObjects implements LargeObjects {
     }
   }
 
-  /** In the order of UTF-8, as S3 lists them. */
   async *list(prefix: string): AsyncGenerator<string, void, undefined> {
     try {
-      const pages = paginateListObjectsV2({ client: this.#client }, { Bucket: this.#bucket, Prefix: prefix });
-      for await (const { Contents = [] } of pages)
+      const pages = paginateListObjectsV2(
+        { client: this.#client },
+        { Bucket: this.#bucket, Prefix: prefix, Delimiter: '/' },
+      );
+      for await (const { Contents = [], CommonPrefixes = [] } of pages) {
         for (const { Key } of Contents) if (Key !== undefined) yield Key;
+        for (const { Prefix } of CommonPrefixes) if (Prefix !== undefined) yield Prefix;
+      }
     } catch (error) {
       throw this.#failure(error, `listing ${prefix}`, 's3:ListBucket');
     }
@@ -118,7 +123,8 @@ export class S3LargeObjects implements LargeObjects {
   }
 
   /** As for the bucket of the logs, a refused request is sent once more if the source of the credentials has new ones. */
-  #renewWhenRefused(credentials: S3Credentials): void {
+  #resendWithNewCredentials(): void {
+    const { credentials } = this.#account;
     this.#client.middlewareStack.add(
       (next) => async (args) => {
         await credentials.current();
@@ -126,8 +132,8 @@ export class S3LargeObjects implements LargeObjects {
         try {
           return await next(args);
         } catch (error) {
-          const isRefused = this.#failure(error, 'a request', '').kind === 'BAD_CREDENTIALS';
-          if (isRefused && (await credentials.renew(signedWith))) return next(args);
+          const { kind } = this.#failure(error, 'a request', '');
+          if (await credentials.areReplaced(signedWith, kind)) return next(args);
           throw error;
         }
       },
@@ -136,6 +142,12 @@ export class S3LargeObjects implements LargeObjects {
   }
 
   #failure(error: unknown, doing: string, permission: string): ObjectStoreError {
+    const failure = this.#toStoreError(error, doing, permission);
+    this.#account.failed(failure);
+    return failure;
+  }
+
+  #toStoreError(error: unknown, doing: string, permission: string): ObjectStoreError {
     if (error instanceof ObjectStoreError) return error;
     const {
       name = '',

@@ -246,10 +246,16 @@ async function versioningByListing(
 }
 
 /** Writes the first scratch object, and returns its key. A policy may deny every write that does not ask for an encryption. */
-async function findEncryption({ scratch, calls, config }: ProbeOptions, call: CallOptions): Promise<string> {
+async function findEncryption(options: ProbeOptions, call: CallOptions): Promise<string> {
+  const { scratch, calls, config } = options;
   try {
     return await scratch.put(`first/${HARD_NAME}`, call);
   } catch (denial) {
+    if (isRefusal(denial) && calls.sse !== config.sse) {
+      // The bucket may no longer accept the encryption that an earlier probe has found.
+      calls.sse = config.sse;
+      return findEncryption(options, call);
+    }
     if (!isStoreError(denial, 'ACCESS_DENIED') || config.sse !== undefined) throw denial;
     for (const [index, sse] of ENCRYPTIONS.entries()) {
       if (sse === 'customer' && config.customerKey === undefined) continue;

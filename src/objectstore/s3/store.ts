@@ -67,7 +67,7 @@ export class S3Store implements ObjectStore {
   readonly #deps: S3StoreDeps;
   readonly #transport: S3Transport;
   readonly #calls: S3Calls;
-  readonly #hiddenPrefixes: HiddenPrefixes;
+  #hiddenPrefixes: HiddenPrefixes;
   readonly #dialect: DeleteDialect;
   readonly #createOnly: ProbeOptions['createOnly'] = new Map();
   readonly #uploads: UploadDialect = { byPrefix: true, isComplete: true };
@@ -81,7 +81,7 @@ export class S3Store implements ObjectStore {
     this.#calls = new S3Calls(config, this.#transport);
     this.#hiddenPrefixes = new HiddenPrefixes(this.#transport, () => this.#newScratch());
     this.#dialect = {
-      checksum: config.checksum === 'md5' ? 'md5' : 'crc32',
+      checksum: preferredChecksum(config),
       batches: true,
       batchConditions: true,
       presigned: true,
@@ -102,9 +102,17 @@ export class S3Store implements ObjectStore {
         withoutWrites: (writeProblem) => this.#probe(call, writeProblem),
       });
     } catch (error) {
+      if (error instanceof ObjectStoreError) this.#forgetServer(error);
       const requests = { transport: this.#transport, calls: this.#calls, scratch: this.#newScratch() };
       throw await withMissingPermissions(error, requests, call);
     }
+  }
+
+  /** Another server may answer after an outage, so the experiments whose results outlast a probe are repeated too. */
+  #forgetServer(error: ObjectStoreError): void {
+    this.#transport.failed(error);
+    this.#createOnly.clear();
+    this.#hiddenPrefixes = new HiddenPrefixes(this.#transport, () => this.#newScratch());
   }
 
   /** Purges run meanwhile. The probe therefore works on a copy of the dialects, which replaces them only when it is complete. */
@@ -118,7 +126,7 @@ export class S3Store implements ObjectStore {
       clock: this.#deps.clock,
       sameKeyWaitMs: this.#deps.sameKeyWaitMs ?? SAME_KEY_WAIT_MS,
       scratch,
-      dialect: { ...this.#dialect, batches: true },
+      dialect: { ...this.#dialect, batches: true, checksum: preferredChecksum(this.#config) },
       createOnly: this.#createOnly,
       uploads: { ...this.#uploads },
       mayChangeSigning: !this.#isSigningDecided,
@@ -222,4 +230,8 @@ export class S3Store implements ObjectStore {
     this.#transport.close();
     return Promise.resolve();
   }
+}
+
+function preferredChecksum({ checksum }: S3Config): DeleteDialect['checksum'] {
+  return checksum === 'md5' ? 'md5' : 'crc32';
 }

@@ -26,7 +26,7 @@ import type { Clock } from '../../shared/clock.js';
 import { ObjectStoreError, type CallOptions, type ReadOptions } from '../object-store.js';
 import { readBody } from '../read-body.js';
 import { LoopTurns } from '../pacing/loop-turns.js';
-import { openS3Account, type S3Account } from './account.js';
+import { openS3Account, type Failure, type S3Account } from './account.js';
 import type { S3Config } from './config.js';
 import {
   classifyS3Error,
@@ -37,7 +37,6 @@ import {
   s3Error,
   type S3Failure,
 } from './errors.js';
-import { KeptConnections } from './kept-connections.js';
 import { permissionFor } from './permissions.js';
 import { textOf } from './xml.js';
 import { StoreTime } from '../store-time.js';
@@ -105,7 +104,6 @@ export class S3Transport {
   readonly #clock: Clock;
   readonly #deadlineMs: number;
   readonly #userAgent: string;
-  readonly #connections: KeptConnections;
   readonly #handler: NodeHttpHandler;
   readonly #signer: SignatureV4;
   readonly #account: S3Account;
@@ -114,7 +112,7 @@ export class S3Transport {
   readonly #firstHost: string;
 
   constructor(config: S3Config, deps: S3TransportDeps) {
-    this.#account = openS3Account(config);
+    this.#account = openS3Account(config, deps.clock);
     this.#bucketUrl = new URL(this.#account.bucketUrl);
     this.#firstHost = new URL(config.proxy ?? this.#bucketUrl).hostname;
     this.#clock = deps.clock;
@@ -123,16 +121,19 @@ export class S3Transport {
     this.#deadlineMs = deps.deadlineMs ?? DEADLINE_MS;
     this.#userAgent = deps.userAgent ?? 'sexton';
     this.where = `${config.endpoint ?? `AWS ${config.region}`}, bucket ${config.bucket}`;
-    this.#connections = new KeptConnections(config);
     this.#handler = new NodeHttpHandler({
       connectionTimeout: CONNECT_TIMEOUT_MS,
-      httpAgent: this.#connections.http,
-      httpsAgent: this.#connections.https,
+      httpAgent: this.#account.connections.http,
+      httpsAgent: this.#account.connections.https,
     });
     this.#signer = new SignatureV4({
       service: 's3',
       region: config.region,
-      credentials: () => this.#account.credentials.current(),
+      credentials: () =>
+        this.#account.credentials.current().catch((error: unknown) => {
+          if (error instanceof ObjectStoreError) this.failed(error);
+          throw error;
+        }),
       sha256: Sha256,
       uriEscapePath: false,
       applyChecksum: false,
@@ -178,8 +179,12 @@ export class S3Transport {
 
   /** Whether a request was refused for its credentials and there are new ones now. It may then succeed if it is signed again. */
   async hasNewCredentials({ status, code, message }: S3Failure, signedWith: number): Promise<boolean> {
-    if (classifyS3Error(status, code, message) !== 'BAD_CREDENTIALS') return false;
-    return this.#account.credentials.renew(signedWith);
+    return this.#account.credentials.areReplaced(signedWith, classifyS3Error(status, code, message));
+  }
+
+  /** Renews the credentials and the connections. Callers report the failures that they find inside a successful response. */
+  failed(failure: Failure): void {
+    this.#account.failed(failure);
   }
 
   /**
@@ -210,6 +215,21 @@ export class S3Transport {
 
   /** Sends the request unchanged. Throws TRANSIENT on network errors and at the deadline, and the signal's reason on abort. */
   async send(request: SignedRequest, doing: string, call: ReadOptions): Promise<S3Response> {
+    try {
+      const response = await this.#send(request, doing, call);
+      const failure = response.status < 300 ? undefined : this.failureOf(response);
+      if (failure !== undefined) {
+        const { status, code, message } = failure;
+        this.failed({ kind: classifyS3Error(status, code, message), code });
+      }
+      return response;
+    } catch (error) {
+      if (error instanceof ObjectStoreError) this.failed(error);
+      throw error;
+    }
+  }
+
+  async #send(request: SignedRequest, doing: string, call: ReadOptions): Promise<S3Response> {
     call.signal.throwIfAborted();
     // One controller for each request instead of AbortSignal.any, because the caller's signal lives for a whole term.
     const controller = new AbortController();
@@ -264,7 +284,7 @@ export class S3Transport {
       try {
         return await this.#handler.handle(request, { abortSignal });
       } catch (error) {
-        const isClosed = this.#connections.wasClosed(error) && !abortSignal.aborted;
+        const isClosed = this.#account.connections.wasClosed(error) && !abortSignal.aborted;
         if (!isClosed || this.#clock.monotonicMs() > resendUntilMs) throw error;
       }
     }

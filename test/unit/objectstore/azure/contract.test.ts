@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { resolveAzureConfig } from '../../../../src/objectstore/azure/config.js';
 import { openLargeObjects, openObjectStore } from '../../../../src/objectstore/open-object-store.js';
+import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { SkewedClock } from '../../../support/clocks.js';
 import { objectStoreContract, ODD_KEYS } from '../contract.js';
@@ -12,9 +13,10 @@ import { objectStoreContract, ODD_KEYS } from '../contract.js';
 const endpoint = process.env['SEXTON_TEST_AZURE_URL'] ?? '';
 
 async function createContainer() {
-  const { openService } = await import('../../../../src/objectstore/azure/account.js');
+  const { AzureConnection } = await import('../../../../src/objectstore/azure/connection.js');
   const config = resolveAzureConfig({ endpoint, container: `sexton-test-${randomUUID()}` }, process.env);
-  const { containerClient } = await (await openService(config, {})).createContainer(config.container);
+  const { service } = await AzureConnection.open(config, {}, systemClock);
+  const { containerClient } = await service.createContainer(config.container);
   return { config, containerClient, close: () => containerClient.delete().then(() => undefined) };
 }
 
@@ -59,7 +61,8 @@ if (endpoint === '') {
     }
     for (const key of ['backups/a', 'backups/b'])
       await expect(objects.put(key, broken())).rejects.toBe(failure);
-    expect(await Readable.from(objects.list('backups/')).toArray()).toEqual(['backups/a']);
+    await objects.put('backups/other/c', Readable.from([]));
+    expect(await Readable.from(objects.list('backups/')).toArray()).toEqual(['backups/a', 'backups/other/']);
     expect((await buffer(objects.read('backups/a'))).equals(bytes)).toBe(true);
     for (let time = 0; time < 2; time++) await objects.delete('backups/a');
     await expect(buffer(objects.read('backups/a'))).rejects.toMatchObject({

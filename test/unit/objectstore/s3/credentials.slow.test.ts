@@ -11,6 +11,8 @@ import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js'
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { RENEW_AFTER_MS } from '../../../../src/shared/renewal.js';
+import { VirtualClock } from '../../../support/clocks.js';
 import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
 import { s3Config } from '../s3-subject.js';
 
@@ -86,6 +88,32 @@ describe('credentials that are replaced', () => {
     await backups.put('b', Readable.from([Buffer.from('x')]));
     backups.close();
     expect(await keys()).toEqual(['b']);
+  });
+
+  it.each(['bucket', 'backups'])('are read again for the %s after a plain AccessDenied', async (use) => {
+    await writeShared('old');
+    const [clock, config] = [new VirtualClock(), s3Config(endpoint.storeUrl('logs'), {})];
+    store = new S3Store(config, { clock, logger: silentLogger });
+    const backups = new S3LargeObjects(config, clock);
+    const list = use === 'bucket' ? keys : () => Readable.from(backups.list('')).toArray();
+    const deny = (accepted: string): void => {
+      clock.advanceSync(RENEW_AFTER_MS);
+      endpoint.onRequest = () => {
+        endpoint.onRequest = () => undefined;
+        endpoint.credentials = pair(accepted);
+        return { kind: 'error', status: 403, code: 'AccessDenied', message: '' };
+      };
+    };
+    await list();
+    // A source that fails must not take away credentials that still work.
+    await rm(file);
+    deny('old');
+    await expect(list()).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
+    expect(await list()).toEqual(['a']);
+    await writeShared('new');
+    deny('new');
+    expect(await list()).toEqual(['a']);
+    backups.close();
   });
 
   it('expire a prepared delete, but keep the store usable', async () => {

@@ -245,6 +245,9 @@ describe('encryption', () => {
       await store.putObject('marker', Buffer.from('x'), {}, call);
       await expect(saveBackup()).rejects.toThrow('set the parameter sse');
       await saveBackup(`&sse=${sse}`, WITH_KEY);
+      // The next probe notices that the bucket no longer accepts it.
+      refuse((request) => isWrite(request) && isEncrypted(request), 400, 'InvalidArgument');
+      expect(await store.probe(call)).toMatchObject({ limits: [] });
     },
   );
 });
