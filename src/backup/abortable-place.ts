@@ -16,7 +16,7 @@ export function abortablePlace(place: BackupPlace, signal: AbortSignal): BackupP
 
   return {
     description: place.description,
-    list: () => unlessAborted(() => place.list()),
+    list: (clusterId) => unlessAborted(() => place.list(clusterId)),
     remove: (clearance) => unlessAborted(() => place.remove(clearance)),
     async *read(name, onSize) {
       const chunks = place.read(name, onSize)[Symbol.asyncIterator]();

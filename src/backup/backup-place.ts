@@ -6,6 +6,7 @@ import { createReadStream } from 'node:fs';
 import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { LargeObjects } from '../objectstore/large-objects.js';
+import { PAGE_KEYS_MAX } from '../objectstore/limits.js';
 import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
 import { openLargeObjects } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
@@ -13,6 +14,8 @@ import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
 import { makeOwnDirectory } from '../shared/own-directory.js';
 import { syncDirectory } from '../storage/files/local-durable-files.js';
+import { namePrefixesOf } from './backup-names.js';
+import { partialPath, removeAbandonedFiles } from './partial-files.js';
 
 const READ_BYTES = 256 * 1024;
 
@@ -23,8 +26,11 @@ export interface BackupPlace {
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
   /** `onSize` gets the size of the backup before its first bytes. */
   read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
-  /** Names without the directory or prefix, in no particular order. */
-  list(): Promise<readonly string[]>;
+  /**
+   * Names without the directory or prefix, in no particular order. Subfolders are not searched. With `clusterId`, the files of
+   * others may be left out.
+   */
+  list(clusterId?: string): Promise<readonly string[]>;
   /** Removes the backup that the clearance names. */
   remove(clearance: Clearance<'prune'>): Promise<void>;
   close(): void;
@@ -93,6 +99,8 @@ class BackupDirectory implements BackupPlace {
 
   async save(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
     await makeOwnDirectory(this.description);
+    // This comes first, because those files may have filled the disk.
+    await removeAbandonedFiles(this.description, name);
     await saveFile(join(this.description, name), content);
   }
 
@@ -145,9 +153,24 @@ class BackupPrefix implements BackupPlace {
     return this.#objects.read(this.#prefix + name, onSize);
   }
 
-  async list(): Promise<readonly string[]> {
+  /** One request is enough unless the folder is crowded. The cluster's files are then asked for by name. */
+  async list(clusterId?: string): Promise<readonly string[]> {
+    let names = await this.#entries('', clusterId === undefined ? Infinity : PAGE_KEYS_MAX);
+    if (clusterId !== undefined && names.length === PAGE_KEYS_MAX) {
+      names = [];
+      // A backup is saved before its generation file. This order therefore finds the backup of each listed generation file.
+      for (const start of namePrefixesOf(clusterId))
+        names = names.concat(await this.#entries(start, Infinity));
+    }
+    return names.filter((name) => !name.includes('/'));
+  }
+
+  async #entries(start: string, countMax: number): Promise<string[]> {
     const names: string[] = [];
-    for await (const key of this.#objects.list(this.#prefix)) names.push(key.slice(this.#prefix.length));
+    for await (const key of this.#objects.list(this.#prefix + start)) {
+      names.push(key.slice(this.#prefix.length));
+      if (names.length === countMax) break;
+    }
     return names;
   }
 
@@ -165,7 +188,7 @@ class BackupPrefix implements BackupPlace {
  * Replaces an existing file. If `source` throws, an existing file stays as it is.
  */
 export async function saveFile(path: string, source: AsyncIterable<Uint8Array>): Promise<void> {
-  const temporary = `${path}.partial-${process.pid}`;
+  const temporary = partialPath(path);
   // Only its owner may read it, because it contains the names of all streams.
   const file = await open(temporary, 'w', 0o600);
   try {

@@ -140,3 +140,17 @@ it('takes local:DIRECTORY, as --object-store does', async () => {
   for (const location of [join(temporary.path, 'one.backup'), `local:${temporary.path}/one.backup`])
     expect(await withBackupFile(location, {}, (file) => textOf(file.place.read(file.name)))).toBe('whole');
 });
+
+it.each([
+  ['in a subfolder', 'a/N', 1],
+  ['beside the backups', 'aN', 3],
+  ['in a folder each', 'aN/x', 3],
+])('does not page through other objects %s', async (_, pattern, requests) => {
+  const bucket = server.createBucket('shared');
+  const own = ['.logs-1.witness', 'logs-1.backup'];
+  const others = Array.from({ length: 3_001 }, (_unused, at) => pattern.replace('N', String(at)));
+  for (const key of [...own, ...others]) bucket.put(key, Buffer.alloc(0));
+  place = await openBackupPlace(`s3://shared?endpoint=${server.url}`, server.environment, '--backup-to');
+  expect(await place.list('logs')).toEqual(own);
+  expect(server.requestCount).toBe(requests);
+});
