@@ -114,7 +114,7 @@ export class Witnesses {
 
   async #look(): Promise<readonly string[]> {
     const { place, clusterId, catalog } = this.#deps;
-    const names = await place.list();
+    const names = await place.list(clusterId);
     // The catalog is read after the listing, so it knows every witness that this leader has written.
     const [uid, generation] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined) return names;
