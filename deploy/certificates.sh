@@ -1,6 +1,6 @@
 #!/bin/sh
 # Creates TLS certificates for Sexton's nodes, signed by an authority of their own. Use it if you have no other authority.
-# Needs openssl.
+# Needs openssl. Each signature names its digest, because LibreSSL on macOS would choose SHA-1, which TLS refuses.
 #
 #   sh deploy/certificates.sh DIRECTORY NAME...
 #   sh deploy/certificates.sh certificates sexton-1 sexton-2 sexton-3
@@ -29,13 +29,13 @@ trap 'rm -rf "$work"' EXIT
 # request KEY-FILE COMMON-NAME
 request() {
   openssl ecparam -name prime256v1 -genkey -noout -out "$1"
-  openssl req -new -key "$1" -subj "/CN=$2" -out "$work/request"
+  openssl req -new -sha256 -key "$1" -subj "/CN=$2" -out "$work/request"
 }
 
 if [ ! -f "$directory/ca.crt" ]; then
   printf 'basicConstraints=critical,CA:TRUE\nkeyUsage=critical,keyCertSign,cRLSign\nsubjectKeyIdentifier=hash\n' >"$work/extensions"
   request "$directory/ca.key" "Sexton's authority"
-  openssl x509 -req -in "$work/request" -signkey "$directory/ca.key" -days "$AUTHORITY_DAYS" \
+  openssl x509 -req -sha256 -in "$work/request" -signkey "$directory/ca.key" -days "$AUTHORITY_DAYS" \
     -extfile "$work/extensions" -out "$work/ca.crt"
   chmod 644 "$work/ca.crt"
   mv "$work/ca.crt" "$directory/ca.crt"
@@ -53,7 +53,7 @@ for names in "$@"; do
   printf 'subjectAltName=%sDNS:localhost,IP:127.0.0.1,IP:::1\nextendedKeyUsage=serverAuth,clientAuth\n' \
     "$hosts" >"$work/extensions"
   request "$work/key" "$name"
-  openssl x509 -req -in "$work/request" -CA "$directory/ca.crt" -CAkey "$directory/ca.key" \
+  openssl x509 -req -sha256 -in "$work/request" -CA "$directory/ca.crt" -CAkey "$directory/ca.key" \
     -set_serial "0x$(openssl rand -hex 16)" -days "$CERTIFICATE_DAYS" -extfile "$work/extensions" -out "$work/crt"
   chmod 644 "$work/crt"
   # An existing file keeps its owner, so that the node can still read it.

@@ -4,12 +4,13 @@
  */
 import type { X509Certificate } from 'node:crypto';
 import { checkServerIdentity } from 'node:tls';
+import { weakDigestOf } from './certificate-digest.js';
 import { certificateNames, matchesName } from './certificate-names.js';
 
 const USAGE_IDS = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
 const CHAIN_LENGTH_MAX = 10;
 
-/** What a certificate is needed for. Its dates are always checked. */
+/** What a certificate is needed for. Its dates and digests are always checked. */
 export interface CertificateDuty {
   /** It is a server's: others connect to this host, and trust the same authorities as this side. */
   readonly host?: string;
@@ -18,7 +19,7 @@ export interface CertificateDuty {
 }
 
 export interface CertificateProblem {
-  readonly kind: 'dates' | 'serverAuth' | 'clientAuth' | 'host' | 'clientName' | 'chain';
+  readonly kind: 'dates' | 'digest' | 'serverAuth' | 'clientAuth' | 'host' | 'clientName' | 'chain';
   /** The same text as long as the problem lasts. */
   readonly text: string;
 }
@@ -67,6 +68,8 @@ export function problemsOf(
     if (nowMs > expiryMsOf(each)) add('dates', `${describe(each, own)} expired at ${isoTime(each.validTo)}`);
     if (nowMs < Date.parse(each.validFrom))
       add('dates', `${describe(each, own)} is not valid before ${isoTime(each.validFrom)}`);
+    const weakness = weakSignatureOf(each, own);
+    if (weakness !== undefined) add('digest', weakness);
   }
   const fields = own.toLegacyObject();
   const names = certificateNames(fields);
@@ -86,6 +89,13 @@ export function problemsOf(
       add('clientName', `${has}, but other members accept only ${[...new Set(clientNames)].join(', ')}`);
   }
   return problems;
+}
+
+/** Why TLS refuses the signature of `certificate`. Nobody checks the signature of a root. */
+export function weakSignatureOf(certificate: X509Certificate, own: X509Certificate): string | undefined {
+  const digest = weakDigestOf(certificate);
+  if (digest === undefined || isRoot(certificate)) return undefined;
+  return `${describe(certificate, own)} is signed with ${digest}, which TLS refuses: issue it again with SHA-256`;
 }
 
 export function expiryMsOf({ validTo }: X509Certificate): number {

@@ -26,6 +26,7 @@ import {
   type CertificateProblem,
   chainOf,
   problemsOf,
+  weakSignatureOf,
 } from './certificate-checks.js';
 import { MemberCredentials } from './member-credentials.js';
 
@@ -256,7 +257,8 @@ function readIdentity(cert: ReadFile, key: ReadFile) {
     // OpenSSL refuses short keys and weak signatures only here.
     createSecureContext(pems);
   } catch (error) {
-    throw invalidArgument(cert.field, `${cert.path} cannot be used for TLS: ${errorText(error)}`);
+    const [cause = errorText(error)] = certificates.flatMap((each) => weakSignatureOf(each, own) ?? []);
+    throw invalidArgument(cert.field, `${cert.path} cannot be used for TLS: ${cause}`);
   }
   return { own, others, pems };
 }

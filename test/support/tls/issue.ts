@@ -15,6 +15,7 @@ export interface Wish {
   /** DNS names. Default: it is an authority. */
   readonly hosts?: readonly string[];
   readonly usages?: readonly ('serverAuth' | 'clientAuth')[];
+  readonly digest?: 'sha256' | 'sha1';
   readonly fromMs?: number;
   readonly toMs?: number;
 }
@@ -36,12 +37,12 @@ const time = (ms: number) =>
   der(0x18, Buffer.from(`${new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14)}Z`));
 const extension = (id: string, ...values: readonly Buffer[]) =>
   sequence(oid(id), der(0x04, sequence(...values)));
-const ECDSA_SHA256 = sequence(oid('2a8648ce3d040302'));
+const ECDSA = { sha256: sequence(oid('2a8648ce3d040302')), sha1: sequence(oid('2a8648ce3d0401')) };
 const USAGES = { serverAuth: oid('2b06010505070301'), clientAuth: oid('2b06010505070302') };
 
 export function issue(
   name: string,
-  { by, hosts, usages, fromMs = 0, toMs = Date.UTC(2200, 0) }: Wish = {},
+  { by, hosts, usages, digest = 'sha256', fromMs = 0, toMs = Date.UTC(2200, 0) }: Wish = {},
 ): Issued {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const extensions = [
@@ -53,14 +54,14 @@ export function issue(
   const signed = sequence(
     der(0xa0, der(0x02, hex('02'))),
     der(0x02, hex('01'), randomBytes(8)),
-    ECDSA_SHA256,
+    ECDSA[digest],
     commonName(by?.name ?? name),
     sequence(time(fromMs), time(toMs)),
     commonName(name),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),
   );
-  const signature = der(0x03, hex('00'), sign('sha256', signed, by?.privateKey ?? privateKey));
-  const cert = new X509Certificate(sequence(signed, ECDSA_SHA256, signature)).toString();
+  const signature = der(0x03, hex('00'), sign(digest, signed, by?.privateKey ?? privateKey));
+  const cert = new X509Certificate(sequence(signed, ECDSA[digest], signature)).toString();
   return { name, privateKey, cert, key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })) };
 }
