@@ -67,6 +67,10 @@ export const STATUS_CODE: Readonly<Record<Reason, status>> = {
 
 // ------------------------------------------------------------------------------------ node to wire
 
+/** gRPC's own retries wait for this time (gRFC A6). Any value but a non-negative 32-bit integer would forbid the retry. */
+const PUSHBACK_KEY = 'grpc-retry-pushback-ms';
+const PUSHBACK_MS_MAX = 2 ** 31 - 1;
+
 /** The status with which a gRPC handler ends its call. */
 export interface CallStatus {
   readonly code: status;
@@ -90,12 +94,12 @@ export function toRpcStatus(error: SextonError): Status__Output {
 }
 
 export function toCallStatus(error: SextonError): CallStatus {
-  return callStatus(toRpcStatus(error));
+  return callStatus(toRpcStatus(error), error.retryAfterMs);
 }
 
 /** For refusals that are not in {@link REASONS}: those between members. */
 export function callStatusOf(details: ErrorDetails): CallStatus {
-  return callStatus(packStatus(details));
+  return callStatus(packStatus(details), details.retryAfterMs);
 }
 
 /** The end of a call as an encoded google.rpc.Status, to send it inside a message. */
@@ -104,9 +108,11 @@ export function encodeCallStatus({ code, details, metadata }: CallStatus): Buffe
   return Buffer.isBuffer(bytes) ? bytes : serializeStatus({ code, message: details });
 }
 
-function callStatus(packed: Status): CallStatus {
+function callStatus(packed: Status, retryAfterMs: number | undefined): CallStatus {
   const metadata = new Metadata();
   metadata.set(STATUS_DETAILS_KEY, serializeStatus(packed));
+  if (retryAfterMs !== undefined)
+    metadata.set(PUSHBACK_KEY, String(Math.min(PUSHBACK_MS_MAX, Math.max(0, Math.ceil(retryAfterMs)))));
   return { code: packed.code ?? status.UNKNOWN, details: packed.message ?? '', metadata };
 }
 

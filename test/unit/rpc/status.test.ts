@@ -268,3 +268,18 @@ describe('refusals between members', () => {
     expect(refusalOf(new Error('x'))).toBeUndefined();
   });
 });
+
+it.each([
+  [undefined, []],
+  [500, ['500']],
+  [0.2, ['1']],
+  [-1, ['0']],
+  [2 ** 40, ['2147483647']],
+])('sends a retry time of %s ms as the pushback %j', (retryAfterMs, pushback) => {
+  const error = new SextonError(
+    'TOO_MANY_REQUESTS',
+    'busy',
+    retryAfterMs === undefined ? {} : { retryAfterMs },
+  );
+  expect(toCallStatus(error).metadata.get('grpc-retry-pushback-ms')).toEqual(pushback);
+});
