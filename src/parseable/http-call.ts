@@ -16,6 +16,8 @@ import type { Clock } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { onAbort } from '../shared/abort.js';
 import { nameLookups } from '../shared/name-lookups.js';
+import { Renewal } from '../shared/renewal.js';
+import { retireConnections } from '../shared/retire-connections.js';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -49,15 +51,29 @@ export interface HttpPort {
   close(): void;
 }
 
+/** PEM certificates, or a function that returns the current ones. */
+export type Authorities = string | (() => string);
+
+/** A process has one CA file. */
+let lastTrusted: { readonly pem: string; readonly secureContext: SecureContext } | undefined;
+
+export function pemOf(ca: Authorities): string {
+  return typeof ca === 'string' ? ca : ca();
+}
+
 /** Options of TLS that trust `ca` beside Node's own certificates. As a list, all of them would be parsed again for each connection. */
-export function trusting(ca: string | undefined): { readonly secureContext?: SecureContext } {
-  return ca === undefined ? {} : { secureContext: createSecureContext({ ca: [...rootCertificates, ca] }) };
+export function trusting(ca: Authorities | undefined): { readonly secureContext?: SecureContext } {
+  if (ca === undefined) return {};
+  const pem = pemOf(ca);
+  if (lastTrusted?.pem !== pem)
+    lastTrusted = { pem, secureContext: createSecureContext({ ca: [...rootCertificates, pem] }) };
+  return { secureContext: lastTrusted.secureContext };
 }
 
 export interface HttpCallerOptions {
   readonly clock: Clock;
   /** PEM certificates to trust beside Node's own, for https. */
-  readonly ca?: string | undefined;
+  readonly ca?: Authorities | undefined;
   /** For each method. Default: 2. */
   readonly connectionsMax?: number;
 }
@@ -76,20 +92,29 @@ export class HttpCaller implements HttpPort {
   readonly #clock: Clock;
   readonly #http: Agents;
   readonly #https: Agents;
+  readonly #ca: Authorities | undefined;
+  readonly #renewal: Renewal;
 
   constructor({ clock, ca, connectionsMax = 2 }: HttpCallerOptions) {
     this.#clock = clock;
-    const trusted = trusting(ca);
+    this.#ca = ca;
     this.#http = agentsOf(connectionsMax, (options) => new http.Agent(options));
-    this.#https = agentsOf(connectionsMax, (options) => new https.Agent({ ...options, ...trusted }));
+    this.#https = agentsOf(connectionsMax, (options) => new https.Agent(options));
+    this.#renewal = new Renewal(clock, () => {
+      retireConnections(this.#http.GET);
+      retireConnections(this.#https.GET);
+    });
   }
 
   async call(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer> {
     const endMs = this.#clock.monotonicMs() + request.timeoutMs;
     for (;;) {
       try {
-        return await this.#exchange(request, endMs - this.#clock.monotonicMs(), signal);
+        const answer = await this.#exchange(request, endMs - this.#clock.monotonicMs(), signal);
+        if (answer.status >= 300) this.#renewal.requestFailed();
+        return answer;
       } catch (error) {
+        if (error instanceof HttpFailure) this.#renewal.requestFailed();
         // Each round has used up one kept connection: the last one is over a new connection.
         if (!(error instanceof KeptConnectionClosed)) throw error;
       }
@@ -103,6 +128,8 @@ export class HttpCaller implements HttpPort {
       const url = new URL(request.url);
       const isTls = url.protocol === 'https:';
       const agent = (isTls ? this.#https : this.#http)[method];
+      // The agent gets them, because it would connect a queued request with the options of an earlier one.
+      if (agent instanceof https.Agent) Object.assign(agent.options, trusting(this.#ca));
       const sent = (isTls ? https : http).request(url, { method, headers, agent });
       const timer = this.#clock.setTimer(withinMs, () =>
         end(new HttpFailure(nameLookups.delayOf(url.hostname) ?? `no answer in ${timeoutMs} ms`)),

@@ -10,15 +10,8 @@ import { gracePeriodFlag } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { printAnswer } from '../terminal/print.js';
-import {
-  CA_FILE,
-  CHECK_SETTINGS,
-  logger,
-  nodesFlag,
-  readCertificates,
-  SETTINGS_VALID,
-  withStatus,
-} from './common.js';
+import { type CaFile, watchCaFile } from './ca-file.js';
+import { CA_FILE, CHECK_SETTINGS, logger, nodesFlag, SETTINGS_VALID, withStatus } from './common.js';
 import { gatewayView } from './gateway-status.js';
 
 const HELP = `
@@ -155,13 +148,16 @@ async function gateway(
   { opensAtOnce }: { readonly opensAtOnce: boolean },
 ): Promise<number> {
   // Loaded here, so that help and other commands load neither the client nor the proxy.
-  const [{ SextonClient }, { createParseableGateway }] = await Promise.all([
+  const [{ SextonClient }, { createParseableGateway }, { loggerOf }] = await Promise.all([
     import('../../client/index.js'),
     import('../../parseable/gateway/create.js'),
+    import('../../parseable/log.js'),
   ]);
   const client = new SextonClient(clientOptions(flags));
+  let caFile: CaFile | undefined;
   try {
     const log = logger(io, flags);
+    if (flags.caFile !== undefined) caFile = watchCaFile(flags.caFile, loggerOf(log));
     const made = createParseableGateway(
       client,
       {
@@ -183,7 +179,7 @@ async function gateway(
         requestsMax: flags.maxRequests,
         headerBytesMax: flags.maxHeaderBytes,
         drainTimeoutMs: flags.drainTimeout,
-        ...(flags.caFile === undefined ? {} : { ca: readCertificates(flags.caFile) }),
+        ...(caFile === undefined ? {} : { ca: caFile.pem }),
       },
       log,
     );
@@ -193,6 +189,7 @@ async function gateway(
     const view = gatewayView(() => made.status());
     await withStatus(io, flags, view, () => made.run(io.interrupt, onListening));
   } finally {
+    caFile?.close();
     client.close();
   }
   return EXIT_STATUS.OK;

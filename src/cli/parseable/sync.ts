@@ -6,15 +6,8 @@ import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-
 import { localCommand } from '../command.js';
 import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import {
-  CA_FILE,
-  CREDENTIALS_FILE,
-  logger,
-  nodesFlag,
-  readCertificates,
-  SAME_STORE,
-  withStatus,
-} from './common.js';
+import { type CaFile, watchCaFile } from './ca-file.js';
+import { CA_FILE, CREDENTIALS_FILE, logger, nodesFlag, SAME_STORE, withStatus } from './common.js';
 import { ParseableCredentials } from './credentials.js';
 import { syncView } from './sync-status.js';
 
@@ -132,7 +125,9 @@ async function sync(io: CliIo, flags: SyncFlags, { isDryRun = false } = {}): Pro
   const log = logger(io, flags);
   const credentials = new ParseableCredentials(flags.credentialsFile, io.env, loggerOf(log));
   const client = new SextonClient(clientOptions(flags));
+  let caFile: CaFile | undefined;
   try {
+    if (flags.caFile !== undefined) caFile = watchCaFile(flags.caFile, loggerOf(log));
     const helper = createParseableSync(
       client,
       {
@@ -153,7 +148,7 @@ async function sync(io: CliIo, flags: SyncFlags, { isDryRun = false } = {}): Pro
           missingAfterMs: flags.missingAfter,
           followDeletes: flags.followDeletes,
         },
-        ...(flags.caFile === undefined ? {} : { ca: readCertificates(flags.caFile) }),
+        ...(caFile === undefined ? {} : { ca: caFile.pem }),
       },
       log,
     );
@@ -162,6 +157,7 @@ async function sync(io: CliIo, flags: SyncFlags, { isDryRun = false } = {}): Pro
     await withStatus(io, flags, view, () => helper.run(io.interrupt));
   } finally {
     credentials.close();
+    caFile?.close();
     client.close();
   }
   return EXIT_STATUS.OK;

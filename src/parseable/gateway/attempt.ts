@@ -287,7 +287,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     // A node that has not got the whole body would take the next request on this connection for the rest.
     const isSent = this.#body?.isSent ?? true;
     const { connections, isDown } = this.#upstream;
-    connections.release(this.#connection, how === 'complete' && isSent && !isDown);
+    const needsRenewal =
+      this.#res.statusCode >= 400 &&
+      this.#connection.needsRenewalAfterError(this.#settings.clock.monotonicMs());
+    connections.release(this.#connection, how === 'complete' && isSent && !isDown && !needsRenewal);
     if (!isSent) this.#body?.discard();
   }
 

@@ -3,8 +3,10 @@
  * request than `node:http`. Its own pool is not used, because that can neither close only idle connections nor give up a connection attempt.
  */
 import type { Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
 import { buildConnector, Client, type Dispatcher } from 'undici';
-import { trusting } from '../http-call.js';
+import { RENEW_AFTER_MS } from '../../shared/renewal.js';
+import { type Authorities, trusting } from '../http-call.js';
 import { freeChunk } from './free-chunk.js';
 
 /**
@@ -19,15 +21,23 @@ type Connector = (...args: Parameters<buildConnector.connector>) => Socket;
 
 export class NodeConnections {
   readonly #origin: string;
-  readonly #connect: Connector;
+  readonly #ca: Authorities | undefined;
+  #connector: { readonly connect: Connector; readonly secureContext?: SecureContext } | undefined;
   readonly #busy = new Set<NodeConnection>();
   readonly #idle: NodeConnection[] = [];
 
   /** `ca`: PEM certificates to trust beside Node's own. */
-  constructor(origin: string, ca: string | undefined) {
+  constructor(origin: string, ca: Authorities | undefined) {
     this.#origin = origin;
-    this.#connect = buildConnector({ timeout: 0, ...trusting(ca) }) as Connector;
+    this.#ca = ca;
   }
+
+  readonly #connect: Connector = (...args) => {
+    const trusted = trusting(this.#ca);
+    if (this.#connector === undefined || this.#connector.secureContext !== trusted.secureContext)
+      this.#connector = { connect: buildConnector({ timeout: 0, ...trusted }) as Connector, ...trusted };
+    return this.#connector.connect(...args);
+  };
 
   /** A connection for one request. It must be released. */
   take(): NodeConnection {
@@ -59,6 +69,7 @@ export class NodeConnection {
   isClosedByNode = false;
   readonly #client: Client;
   #socket: Socket | undefined;
+  #firstErrorMs: number | undefined;
 
   constructor(origin: string, connect: Connector) {
     this.#client = new Client(origin, {
@@ -73,6 +84,12 @@ export class NodeConnection {
         watchWrites(this.#socket, () => (this.isClosedByNode = true));
       },
     });
+  }
+
+  /** Notes an error status. True: errors have lasted, and a new connection should look up the node's address again. */
+  needsRenewalAfterError(nowMs: number): boolean {
+    this.#firstErrorMs ??= nowMs;
+    return nowMs - this.#firstErrorMs >= RENEW_AFTER_MS;
   }
 
   send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {

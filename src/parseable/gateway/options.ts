@@ -5,6 +5,7 @@ import { isHostPort } from '../../shared/host-port.js';
 import type { Logger } from '../../shared/logger.js';
 import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { parseNodeUrl } from '../node-address.js';
+import type { Authorities } from '../http-call.js';
 import { UpstreamPool } from './upstreams.js';
 import type { SessionTimes } from '../session-keeper.js';
 
@@ -47,7 +48,7 @@ export interface GatewaySettings {
   /** How long the shutdown waits for requests in flight. 0 to 10 minutes. */
   readonly drainTimeoutMs: number;
   /** PEM certificates to trust for https, beside Node's own. */
-  readonly ca?: string;
+  readonly ca?: Authorities;
 }
 
 /**

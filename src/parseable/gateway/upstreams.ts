@@ -15,6 +15,7 @@
 import { rootCertificates } from 'node:tls';
 import type { Logger } from '../../shared/logger.js';
 import { FOR_SOCKETS, nameLookups } from '../../shared/name-lookups.js';
+import { type Authorities, pemOf } from '../http-call.js';
 import { parseNodeUrl } from '../node-address.js';
 import { FailedEvents } from './failed-events.js';
 import { NodeConnections } from './node-connections.js';
@@ -36,7 +37,7 @@ export interface NodeAddress {
 
 export interface UpstreamOptions {
   /** PEM certificates to trust beside Node's own, for https. */
-  readonly ca?: string | undefined;
+  readonly ca?: Authorities | undefined;
   /** Gets a line when a node goes down, and when it is back. */
   readonly logger?: Logger;
 }
@@ -45,8 +46,7 @@ export class Upstream {
   readonly url: string;
   readonly address: NodeAddress;
   readonly connections: NodeConnections;
-  /** For WebSockets: all PEM certificates to trust. Undefined: Node's own. */
-  readonly ca: string | undefined;
+  readonly #ca: Authorities | undefined;
   readonly failedEvents = new FailedEvents();
   /** Requests that wait for this node's answer. */
   inFlight = 0;
@@ -73,9 +73,14 @@ export class Upstream {
       port: Number(port) || (protocol === 'https:' ? 443 : 80),
       pathname: pathname === '/' ? '' : pathname,
     };
-    this.ca = ca === undefined ? undefined : [...rootCertificates, ca].join('\n');
+    this.#ca = ca;
     this.connections = new NodeConnections(origin, ca);
     this.#logger = logger;
+  }
+
+  /** For WebSockets: all PEM certificates to trust. Undefined: Node's own. */
+  get ca(): string | undefined {
+    return this.#ca === undefined ? undefined : [...rootCertificates, pemOf(this.#ca)].join('\n');
   }
 
   get isDown(): boolean {

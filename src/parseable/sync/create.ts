@@ -5,14 +5,14 @@ import { systemRandom } from '../../shared/random.js';
 import { hostOf } from '../../shared/host-port.js';
 import { nameLookups } from '../../shared/name-lookups.js';
 import { ClientSessions } from './client-sessions.js';
-import { HttpCaller } from '../http-call.js';
+import { type Authorities, HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
 import type { ParseableSyncSettings } from './options.js';
 import { ParseableSync } from './parseable-sync.js';
 
 export interface ProgramSettings extends ParseableSyncSettings {
   /** PEM certificates to trust for https. */
-  readonly ca?: string;
+  readonly ca?: Authorities;
 }
 
 /** Throws INVALID_ARGUMENT that names the flag. The caller must close the client. */
