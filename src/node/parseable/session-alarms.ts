@@ -48,6 +48,7 @@ export function refusalAlarms(
     );
   const message =
     `clients still send to deleted streams, and the gateway refuses their events: ${some(texts, ', ', REFUSED_NAMED_MAX)}. ` +
+    'A shipper that waits after a refusal, as syslog-ng does by default, may stall its other streams too (docs/parseable/setup.md#shippers). ' +
     'This alarm does not delay the purge. If the delete was intended, stop the clients; ' +
     `the alarm ends ${durationText(REFUSAL_SHOWN_MS)} after the last event`;
   return [{ kind: 'EVENTS_REFUSED', memberId: undefined, message, raisedMs: undefined }];

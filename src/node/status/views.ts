@@ -320,7 +320,7 @@ function recreatedText({
 }: RecreatedStream): string {
   const stream = tenant === '' ? name : `${tenant}/${name}`;
   if (createdTimeMs === undefined)
-    return `stream ${stream} was purged, and ${prefix} has objects again, which Sexton keeps: ${obstacle}`;
+    return `stream ${stream} was purged, and ${prefix} has objects again (from a writer, a copy, or drives of the store that were unavailable during the purge), which Sexton keeps: ${obstacle}`;
   const when = ` at ${new Date(createdTimeMs).toISOString()}`;
   const what = `stream ${stream} was purged, and its writer has created it again below ${prefix}${when}, outside Sexton (or the writer's clock was ahead of Sexton's, and this is the deleted stream)`;
   return adoptedAs === undefined

@@ -169,7 +169,7 @@ describe('the leader, of streams that live on', () => {
     expect(adopted).toMatch(
       /^stream acme\/web was purged, .* below acme\/web\/ at 2026-01-02T00:00:00.000Z, .* clock was ahead .* adopted as incarnation 12; stop its clients/,
     );
-    expect(other).toMatch(/^stream web was purged, .* which Sexton keeps: says why$/);
+    expect(other).toMatch(/^stream web was purged, .* drives of the store .* which Sexton keeps: says why$/);
   });
 
   it('says that clients still send, how many purges wait for it, and the ways out', async () => {

@@ -41,6 +41,7 @@ it('ignores the first minute, delays no purge, and ends five minutes after the l
   expect(world.service.objectionTo(streamOf(web)!)).toBeUndefined();
   await world.clock.advance(290_000);
   expect(alarm()).toContain(`sexton stream undelete 'web' --incarnation ${web}`);
+  expect(alarm()).toContain('may stall its other streams');
   await world.clock.advance(10_000);
   expect(alarm()).toBeUndefined();
 });
