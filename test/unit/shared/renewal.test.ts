@@ -5,13 +5,13 @@ import { VirtualClock } from '../../support/clocks.js';
 
 it('renews once in each interval, however many requests fail', () => {
   const clock = new VirtualClock();
-  let renewals = 0;
-  const renewal = new Renewal(clock, () => void renewals++);
+  const renew = vi.fn<() => void>();
+  const renewal = new Renewal(clock, renew);
   for (let failures = 0; failures < 35; failures++) {
     renewal.requestFailed();
     clock.advanceSync(RENEW_AFTER_MS / 10);
   }
-  expect(renewals).toBe(3);
+  expect(renew).toHaveBeenCalledTimes(3);
 });
 
 it('runs one read at a time, and reads again after a failure', async () => {
