@@ -33,6 +33,8 @@ export class S3Credentials {
   #chain: Promise<Chain> | undefined;
   #last = '';
   #generation = 0;
+  /** Credentials from a service have an expiry, and those from a file do not. */
+  #isFromFile = false;
 
   constructor(config: S3Config, bucketUrl: string) {
     this.#fixed = config.credentials;
@@ -61,6 +63,9 @@ export class S3Credentials {
   /** Whether a request that was signed at `generation` may succeed with newer credentials. Throws as {@link current}. */
   async areReplaced(generation: number, refusal: StoreErrorKind): Promise<boolean> {
     if (refusal !== 'BAD_CREDENTIALS' && refusal !== 'ACCESS_DENIED') return false;
+    // A denial blocks a purge for minutes. Reading a file costs little, so that does not wait for the next renewal.
+    if (refusal === 'ACCESS_DENIED' && this.#isFromFile && generation === this.#generation)
+      this.#reload.start();
     const { running } = this.#reload;
     if (running !== undefined) {
       const ended = new AbortController();
@@ -107,7 +112,8 @@ export class S3Credentials {
     return found;
   }
 
-  #note(found: StaticCredentials): void {
+  #note(found: StaticCredentials & { readonly expiration?: Date }): void {
+    this.#isFromFile = found.expiration === undefined;
     const identity = JSON.stringify([found.accessKeyId, found.secretAccessKey, found.sessionToken]);
     if (identity !== this.#last) this.#generation++;
     this.#last = identity;

@@ -97,7 +97,6 @@ describe('credentials that are replaced', () => {
     const backups = new S3LargeObjects(config, clock);
     const list = use === 'bucket' ? keys : () => Readable.from(backups.list('')).toArray();
     const deny = (accepted: string): void => {
-      clock.advanceSync(RENEW_AFTER_MS);
       endpoint.onRequest = () => {
         endpoint.onRequest = () => undefined;
         endpoint.credentials = pair(accepted);
@@ -107,6 +106,7 @@ describe('credentials that are replaced', () => {
     await list();
     // A source that fails must not take away credentials that still work.
     await rm(file);
+    clock.advanceSync(RENEW_AFTER_MS);
     deny('old');
     await expect(list()).rejects.toMatchObject({ kind: 'ACCESS_DENIED' });
     expect(await list()).toEqual(['a']);
