@@ -48,17 +48,17 @@ const metricsTelemetry = {
   },
 };
 
-const { outputFiles } = await build({
+const program = await build({
   absWorkingDir: ROOT,
-  entryPoints: { 'cli/main': 'src/cli/main.ts' },
+  entryPoints: { 'program/run-process': 'src/cli/run-process.ts' },
   outdir: 'dist',
   chunkNames: 'program/[name]-[hash]',
   bundle: true,
   splitting: true,
   external: Object.keys(dependencies).filter((name) => !BUNDLED.includes(name)),
   plugins: [installedDirectories, metricsTelemetry],
-  // The bundled packages are CommonJS, and load Node's modules with `require`. An old Node must get as far as the check in main.ts.
-  banner: { js: "const require = process.getBuiltinModule?.('node:module').createRequire(import.meta.url);" },
+  // The bundled packages are CommonJS, and load Node's modules with `require`.
+  banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   format: 'esm',
   platform: 'node',
   target: 'node20',
@@ -66,6 +66,30 @@ const { outputFiles } = await build({
   sourcesContent: false,
   write: false,
 });
+
+/** Keeps the program out of the launcher, which must be CommonJS. src/cli/main.ts says why. */
+const separateProgram = {
+  name: 'separate-program',
+  setup({ onResolve }) {
+    onResolve({ filter: /run-process\.js$/ }, () => ({ path: '../program/run-process.js', external: true }));
+  },
+};
+
+const launcher = await build({
+  absWorkingDir: ROOT,
+  entryPoints: { 'cli/main': 'src/cli/main.ts' },
+  outdir: 'dist',
+  bundle: true,
+  plugins: [separateProgram],
+  format: 'cjs',
+  platform: 'node',
+  target: 'node20',
+  write: false,
+});
+
+// Without a "type", Node decides by the syntax of each file in that folder.
+const packageScope = { path: join(ROOT, 'dist/cli/package.json'), contents: Buffer.from('{}\n') };
+const outputFiles = [...program.outputFiles, packageScope, ...launcher.outputFiles];
 
 mkdirSync(CHUNKS, { recursive: true });
 for (const { path, contents } of outputFiles) {

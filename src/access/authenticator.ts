@@ -5,10 +5,10 @@
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
-import { ACCESS_FILE_BYTES_MAX, decodeText } from '../shared/user-file.js';
+import { aboutFile, ACCESS_FILE_BYTES_MAX, decodeText } from '../shared/user-file.js';
 import { WatchedFiles } from '../shared/watched-files.js';
 import { type AccessRules, digestOf, parseAccessRules, subjectKey } from './access-rules.js';
-import { JsonWebTokens } from './json-web-tokens.js';
+import { JsonWebTokens, type KeyFiles } from './json-web-tokens.js';
 import type { Principal } from './roles.js';
 import { matchesToken, tokenId } from './tokens.js';
 
@@ -37,15 +37,21 @@ export class Authenticator {
   /** Throws INVALID_ARGUMENT if the access file cannot be read or is not valid. */
   constructor({ accessFile, clock, logger }: AuthenticatorOptions) {
     this.#jwts = new JsonWebTokens({ clock, logger, keysReplaced: () => this.#replaced() });
+    const file = { field: '--access-file', path: accessFile, bytesMax: ACCESS_FILE_BYTES_MAX };
+    let prepared: { readonly rules: AccessRules; readonly keyFiles: KeyFiles } | undefined;
     this.#file = new WatchedFiles({
       name: 'the access file',
       subject: 'access',
-      paths: [{ field: '--access-file', path: accessFile, bytesMax: ACCESS_FILE_BYTES_MAX }],
+      paths: [file],
       clock,
       logger,
+      prepare: async ([content = Buffer.alloc(0)], read) => {
+        const rules = aboutFile(file, () => parseAccessRules(decodeText(content)));
+        prepared = { rules, keyFiles: await this.#jwts.readNewKeyFiles(rules.issuers, read) };
+      },
       accept: ([content = Buffer.alloc(0)]) => {
-        const rules = parseAccessRules(decodeText(content));
-        this.#jwts.trust(rules.issuers);
+        const rules = prepared?.rules ?? parseAccessRules(decodeText(content));
+        this.#jwts.trust(rules.issuers, prepared?.keyFiles);
         for (const warning of rules.warnings) logger.warn({ path: accessFile }, warning);
         this.#rules = rules;
         this.#replaced();

@@ -17,8 +17,8 @@ import { errorText } from '../shared/error-text.js';
 import { SextonError } from '../shared/errors.js';
 import { lineOf, parseJson } from '../shared/json-file.js';
 import type { Logger } from '../shared/logger.js';
-import { decodeText, FileProblem } from '../shared/user-file.js';
-import { WatchedFiles } from '../shared/watched-files.js';
+import { decodeText, FileProblem, type UserFile } from '../shared/user-file.js';
+import { type ReadFile, WatchedFiles } from '../shared/watched-files.js';
 import type { Issuer } from './access-rules.js';
 import { RemoteKeySet } from './remote-key-set.js';
 
@@ -35,6 +35,9 @@ export interface VerifiedToken {
   readonly subject: string;
   readonly expiresAtMs: number;
 }
+
+/** The contents of each issuer's `jwksFile`. */
+export type KeyFiles = ReadonlyMap<Issuer, Buffer>;
 
 interface Trusted {
   readonly issuer: Issuer;
@@ -82,17 +85,27 @@ export class JsonWebTokens {
     );
   }
 
+  /** Reads the files that {@link trust} would otherwise read on the event loop. */
+  async readNewKeyFiles(issuers: readonly Issuer[], read: ReadFile): Promise<KeyFiles> {
+    const files = new Map<Issuer, Buffer>();
+    for (const issuer of issuers) {
+      const isKnown = this.#trusted.some((each) => hasSameSource(each.issuer, issuer));
+      if (!isKnown && issuer.jwksUrl === undefined) files.set(issuer, await read(keyFileOf(issuer)));
+    }
+    return files;
+  }
+
   /**
    * Replaces the issuers. One with the same source keeps its keys, because it may not answer now. Throws INVALID_ARGUMENT for a key
    * set that cannot be read, and changes nothing then.
    */
-  trust(issuers: readonly Issuer[]): void {
+  trust(issuers: readonly Issuer[], keyFiles?: KeyFiles): void {
     const before = this.#trusted;
     const next: Trusted[] = [];
     try {
       for (const issuer of issuers) {
         const known = before.find((each) => hasSameSource(each.issuer, issuer));
-        next.push({ ...(known ?? this.#open(issuer)), issuer });
+        next.push({ ...(known ?? this.#open(issuer, keyFiles?.get(issuer))), issuer });
       }
       this.#trusted = next;
       this.#verified = new Map();
@@ -174,7 +187,8 @@ export class JsonWebTokens {
     return trusted;
   }
 
-  #open({ issuer, jwksFile = '', jwksUrl }: Issuer): Omit<Trusted, 'issuer'> {
+  #open(entry: Issuer, keyFile: Buffer | undefined): Omit<Trusted, 'issuer'> {
+    const { issuer, jwksUrl } = entry;
     const { clock, logger } = this.#deps;
     const keysReplaced = (): void => {
       this.#verified = new Map();
@@ -188,7 +202,8 @@ export class JsonWebTokens {
     const source = new WatchedFiles({
       name: `the key set of ${issuer}`,
       subject: 'access',
-      paths: [{ field: `access file: jwksFile of ${issuer}`, path: jwksFile }],
+      paths: [keyFileOf(entry)],
+      firstContents: keyFile && [keyFile],
       clock,
       logger,
       accept: ([content = Buffer.alloc(0)]) => {
@@ -207,6 +222,10 @@ export class JsonWebTokens {
           .keys.map(({ kid, n, x, y }) => JSON.stringify([kid, n, x, y])),
     };
   }
+}
+
+function keyFileOf({ issuer, jwksFile = '' }: Issuer): UserFile {
+  return { field: `access file: jwksFile of ${issuer}`, path: jwksFile };
 }
 
 function hasSameSource(a: Issuer, b: Issuer): boolean {

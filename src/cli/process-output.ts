@@ -17,8 +17,7 @@ export interface ProcessOutput {
   readonly stdoutBytes: (bytes: Uint8Array) => Promise<void>;
 }
 
-/** `isOnlyLog`: the command continues if its output cannot be written. */
-export function processOutput(onClosedPipe: OnClosedPipe = 'end', isOnlyLog = false): ProcessOutput {
+export function processOutput(onClosedPipe: OnClosedPipe = 'end'): ProcessOutput {
   let isReaderGone = false;
   const stderr = (text: string): void => void process.stderr.write(text);
   const onError = (error: NodeJS.ErrnoException): never => {
@@ -30,26 +29,19 @@ export function processOutput(onClosedPipe: OnClosedPipe = 'end', isOnlyLog = fa
     );
     process.exit(EXIT_STATUS.ERROR);
   };
-  let hasLostLines = false;
-  const onLogError = (error: NodeJS.ErrnoException): void => {
-    if (!hasLostLines)
-      stderr(`warning: cannot write the output, so lines are missing: ${errorText(error)}\n`);
-    hasLostLines = true;
-  };
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (isOnlyLog) onLogError(error);
-    else if (onClosedPipe !== 'finish' || error.code !== 'EPIPE') onError(error);
+    if (onClosedPipe !== 'finish' || error.code !== 'EPIPE') onError(error);
     isReaderGone = true;
     // Releases whoever waits in `drained`.
     process.stdout.emit('drain');
   });
-  // An error of stderr cannot be reported anywhere. Without a listener it would end a node.
+  // An error of stderr cannot be reported anywhere. Without a listener it would end the command.
   process.stderr.on('error', () => undefined);
   const write: (bytes: string | Uint8Array) => void = isStream()
     ? (bytes) => {
         if (!isReaderGone) process.stdout.write(bytes);
       }
-    : (bytes) => writeToFile(bytes, isOnlyLog ? onLogError : onError);
+    : (bytes) => writeToFile(bytes, onError);
   const drained = (): Promise<void> =>
     process.stdout.writableNeedDrain && !isReaderGone
       ? new Promise((resolve) => process.stdout.once('drain', resolve))

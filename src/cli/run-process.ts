@@ -5,14 +5,18 @@ import { isatty } from 'node:tty';
 import { setFlagsFromString } from 'node:v8';
 import { HOUR_MS, SECOND_MS } from '../shared/time-units.js';
 import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
+import { shareCredentialReads } from './credential-files.js';
+import { endAfterCrash, endProcess } from './end-process.js';
 import { processOutput } from './process-output.js';
 import { runCli } from './run-cli.js';
+import { serviceOutput } from './service-output.js';
 import { stopSignal } from './stop-signal.js';
 import { shareSocketLookups } from './socket-lookups.js';
 
 // Who runs the program cannot change its libraries. gRPC causes a warning for each TLS connection to an IP address.
 process.noDeprecation = true;
 shareSocketLookups();
+if (process.argv[2] === 'serve') shareCredentialReads(process.env);
 // An inspection makes much garbage, and V8 would let it take hundreds of MiB. Unlike the limits of the heap, these flags work after the start.
 if (process.argv[2] === 'inspect')
   setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
@@ -21,8 +25,10 @@ const hasGateway = process.argv[2] === 'parseable' && ['gateway', 'run'].include
 const interrupt = stopSignal(hasGateway && ![0, 1, 2].some((descriptor) => isatty(descriptor)));
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
+const service = isOutputOnlyLog(process.argv.slice(2)) ? serviceOutput() : undefined;
+if (service !== undefined) endAfterCrash(service.closeSync);
 const status = await runCli(process.argv.slice(2), {
-  ...processOutput(onClosedPipe(process.argv.slice(2)), isOutputOnlyLog(process.argv.slice(2))),
+  ...(service ?? processOutput(onClosedPipe(process.argv.slice(2)))),
   env: process.env,
   isTerminal: process.stdout.isTTY,
   isErrorTerminal: process.stderr.isTTY,
@@ -37,11 +43,14 @@ const status = await runCli(process.argv.slice(2), {
 });
 clearInterval(keepAlive);
 process.exitCode = status;
-// Handles that are still open must not keep a stopped node alive.
-if (process.argv[2] === 'serve') process.exit(status);
+// Handles that are still open must not keep a stopped service alive.
+if (service !== undefined) {
+  await service.close();
+  await endProcess(status);
+}
 // Nor a command that has written its output. gRPC can leave a socket open after a failed TLS handshake.
 setInterval(() => {
-  if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
+  if (process.stdout.writableLength + process.stderr.writableLength === 0) void endProcess(status);
 }, SECOND_MS).unref();
 
 /** Resolves with the answer; '' also if the input ends. Rejects with the reason of `signal`. */

@@ -9,6 +9,7 @@
  *   No signal reports this event, and a parent that was killed cannot stop its children itself.
  */
 import { EXIT_STATUS } from '../shared/fatal.js';
+import { endProcess } from './end-process.js';
 
 export function stopSignal(ignoresHangUp: boolean): AbortSignal {
   const stop = new AbortController();
@@ -18,7 +19,7 @@ export function stopSignal(ignoresHangUp: boolean): AbortSignal {
   let isRequested = false;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      if (isRequested) process.exit(EXIT_STATUS.INTERRUPTED);
+      if (isRequested) void endProcess(EXIT_STATUS.INTERRUPTED);
       isRequested = true;
       requestStop(`received ${signal}`);
     });

@@ -2,8 +2,8 @@
  * Looks up host names so that a slow name server stops nothing that already works.
  *
  * - Every new connection asks the system's resolver. While that answers promptly, no old address is ever used.
- * - Callers with the same question share one lookup. Node runs only two lookups at once, on the threads that also serve the disk,
- *   and cannot cancel one. Lookups of abandoned connections would pile up without end.
+ * - Callers with the same question share one lookup. Only a few lookups run at once (`thread-pool.ts`),
+ *   and Node cannot cancel one. Lookups of abandoned connections would pile up without end.
  * - If the resolver is slow or fails, the last known addresses are used. The answer that the name does not exist removes them.
  */
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
@@ -11,6 +11,7 @@ import { isIP } from 'node:net';
 import { systemClock, type Clock } from './clock.js';
 import { errorText } from './error-text.js';
 import { silentLogger, type Logger } from './logger.js';
+import { threadShares } from './thread-share.js';
 
 /** How long a lookup may delay a connection whose address is known. */
 const PATIENCE_MS = 250;
@@ -111,6 +112,6 @@ export class NameLookups {
 
 /** One for the process, like the threads on which lookups run. */
 export const nameLookups = new NameLookups(
-  (host, options) => dns.promises.lookup(host, { ...options, all: true }),
+  (host, options) => threadShares.nameLookups.run(() => dns.promises.lookup(host, { ...options, all: true })),
   systemClock,
 );

@@ -8,6 +8,7 @@ import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { errorText } from './error-text.js';
 import { invalidArgument } from './errors.js';
+import { threadShares } from './thread-share.js';
 
 const MIB = 1024 * 1024;
 /** The largest ordinary file is a system's bundle of certificate authorities, with less than 1 MiB. */
@@ -29,7 +30,10 @@ export interface UserFile {
   readonly bytesMax?: number;
 }
 
-/** Reads and parses a file. `parse` throws {@link FileProblem}. Throws INVALID_ARGUMENT, which names the field, the path and the cause. */
+/**
+ * Reads and parses a file, only at the start: it blocks the event loop. `parse` throws {@link FileProblem}. Throws INVALID_ARGUMENT, which
+ * names the field, the path and the cause.
+ */
 export function readUserFile<T>(file: UserFile, parse: (bytes: Buffer) => T): T {
   return aboutFile(file, () => parse(readBytes(file)));
 }
@@ -44,7 +48,11 @@ export function aboutFile<T>(file: UserFile, work: () => T): T {
 }
 
 /** The bytes of the file, without blocking the event loop. Rejects as {@link readUserFile} throws. */
-export async function readUserFileAsync(file: UserFile): Promise<Buffer> {
+export function readUserFileAsync(file: UserFile): Promise<Buffer> {
+  return threadShares.watchedFiles.run(() => readBytesAsync(file));
+}
+
+async function readBytesAsync(file: UserFile): Promise<Buffer> {
   try {
     const handle = await open(file.path, 'r');
     try {

@@ -1,6 +1,5 @@
 /** Recognises a volume that is full or read-only. Both conditions can end, and neither means that the disk or the data is damaged. */
-import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { access, mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
 export type VolumeProblem = 'full' | 'read-only';
@@ -42,7 +41,7 @@ export async function makeDirectories(path: string, mode?: number): Promise<stri
     return await mkdir(path, { recursive: true, mode });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    const highest = highestMissing(path);
+    const highest = await highestMissing(path);
     await mkdir(highest, { mode });
     // The cause has passed in the meantime.
     await mkdir(path, { recursive: true, mode });
@@ -51,10 +50,18 @@ export async function makeDirectories(path: string, mode?: number): Promise<stri
 }
 
 /** The first folder that must be created for `path`, which does not exist. */
-export function highestMissing(path: string): string {
+export async function highestMissing(path: string): Promise<string> {
   let highest = resolve(path);
-  while (!existsSync(dirname(highest))) highest = dirname(highest);
+  while (!(await pathExists(dirname(highest)))) highest = dirname(highest);
   return highest;
+}
+
+/** Like `existsSync`, but a mount that hangs does not stop the event loop. */
+export function pathExists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** A first start that was interrupted can leave this folder in a member's directory. It contains no data. */

@@ -4,15 +4,18 @@
  *
  * New contents that are not valid, and files that cannot be read, are logged once. The last valid contents stay in use: a half-written
  * file must not close a port. Refused contents are offered again at each interval, because they may become valid: a certificate's
- * time comes, or a file that they name appears.
+ * time comes, or a file that they name appears. A read that hangs is reported in the same way, and no other read starts until it returns.
  */
 import type { Clock, Timer } from './clock.js';
 import { errorText } from './error-text.js';
 import { SextonError } from './errors.js';
 import type { Logger } from './logger.js';
+import { HUNG_AFTER_MS } from './thread-share.js';
 import { aboutFile, readUserFile, readUserFileAsync, type UserFile } from './user-file.js';
 
 const READ_EVERY_MS = 10_000;
+
+export type ReadFile = (file: UserFile) => Promise<Buffer>;
 
 export interface WatchedFilesOptions {
   /** For the log: `the TLS certificate`. */
@@ -28,6 +31,10 @@ export interface WatchedFilesOptions {
    * about the first file.
    */
   readonly accept: (contents: readonly Buffer[]) => void;
+  /** Runs before `accept` gets changed contents, to read the files that they name. A rejection refuses the contents. */
+  readonly prepare?: (contents: readonly Buffer[], read: ReadFile) => Promise<void>;
+  /** If the caller has read the files already. Otherwise the constructor reads them, which blocks the event loop. */
+  readonly firstContents?: readonly Buffer[] | undefined;
   /** Default 10 s. */
   readonly readEveryMs?: number;
 }
@@ -46,7 +53,7 @@ export class WatchedFiles {
     this.#files = options.paths.map((path) =>
       typeof path === 'string' ? { field: options.name, path } : path,
     );
-    this.#accept(this.#files.map((file) => readUserFile(file, (bytes) => bytes)));
+    this.#accept(options.firstContents ?? this.#files.map((file) => readUserFile(file, (bytes) => bytes)));
     this.#schedule();
   }
 
@@ -68,9 +75,11 @@ export class WatchedFiles {
     try {
       const contents: Buffer[] = [];
       // One after the other, so that two missing files always give the same cause.
-      for (const file of this.#files) contents.push(await readUserFileAsync(file));
+      for (const file of this.#files) contents.push(await this.#read(file));
+      const hasChanged = !contents.every((content, at) => content.equals(this.#inUse[at] ?? EMPTY));
+      if (hasChanged) await this.#options.prepare?.(contents, (file) => this.#read(file));
       if (this.#closed) return;
-      if (!contents.every((content, at) => content.equals(this.#inUse[at] ?? EMPTY))) {
+      if (hasChanged) {
         this.#accept(contents);
         logger.info(
           { event: `${subject}.reloaded`, paths },
@@ -79,14 +88,31 @@ export class WatchedFiles {
       }
       this.#refusal = undefined;
     } catch (error) {
-      const cause = error instanceof SextonError ? error.rawMessage : errorText(error);
-      if (cause === this.#refusal) return;
-      this.#refusal = cause;
-      logger.error(
-        { event: `${subject}.refused`, paths, cause },
-        `${name} cannot be used; the last valid one stays in use`,
-      );
+      this.#refuse(error instanceof SextonError ? error.rawMessage : errorText(error));
     }
+  }
+
+  async #read(file: UserFile): Promise<Buffer> {
+    const timer = this.#options.clock.setTimer(HUNG_AFTER_MS, () =>
+      this.#refuse(
+        `${file.field}: ${file.path} cannot be read: the file system does not answer; check its mount`,
+      ),
+    );
+    try {
+      return await readUserFileAsync(file);
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  #refuse(cause: string): void {
+    if (this.#closed || cause === this.#refusal) return;
+    this.#refusal = cause;
+    const { name, subject, logger } = this.#options;
+    logger.error(
+      { event: `${subject}.refused`, paths: this.#files.map(({ path }) => path), cause },
+      `${name} cannot be used; the last valid one stays in use`,
+    );
   }
 
   #accept(contents: readonly Buffer[]): void {

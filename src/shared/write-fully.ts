@@ -4,19 +4,17 @@
  */
 import { writeSync } from 'node:fs';
 
-export type WriteBytes = (fd: number, bytes: Uint8Array, offset: number) => number;
-
 export interface WriteResult {
   readonly writtenBytes: number;
   /** Undefined: everything was written. */
   readonly error: NodeJS.ErrnoException | undefined;
 }
 
-export function writeFully(fd: number, bytes: Uint8Array, write: WriteBytes = writeSync): WriteResult {
+export function writeFully(fd: number, bytes: Uint8Array): WriteResult {
   let writtenBytes = 0;
   try {
     while (writtenBytes < bytes.length) {
-      const count = write(fd, bytes, writtenBytes);
+      const count = writeSync(fd, bytes, writtenBytes);
       if (count === 0) throw Object.assign(new Error('nothing could be written'), { code: 'EIO' });
       writtenBytes += count;
     }

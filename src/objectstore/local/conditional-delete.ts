@@ -19,35 +19,22 @@
  * A deleted file can return in one case only: a process dies between these two steps while another deletes the file.
  * That happens in the listing that would have proved the prefix empty, and that listing then shows the file.
  *
- * The `moved/` folder is removed first. From then on a process that wakes up cannot move anything into it.
- *
- * A purge must work on a full disk, because it frees the space. A batch that cannot make its folder borrows a spare one, and overwrites
- * its record. That releases no space, which another writer could take.
+ * The `moved/` folder is removed first (`batch-folders.ts`). From then on a process that wakes up cannot move anything into it.
  */
 import { randomUUID } from 'node:crypto';
 import type { Stats } from 'node:fs';
-import { lstat, mkdir, readdir, readFile, rename, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { Semaphore } from '../../shared/semaphore.js';
 import { isStoreError, ObjectStoreError } from '../object-store.js';
-import { errnoOf, ignoreAbsent, isAbsent, isDiskFull } from './errors.js';
-import { removeEmptyDirectory } from './home.js';
+import { BatchFolders, namesIn, RECORD_BYTES } from './batch-folders.js';
+import { ignoreAbsent, isAbsent } from './errors.js';
+import { lstat, readFile, rename, unlink } from './file-system.js';
 import { refuseLink } from './links.js';
 
-const FOLDER_SUFFIX = '.deletes';
 /**
  * A record is a JSON list of pairs, and the last pair is `["format", 1]`. Versions without it may share the directory during an
  * upgrade. They look pairs up by position, and therefore never use that one. An etag is never a number.
  */
 const RECORD_FORMAT = 1;
-/** With this suffix, older versions take it for the folder of a dead process, which they know how to remove. */
-const SPARE = `reserve${FOLDER_SUFFIX}`;
-const RECORD_BYTES = 256 * 1024;
-/** Space and inodes for one folder, for file systems that need new space to overwrite a file. With their sizes. */
-const RESERVE: ReadonlyMap<string, number> = new Map([
-  ['reserve', RECORD_BYTES],
-  ...Array.from({ length: 3 }, (_, index) => [`reserve-${index}`, 0] as const),
-]);
 
 export interface ConditionalDelete {
   readonly path: string;
@@ -92,136 +79,27 @@ export function partsOf(entries: readonly (ConditionalDelete | undefined)[]): re
 }
 
 export class ConditionalDeletes {
+  readonly folders: BatchFolders;
   readonly #deps: Deps;
-  /** Folders of the batches that run in this process. */
-  readonly #running = new Set<string>();
-  /** There is one spare folder. The purger limits the number of batches. */
-  readonly #onFullDisk = new Semaphore({ atOnceMax: 1, waitingMax: Infinity });
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.folders = new BatchFolders({ ...deps, finish: (folder) => this.#finishFolder(folder) });
   }
 
   /** Calls `run` with a function that deletes entries of `batch`. No delete may be running when `run` has ended. */
-  async runBatch<T>(
+  runBatch<T>(
     batch: readonly ConditionalDelete[],
     run: (deleteIfMatch: DeleteIfMatch) => Promise<T>,
   ): Promise<T> {
-    const name = `${randomUUID()}${FOLDER_SUFFIX}`;
-    const folder = join(this.#deps.temporary, name);
     const indexes = new Map(batch.map((entry, index) => [entry, index]));
     const pairs = batch.map(({ path, etag }) => [relative(this.#deps.root, path), etag]);
     const record = JSON.stringify([...pairs, ['format', RECORD_FORMAT]]);
-    const deleteAll = (): Promise<T> =>
+    return this.folders.withBatchFolder(record, (folder) =>
       run((entry, mustBeFresh) =>
         this.#delete(entry, join(folder, 'moved', String(indexes.get(entry))), mustBeFresh),
-      );
-    this.#running.add(name);
-    try {
-      if (await fits(this.#makeFolder(folder, record))) return await deleteAll();
-      await removeFolder(folder);
-      return await this.#onFullDisk.run('deletes', () => this.#runInSpare(folder, record, deleteAll));
-    } finally {
-      this.#running.delete(name);
-      await removeFolder(folder);
-    }
-  }
-
-  async #runInSpare<T>(folder: string, record: string, deleteAll: () => Promise<T>): Promise<T> {
-    const { temporary, durable } = this.#deps;
-    // JSON allows the spaces, which cover an earlier record.
-    const padded = Buffer.alloc(RECORD_BYTES, ' ');
-    padded.write(record);
-    const borrow = async (): Promise<void> => {
-      await this.#reclaimSpare();
-      await rename(join(temporary, SPARE), folder);
-      await writeFile(join(folder, 'record'), padded, { flag: 'r+', flush: durable });
-    };
-    const isBorrowed =
-      Buffer.byteLength(record) <= RECORD_BYTES && (await fits(borrow()).catch(ignoreAbsent));
-    try {
-      if (isBorrowed !== true) {
-        await this.#releaseReserve();
-        await this.#makeFolder(folder, record);
-      }
-      return await deleteAll();
-    } finally {
-      if (isBorrowed === true) await this.#keepAsSpare(folder);
-      await removeFolder(folder);
-      await this.keepReserve();
-    }
-  }
-
-  /**
-   * Takes the spare back from a process that has died with it. If that process still runs, it loses its folder like one that was stopped
-   * for too long. The new name keeps it from moving further files there.
-   */
-  async #reclaimSpare(): Promise<void> {
-    const { temporary } = this.#deps;
-    const names = await namesIn(temporary);
-    if (names.includes(SPARE)) return;
-    for (const name of names.filter((each) => each.endsWith(FOLDER_SUFFIX) && !this.#running.has(each))) {
-      const record = await lstat(join(temporary, name, 'record')).catch(ignoreAbsent);
-      if (record?.size !== RECORD_BYTES) continue;
-      const own = join(temporary, `${randomUUID()}${FOLDER_SUFFIX}`);
-      await rename(join(temporary, name), own);
-      await this.#finishFolder(own);
-      await this.#keepAsSpare(own);
-      return;
-    }
-  }
-
-  /** Leaves the folder where it is if it still holds a file, or if there is a spare one. */
-  async #keepAsSpare(folder: string): Promise<void> {
-    if ((await readdir(join(folder, 'moved')).catch(ignoreAbsent))?.length !== 0) return;
-    await rename(folder, join(this.#deps.temporary, SPARE)).catch((error: unknown) => {
-      if (!isNotEmpty(error) && !isDiskFull(error)) ignoreAbsent(error);
-    });
-  }
-
-  async #makeFolder(folder: string, record: string): Promise<void> {
-    const { temporary, durable } = this.#deps;
-    // A recursive mkdir reports a full disk as ENOENT.
-    for (const directory of [temporary, folder, join(folder, 'moved')])
-      await mkdir(directory).catch((error: unknown) => {
-        if (errnoOf(error) !== 'EEXIST') throw error;
-      });
-    await writeFile(join(folder, 'record'), record, { flush: durable });
-  }
-
-  /** Reserves what the disk has room for. The next probe tries again. */
-  async keepReserve(): Promise<void> {
-    const present = await namesIn(this.#deps.temporary);
-    // Another folder may be the borrowed spare, or an attempt that could not be removed.
-    if (!present.some((name) => name.endsWith(FOLDER_SUFFIX))) await this.#makeSpare();
-    for (const [name, sizeBytes] of RESERVE) {
-      if (present.includes(name)) continue;
-      const file = join(this.#deps.temporary, name);
-      try {
-        await writeFile(file, Buffer.alloc(sizeBytes, 1), { flag: 'wx' });
-      } catch (error) {
-        if (errnoOf(error) === 'EEXIST' || isAbsent(error)) continue;
-        await unlink(file).catch(ignoreAbsent);
-        if (!isDiskFull(error)) throw error;
-      }
-    }
-  }
-
-  /** Under another name first, so that nobody borrows a record that is still being written. */
-  async #makeSpare(): Promise<void> {
-    const folder = join(this.#deps.temporary, `${randomUUID()}${FOLDER_SUFFIX}`);
-    try {
-      const isMade = await fits(this.#makeFolder(folder, '[]'.padEnd(RECORD_BYTES))).catch(ignoreAbsent);
-      if (isMade === true) await this.#keepAsSpare(folder);
-      await removeFolder(folder);
-    } catch (error) {
-      // The probe tests the permissions itself, and says which one is missing.
-      if (errnoOf(error) !== 'EACCES') throw error;
-    }
-  }
-
-  async #releaseReserve(): Promise<void> {
-    for (const name of RESERVE.keys()) await unlink(join(this.#deps.temporary, name)).catch(ignoreAbsent);
+      ),
+    );
   }
 
   async #delete(entry: ConditionalDelete, moved: string, mustBeFresh: () => void): Promise<void> {
@@ -247,34 +125,9 @@ export class ConditionalDeletes {
    * running, its files are completed slightly earlier than it would do it, and it notices that.
    */
   async finishInterrupted(): Promise<boolean> {
-    const names = await namesIn(this.#deps.temporary);
     let found = false;
-    for (const name of names) {
-      if (!name.endsWith(FOLDER_SUFFIX) || this.#running.has(name)) continue;
-      if (await this.#finishFolder(join(this.#deps.temporary, name))) found = true;
-    }
+    for (const folder of await this.folders.others()) if (await this.#finishFolder(folder)) found = true;
     return found;
-  }
-
-  /** Completes all deletes, and removes the temporary directory. A process that still uses it fails its request and loses no file. */
-  async vacate(): Promise<void> {
-    const { temporary } = this.#deps;
-    const names = await namesIn(temporary);
-    for (const name of names) await this.removeStale(name);
-    if (names.length > 0) {
-      await this.#releaseReserve();
-      await removeFolder(join(temporary, SPARE));
-    }
-    await removeEmptyDirectory(temporary);
-  }
-
-  /** Completes a delete in the temporary directory that is so old that its process is considered dead. */
-  async removeStale(name: string): Promise<void> {
-    const path = join(this.#deps.temporary, name);
-    if (RESERVE.has(name) || name === SPARE) return;
-    if (!name.endsWith(FOLDER_SUFFIX)) return unlink(path).catch(ignoreAbsent);
-    await this.#finishFolder(path);
-    await removeFolder(path);
   }
 
   async #finishFolder(folder: string): Promise<boolean> {
@@ -365,37 +218,6 @@ function changed({ path }: ConditionalDelete): ObjectStoreError {
   return new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', `${path} has changed`);
 }
 
-/** False: the disk is too full for the work. */
-async function fits(work: Promise<void>): Promise<boolean> {
-  try {
-    await work;
-    return true;
-  } catch (error) {
-    if (isDiskFull(error)) return false;
-    throw error;
-  }
-}
-
-function isNotEmpty(error: unknown): boolean {
-  return ['ENOTEMPTY', 'EEXIST'].includes(errnoOf(error));
-}
-
 async function exists(path: string): Promise<boolean> {
   return (await lstat(path).catch(ignoreAbsent)) !== undefined;
-}
-
-async function namesIn(directory: string): Promise<string[]> {
-  return (await readdir(directory).catch(ignoreAbsent)) ?? [];
-}
-
-/** Keeps the folder if `moved/` holds a file that another process is about to complete. */
-async function removeFolder(folder: string): Promise<void> {
-  try {
-    await rmdir(join(folder, 'moved'));
-  } catch (error) {
-    if (isNotEmpty(error)) return;
-    ignoreAbsent(error);
-  }
-  await unlink(join(folder, 'record')).catch(ignoreAbsent);
-  await rmdir(folder).catch(ignoreAbsent);
 }

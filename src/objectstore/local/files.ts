@@ -10,9 +10,17 @@
  */
 import { randomUUID } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { HOUR_MS } from '../../shared/time-units.js';
+import { checkObjectSize } from '../limits.js';
+import { ObjectStoreError } from '../object-store.js';
+import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
+import { ConditionalDeletes } from './conditional-delete.js';
+import { errnoOf, ignoreAbsent, isAbsent, MOUNT_REMEDY } from './errors.js';
 import {
   link,
   lstat,
+  makeDirectories,
   mkdir,
   open,
   readdir,
@@ -21,15 +29,7 @@ import {
   stat,
   unlink,
   writeFile,
-} from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { HOUR_MS } from '../../shared/time-units.js';
-import { makeDirectories } from '../../shared/volume.js';
-import { checkObjectSize } from '../limits.js';
-import { ObjectStoreError } from '../object-store.js';
-import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
-import { ConditionalDeletes } from './conditional-delete.js';
-import { errnoOf, ignoreAbsent, isAbsent, MOUNT_REMEDY } from './errors.js';
+} from './file-system.js';
 import {
   findHome,
   moveOwnFiles,
@@ -101,7 +101,7 @@ export class LocalFiles {
         (stats) => nowMs - stats.mtimeMs,
         () => 0,
       );
-      if (age > STALE_TEMPORARY_MS) await this.deletesIn(home).removeStale(name);
+      if (age > STALE_TEMPORARY_MS) await this.deletesIn(home).folders.removeStale(name);
     }
   }
 
@@ -120,7 +120,7 @@ export class LocalFiles {
     if (home !== this.#home) {
       await this.checkRoot();
       await makeDirectories(join(home, TEMPORARY_NAME));
-      await this.deletesIn(home).keepReserve();
+      await this.deletesIn(home).folders.keepReserve();
       this.#home = home;
     }
     if (home === root) return home;
@@ -128,7 +128,7 @@ export class LocalFiles {
     if (filled.size > 0 && this.#durable)
       for (const directory of [...filled, home]) await syncDirectory(directory);
     await removeEmptyTree(join(root, OWN_FOLDER));
-    await this.#deletesAtRoot.vacate();
+    await this.#deletesAtRoot.folders.vacate();
     return home;
   }
 

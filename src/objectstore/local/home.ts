@@ -7,12 +7,11 @@
  * Older versions know only the root. Folders that exist there stay until no such version can share the directory. An older version
  * that comes back later finds no ownership marker, and purges nothing.
  */
-import { lstat, readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { errnoOf, ignoreAbsent } from './errors.js';
+import { lstat, makeDirectories, readdir, rename, rmdir } from './file-system.js';
 import { TEMPORARY_NAME } from './paths.js';
-import { makeDirectories } from '../../shared/volume.js';
 
 export const PARSEABLE_FOLDER = '.parseable';
 export const OWN_FOLDER = dirname(OWNERSHIP_MARKER_KEY);

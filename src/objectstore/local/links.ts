@@ -1,9 +1,9 @@
 /** The store never follows a symbolic link. Deleting only the link would leave its data behind, and hide where that data is (P4). */
 import type { Stats } from 'node:fs';
-import { lstat, readlink } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ObjectStoreError } from '../object-store.js';
 import { ignoreAbsent } from './errors.js';
+import { lstat, readlink } from './file-system.js';
 
 /** Throws UNSUPPORTED for a link, also if its target is missing: the target may be on a volume that is not mounted. */
 export async function refuseLink(path: string, stats: Stats): Promise<void> {

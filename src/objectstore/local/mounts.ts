@@ -6,11 +6,11 @@
  * `.sexton/mounts/`, which contains its path from the root. Only an operator removes a note.
  */
 import { createHash } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { quoted } from '../../shared/text.js';
 import { ObjectStoreError } from '../object-store.js';
 import { ignoreAbsent, isDiskFull } from './errors.js';
+import { readdir, readFile } from './file-system.js';
 import type { LocalFiles } from './files.js';
 import { OWN_FOLDER } from './home.js';
 

@@ -2,9 +2,9 @@
  * Reads a directory as a bucket, and changes nothing in it. `LocalStore` lists with the same functions, but it also creates its own
  * folders, finishes interrupted deletes and removes empty folders.
  */
-import { lstat, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { mapParallel } from '../../shared/parallel.js';
+import { threadShares } from '../../shared/thread-share.js';
 import { checkKey, pageKeys } from '../limits.js';
 import {
   ObjectStoreError,
@@ -22,12 +22,13 @@ import {
 import { storeSizeBytes, storeTimeMs } from '../store-numbers.js';
 import { etagOf } from './conditional-delete.js';
 import { isAbsent, localError, nameIsNotUtf8 } from './errors.js';
+import { lstat, readdir } from './file-system.js';
 import { LocalFiles } from './files.js';
 import { OWN_FOLDER, PARSEABLE_FOLDER } from './home.js';
 import { directoryToNames, keyToNames, pathOf } from './paths.js';
 import { LocalWalk, type WalkHit } from './walk.js';
 
-/** Parallel file system calls. They share libuv's few threads with the writes of the log, so the queue must be short. */
+/** The parallel file system calls of one request. Those beyond the bucket's share of the threads wait. */
 export const FILE_CALLS = 16;
 
 /** The methods that change nothing. */
@@ -100,7 +101,7 @@ export class LocalReader implements ObjectReader {
 export async function request<T>(doing: string, call: CallOptions, run: () => Promise<T>): Promise<T> {
   call.signal.throwIfAborted();
   try {
-    return await run();
+    return await threadShares.bucket.request(run, call.signal);
   } catch (error) {
     throw localError(error, doing);
   }

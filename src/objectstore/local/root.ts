@@ -5,12 +5,11 @@
  * The ownership marker decides. Device and inode only show that the directory has changed: the right volume may come back with other
  * numbers, and a wrong one may get the same numbers.
  */
-import { realpath, stat } from 'node:fs/promises';
 import type { Clock } from '../../shared/clock.js';
-import { makeDirectories } from '../../shared/volume.js';
 import { ObjectStoreError } from '../object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { ignoreAbsent, MOUNT_REMEDY } from './errors.js';
+import { makeDirectories, realpath, stat } from './file-system.js';
 import { LocalFiles, type LocalFilesOptions } from './files.js';
 
 export class LocalRoot {

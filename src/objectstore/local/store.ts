@@ -90,7 +90,7 @@ export class LocalStore implements ObjectStore {
 
   probe(call: CallOptions): Promise<Capabilities> {
     return this.#runInAny('probing', call, async (files) => {
-      await files.deletesIn(await files.home()).keepReserve();
+      await files.deletesIn(await files.home()).folders.keepReserve();
       const mountPoints = await this.#mountPoints(files);
       const limits = mountPoints.map(({ path }) => `streams at the mount point ${path} cannot be purged`);
       const writeProblem = await probeEitherWay({
@@ -334,7 +334,11 @@ export class LocalStore implements ObjectStore {
 
   /** Runs a request in the directory that has the expected marker. */
   #run<T>(doing: string, call: CallOptions, run: (files: LocalFiles) => Promise<T>): Promise<T> {
-    return request(doing, call, async () => run(await this.#root.ours()));
+    return request(doing, call, async () => {
+      const files = await this.#root.ours();
+      call.signal.throwIfAborted(); // The mount may have hung for long.
+      return run(files);
+    });
   }
 
   /** For the requests with which a caller finds out who owns the directory. */

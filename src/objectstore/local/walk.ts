@@ -5,11 +5,11 @@
  * the number of keys. The walk shows a directory as it was when the walk entered it. Symbolic links and special files are
  * listed as objects and never followed. The walk does not stat files.
  */
-import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareKeys, sortByKey } from '../key-order.js';
 import { isStoreError, ObjectStoreError } from '../object-store.js';
 import { ignoreAbsent, isAbsent, localError, nameIsNotUtf8 } from './errors.js';
+import { lstat, readdir } from './file-system.js';
 import { PARSEABLE_FOLDER } from './home.js';
 import { decodeName, directoryToNames, pathOf } from './paths.js';
 

@@ -1,11 +1,12 @@
 /**
- * Writes the lines of the access log in the background, to stdout or to a file that it rotates. While the file cannot be written,
+ * Writes the lines of the access log in the background, to stdout or to a file that it rotates. While the output fails or hangs,
  * lines wait in a bounded queue and are tried again. Lines that do not fit are lost and counted.
  */
 import { open, rename, stat } from 'node:fs/promises';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
+import { HUNG_AFTER_MS, threadShares } from '../../shared/thread-share.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 
 const QUEUE_LENGTH_MAX = 16 * 1024 * 1024;
@@ -13,6 +14,7 @@ const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** `path.1` is the newest. */
 const OLD_FILES = 5;
 const RETRY_MS = 10_000;
+const CLOSE_MS_MAX = 2_000;
 /** A loss is over in a moment, but an operator must have the time to see it. */
 const LOSS_SHOWN_MS = HOUR_MS;
 
@@ -62,14 +64,23 @@ export class LineOutput {
     if (this.#retry === undefined) this.#begin();
   }
 
-  /** Tries once more. Resolves when every line is written or has failed again. */
+  /** Tries once more. Resolves when every line is written or has failed again, or after a short time. */
   async close(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = this.#options.clock.setTimer(CLOSE_MS_MAX, resolve);
+      void this.#writeRest()
+        .then(resolve)
+        .finally(() => timer.cancel());
+    });
+    this.#reportLoss(this.#lines.length + this.#unwritten.toString('latin1').split('\n').length - 1);
+  }
+
+  async #writeRest(): Promise<void> {
     await this.#writing;
     if (this.#failure === undefined) return;
     this.#begin();
     await this.#writing;
     this.#retry?.cancel();
-    this.#reportLoss(this.#lines.length + this.#unwritten.toString('latin1').split('\n').length - 1);
   }
 
   #begin(): void {
@@ -79,25 +90,33 @@ export class LineOutput {
   }
 
   async #writeAll(): Promise<void> {
-    const { path, clock, logger } = this.#options;
-    // Lines of one turn of the event loop are written together.
+    const { path, clock } = this.#options;
+    // Lines of one event-loop iteration are written together.
     await new Promise((resolve) => setImmediate(resolve));
     try {
       do {
         if (this.#unwritten.length === 0) this.#unwritten = Buffer.from(this.#lines.splice(0).join(''));
         this.#queued = this.#lines.reduce((sum, { length }) => sum + length, 0);
-        await (path === '-' ? this.#print() : this.#append());
+        const hung = clock.setTimer(HUNG_AFTER_MS, () =>
+          this.#fail(path === '-' ? 'nobody reads stdout' : `a write to ${path} has no answer`),
+        );
+        const written = path === '-' ? this.#print() : threadShares.accessLog.run(() => this.#append());
+        await written.finally(() => hung.cancel());
         this.#failure = undefined;
         this.#reportLoss(0);
       } while (this.#lines.length > 0);
     } catch (error) {
-      const cause = errorText(error);
-      if (cause !== this.#failure)
-        logger.error({ event: 'access_log.failed', path, cause }, 'the access log cannot be written');
-      this.#failure = cause;
+      this.#fail(errorText(error));
       this.#retry = clock.setTimer(RETRY_MS, () => this.#begin());
     }
     this.#writing = undefined;
+  }
+
+  #fail(cause: string): void {
+    const { path, logger } = this.#options;
+    if (cause !== this.#failure)
+      logger.error({ event: 'access_log.failed', path, cause }, 'the access log cannot be written');
+    this.#failure = cause;
   }
 
   #reportLoss(more: number): void {

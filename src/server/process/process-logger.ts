@@ -3,10 +3,9 @@ import { createRequire } from 'node:module';
 import { Writable } from 'node:stream';
 import { pino } from 'pino';
 import type * as Pretty from 'pino-pretty';
+import { LogOutput, type WriteText } from '../../shared/log-output.js';
 import type { Logger } from '../../shared/logger.js';
 import { printableJson } from '../../shared/text.js';
-import type { WriteBytes } from '../../shared/write-fully.js';
-import { LogOutput } from './log-output.js';
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -18,8 +17,8 @@ export interface LoggerOptions {
   readonly format: LogFormat;
   /** Fields on every line. */
   readonly fields: object;
-  /** Default: the process's stdout. */
-  readonly write?: WriteBytes;
+  /** Default: the process's stdout, which never blocks in a service (`cli/service-output.ts`). */
+  readonly write?: WriteText;
 }
 
 export interface ProcessLogger extends Logger {
@@ -27,22 +26,18 @@ export interface ProcessLogger extends Logger {
   readonly droppedLines: () => number;
 }
 
-const STDOUT = 1;
+const toStdout: WriteText = (text, done) => void process.stdout.write(text, done);
 
 export function createProcessLogger(options: LoggerOptions): ProcessLogger {
-  const { level, format, fields, write } = options;
+  const { level, format, fields, write = toStdout } = options;
   const pretty = format === 'pretty' || (format === 'auto' && process.stdout.isTTY);
   const settings = { level, base: fields, timestamp: pino.stdTimeFunctions.isoTime };
   let loss = '';
   const output = new LogOutput({
-    fd: STDOUT,
-    ...(write === undefined ? {} : { write }),
-    describeLoss: (count, code) => {
+    write,
+    describeLoss: (message, lost) => {
       // The same logger formats this line, so that it looks like all others.
-      describing.warn(
-        { count, code },
-        `log lines before this one that could not be written: ${count} (${code})`,
-      );
+      describing.warn(lost, message);
       return loss.trimEnd();
     },
   });

@@ -6,10 +6,7 @@ const TEXT = 'ü\u202e\u009b\u001b[2J\r\nforged \\n';
 
 function logged(format: LogFormat): string {
   let output = '';
-  const write = (_fd: number, bytes: Uint8Array, offset = 0): number => {
-    output += Buffer.from(bytes.subarray(offset)).toString();
-    return bytes.length - offset;
-  };
+  const write = (text: string): void => void (output += text);
   createProcessLogger({ level: 'info', format, fields: {}, write }).info({ stream: TEXT, [TEXT]: 1 }, TEXT);
   return output;
 }

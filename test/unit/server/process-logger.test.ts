@@ -5,18 +5,12 @@ import { createProcessLogger, type LogFormat } from '../../../src/server/process
 
 class Disk {
   text = '';
-  /** Refuses everything beyond this. */
-  roomBytes = Infinity;
+  isFull = false;
   code = 'ENOSPC';
-  writes = 0;
 
-  readonly write = (_fd: number, bytes: Uint8Array, offset: number): number => {
-    this.writes++;
-    const part = bytes.subarray(offset, offset + this.roomBytes);
-    if (part.length === 0) throw Object.assign(new Error(this.code), { code: this.code });
-    this.roomBytes -= part.length;
-    this.text += Buffer.from(part).toString('utf8');
-    return part.length;
+  readonly write = (text: string, done: (error?: Error) => void): void => {
+    if (!this.isFull) this.text += text;
+    done(this.isFull ? Object.assign(new Error(this.code), { code: this.code }) : undefined);
   };
 
   get lines(): { readonly msg: string; readonly count?: number; readonly code?: string }[] {
@@ -38,11 +32,11 @@ describe('a log that cannot be written', () => {
       disk.code = code;
       const logger = loggerTo(disk);
       logger.info({}, 'before');
-      disk.roomBytes = 0;
+      disk.isFull = true;
       logger.info({}, 'lost');
       logger.child({ component: 'grpc' }).warn({}, 'lost as well');
       expect(logger.droppedLines()).toBe(2);
-      disk.roomBytes = Infinity;
+      disk.isFull = false;
       logger.info({}, 'after');
       logger.info({}, 'later');
       expect(disk.lines.map(({ msg }) => msg)).toEqual([
@@ -56,45 +50,19 @@ describe('a log that cannot be written', () => {
     },
   );
 
-  it('ends a partly written line before the next one begins', () => {
-    const disk = new Disk();
-    const logger = loggerTo(disk);
-    disk.roomBytes = 10;
-    logger.info({}, 'torn');
-    disk.roomBytes = Infinity;
-    logger.info({}, 'after');
-    const [torn, loss, after] = disk.text.trimEnd().split('\n');
-    expect(torn).toHaveLength(10);
-    expect(loss).toContain('log lines before this one');
-    expect(after).toContain('"after"');
-  });
-
-  it('waits a moment for a slow reader, but only once while it reads nothing', () => {
-    const disk = new Disk();
-    disk.code = 'EAGAIN';
-    disk.roomBytes = 0;
-    const logger = loggerTo(disk);
-    logger.info({}, 'first');
-    const tries = disk.writes;
-    expect(tries).toBeGreaterThan(1);
-    for (let line = 0; line < 5; line++) logger.info({}, 'next');
-    expect(disk.writes).toBe(tries + 5);
-    expect(logger.droppedLines()).toBe(6);
-  });
-
   it('does the same with readable lines', () => {
     const disk = new Disk();
-    disk.roomBytes = 0;
+    disk.isFull = true;
     const logger = loggerTo(disk, 'pretty');
     logger.info({}, 'lost');
-    disk.roomBytes = Infinity;
+    disk.isFull = false;
     logger.info({}, 'after');
     expect(disk.text).toMatch(/WARN.*log lines before this one that could not be written: 1[^]*INFO.*after/);
   });
 
   it('shows the number of lost lines as a metric', async () => {
     const disk = new Disk();
-    disk.roomBytes = 0;
+    disk.isFull = true;
     const logger = loggerTo(disk);
     const metrics = createMetrics({
       version: '1',
