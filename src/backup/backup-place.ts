@@ -2,8 +2,6 @@
  * Where backups are: files of a directory, or objects below a prefix of a bucket. A backup that is listed is complete, because both
  * show a new one only after its last byte.
  */
-import { createReadStream } from 'node:fs';
-import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { LargeObjects } from '../objectstore/large-objects.js';
 import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
@@ -11,10 +9,16 @@ import { openLargeObjects } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
+import { fileCalls } from '../shared/file-calls.js';
 import { makeOwnDirectory } from '../shared/own-directory.js';
+import { threadShares } from '../shared/thread-share.js';
 import { syncDirectory } from '../storage/files/local-durable-files.js';
 
 const READ_BYTES = 256 * 1024;
+
+/** The directory may be on a mount that hangs. */
+const threads = threadShares.backups;
+const { open, readdir, rename, rm, stat } = fileCalls(threads);
 
 export interface BackupPlace {
   /** For messages. It never contains credentials. */
@@ -91,25 +95,32 @@ class BackupDirectory implements BackupPlace {
     this.description = directory;
   }
 
-  async save(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-    await makeOwnDirectory(this.description);
-    await saveFile(join(this.description, name), content);
+  save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
+    return threads.request(async () => {
+      await threads.run(() => makeOwnDirectory(this.description));
+      await saveFile(join(this.description, name), content);
+    }, signal);
   }
 
   async *read(name: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const path = join(this.description, name);
+    threads.refuseIfHung();
     onSize?.((await stat(path)).size);
-    const stream = createReadStream(path, { highWaterMark: READ_BYTES });
+    const file = await open(path, 'r');
     try {
-      yield* stream;
+      for (;;) {
+        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(READ_BYTES), 0, READ_BYTES, null);
+        if (bytesRead === 0) return;
+        yield buffer.subarray(0, bytesRead);
+      }
     } finally {
-      stream.destroy();
+      await file.close();
     }
   }
 
   async list(): Promise<readonly string[]> {
     try {
-      return await readdir(this.description);
+      return await threads.request(() => readdir(this.description));
     } catch (error) {
       // Nothing was saved yet.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
@@ -118,7 +129,7 @@ class BackupDirectory implements BackupPlace {
   }
 
   remove({ scope: name }: Clearance<'prune'>): Promise<void> {
-    return rm(join(this.description, name), { force: true });
+    return threads.request(() => rm(join(this.description, name), { force: true }));
   }
 
   close(): void {
@@ -181,5 +192,5 @@ export async function saveFile(path: string, source: AsyncIterable<Uint8Array>):
     await rm(temporary, { force: true });
     throw error;
   }
-  await syncDirectory(dirname(resolve(path)));
+  await threads.run(() => syncDirectory(dirname(resolve(path))));
 }
