@@ -11,6 +11,9 @@ import { stat } from 'node:fs/promises';
 import type { SextonClient } from '../client/index.js';
 import type { Clock } from '../shared/clock.js';
 import { quoted } from '../shared/text.js';
+import { HUNG_AFTER_MS, threadShares } from '../shared/thread-share.js';
+import { withTimeLimit } from '../shared/time-limit.js';
+import { NodeProblem } from './parseable-node.js';
 
 /** The nodes share one answer of the leader for this long. */
 const ANSWER_VALID_MS = 1_000;
@@ -27,6 +30,8 @@ export interface StoreCheckDeps {
 export class StoreCheck {
   readonly #deps: StoreCheckDeps;
   readonly #sameStores: readonly string[];
+  /** By the two paths. A later check joins one that hangs. */
+  readonly #comparing = new Map<string, Promise<boolean>>();
   #last: { readonly askedMs: number; readonly description: Promise<string> } | undefined;
 
   /** `sameStores`: pairs `NODE_LOCATION=SEXTON_LOCATION` that an operator has declared to be one store. */
@@ -37,14 +42,15 @@ export class StoreCheck {
 
   /**
    * Says how the store of a node differs from Sexton's, in words that follow the name of the node. Undefined: the stores are
-   * the same, or the node reports none. Rejects with SextonError if the leader does not answer.
+   * the same, or the node reports none. Rejects with SextonError if the leader does not answer, and with NodeProblem if a
+   * directory does not.
    */
   async difference(reported: string, signal: AbortSignal): Promise<string | undefined> {
     if (reported === '') return undefined;
     const description = await this.#description(signal);
     const { location, isBucket } = locationOf(description);
     const pair = `${reported}=${location}`;
-    if (this.#sameStores.includes(pair) || (await isSameStore(reported, location, isBucket)))
+    if (this.#sameStores.includes(pair) || (await this.#isSame(reported, location, isBucket, signal)))
       return undefined;
     // Members and commands of version 0.5.0 recognise the first words.
     return (
@@ -52,6 +58,20 @@ export class StoreCheck {
       `streams that you deleted as a trial, because their purges then begin at once. Only if these are two ` +
       `names of one store, as with a container, and neither is a copy, start the helper with --same-store ${quoted(pair)}`
     );
+  }
+
+  async #isSame(one: string, other: string, isBucket: boolean, signal: AbortSignal): Promise<boolean> {
+    if (one === other) return true;
+    if (!one.startsWith('/') || !other.startsWith('/')) return isSameUrl(one, other, isBucket);
+    const error = (): Error =>
+      new NodeProblem(
+        `its store cannot be checked, because ${one} or ${other} does not answer; check the mounts`,
+      );
+    const key = JSON.stringify([one, other]);
+    const compared =
+      this.#comparing.get(key) ?? isSameDirectory(one, other).finally(() => this.#comparing.delete(key));
+    this.#comparing.set(key, compared);
+    return withTimeLimit({ clock: this.#deps.clock, limitMs: HUNG_AFTER_MS, error, signal }, () => compared);
   }
 
   #description(signal: AbortSignal): Promise<string> {
@@ -75,9 +95,7 @@ function locationOf(description: string): { readonly location: string; readonly 
   return { location: `${url}/${bucket}`, isBucket: true };
 }
 
-async function isSameStore(one: string, other: string, isBucket: boolean): Promise<boolean> {
-  if (one === other) return true;
-  if (one.startsWith('/') && other.startsWith('/')) return isSameDirectory(one, other);
+function isSameUrl(one: string, other: string, isBucket: boolean): boolean {
   if (!URL.canParse(one) || !URL.canParse(other)) return false;
   return normalUrl(new URL(one), isBucket) === normalUrl(new URL(other), isBucket);
 }
@@ -94,7 +112,9 @@ function normalUrl({ hostname, port, pathname }: URL, isBucket: boolean): string
 
 /** Two paths on this machine may lead to one directory, through a symbolic link or a mount. */
 async function isSameDirectory(...paths: readonly [string, string]): Promise<boolean> {
-  const [one, other] = await Promise.allSettled(paths.map((path) => stat(path, { bigint: true })));
+  const [one, other] = await Promise.allSettled(
+    paths.map((path) => threadShares.bucket.run(() => stat(path, { bigint: true }))),
+  );
   // A path that this machine cannot reach proves nothing, and the caller reports both paths.
   if (one?.status !== 'fulfilled' || other?.status !== 'fulfilled') return false;
   return one.value.dev === other.value.dev && one.value.ino === other.value.ino;

@@ -33,7 +33,7 @@ export async function checkParts(
   const { checkDirectory } = await import('../../storage/directory/check-directory.js');
   const { store, directory, listeners, deployment, otherMembers } = settings;
   const clusterId = settings.clusterId ?? (await storedClusterId(directory)) ?? NEW_CLUSTER_ID;
-  const problem = store.problem ?? folderInStore(settings);
+  const problem = store.problem ?? (await folderInStore(settings));
   if (problem !== undefined) throw problem;
   for (const [flag, address] of Object.entries(listeners)) await requireOwnHost(flag, address);
   await requireDistinct(listeners, [deployment.url, ...deployment.ingest]);

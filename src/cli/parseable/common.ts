@@ -83,10 +83,15 @@ export async function withStatus(
 ): Promise<void> {
   const view = new LiveView(io);
   const isLive = io.isTerminal && output === 'table';
-  const timer = setInterval(
-    () => (isLive ? view.show(table(tableLook(io))) : io.stdout(news())),
-    SHOW_EVERY_MS,
-  );
+  let isUnread = false;
+  const timer = setInterval(() => {
+    // A reader that returns needs the present status, and not every one that it has missed.
+    if (isUnread) return;
+    if (isLive) view.show(table(tableLook(io)));
+    else io.stdout(news());
+    isUnread = true;
+    void io.drained().then(() => (isUnread = false));
+  }, SHOW_EVERY_MS);
   try {
     await run();
   } finally {

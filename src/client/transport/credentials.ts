@@ -2,11 +2,18 @@
 import { type Interceptor, InterceptingCall } from '@grpc/grpc-js';
 import { CertificateFiles, type CertificatePaths } from '../../rpc/certificate-files.js';
 import type { ConnectionSecurity } from '../../rpc/connection.js';
-import { systemClock, type Clock } from '../../shared/clock.js';
+import { systemClock, type Clock, type Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import { parseTokenFile, readUserFile } from '../../shared/user-file.js';
+import { HUNG_AFTER_MS } from '../../shared/thread-share.js';
+import {
+  aboutFile,
+  parseTokenFile,
+  readUserFile,
+  readUserFileAsync,
+  type UserFile,
+} from '../../shared/user-file.js';
 
 export interface ClientCredentials {
   /**
@@ -43,11 +50,16 @@ export function openCredentials(
   const tokenOf = tokenFile === undefined ? checkedToken(token) : new TokenFile(tokenFile, clock, logger);
   const files =
     tls === false ? undefined : new CertificateFiles(tls === true ? {} : tls, FIELDS, { clock, logger });
+  const watched = tokenOf instanceof TokenFile ? tokenOf : undefined;
+  watched?.watch();
   return {
     certificates: files,
     interceptors:
-      tokenOf === undefined ? [] : [bearer(typeof tokenOf === 'string' ? tokenOf : () => tokenOf.read())],
-    close: () => files?.close(),
+      tokenOf === undefined ? [] : [bearer(typeof tokenOf === 'string' ? tokenOf : () => tokenOf.token)],
+    close: () => {
+      files?.close();
+      watched?.close();
+    },
   };
 }
 
@@ -71,40 +83,51 @@ function checkedToken(token: string | undefined): string | undefined {
   );
 }
 
+/** No call waits for the file, because its mount may hang. */
 class TokenFile {
-  readonly #path: string;
+  token: string;
+  readonly #file: UserFile;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  #token: string;
-  #readMs: number;
+  #timer: Timer | undefined;
   #problem: string | undefined;
+  #isClosed = false;
 
   constructor(path: string, clock: Clock, logger: Logger) {
-    this.#path = path;
+    this.#file = { field: 'tokenFile', path };
     this.#clock = clock;
     this.#logger = logger;
-    this.#token = readToken(path);
-    this.#readMs = clock.monotonicMs();
+    this.token = readUserFile(this.#file, parseTokenFile);
   }
 
-  read(): string {
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#readMs < READ_TOKEN_EVERY_MS) return this.#token;
-    this.#readMs = nowMs;
+  watch(): void {
+    this.#timer = this.#clock.setTimer(READ_TOKEN_EVERY_MS, () => void this.#read());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  async #read(): Promise<void> {
+    this.#timer = this.#clock.setTimer(HUNG_AFTER_MS, () =>
+      this.#warn(`the read of ${this.#file.path} has no answer`),
+    );
     try {
-      this.#token = readToken(this.#path);
+      const bytes = await readUserFileAsync(this.#file);
+      this.token = aboutFile(this.#file, () => parseTokenFile(bytes));
       this.#problem = undefined;
     } catch (error) {
       // The file may be in the middle of being replaced. The server reports it if the last token is no longer valid.
-      const cause = errorText(error);
-      if (cause !== this.#problem)
-        this.#logger.warn({ cause }, 'cannot use the token file; the last token stays in use');
-      this.#problem = cause;
+      this.#warn(errorText(error));
     }
-    return this.#token;
+    this.#timer.cancel();
+    if (!this.#isClosed) this.watch();
   }
-}
 
-function readToken(path: string): string {
-  return readUserFile({ field: 'tokenFile', path }, parseTokenFile);
+  #warn(cause: string): void {
+    if (cause !== this.#problem)
+      this.#logger.warn({ cause }, 'cannot use the token file; the last token stays in use');
+    this.#problem = cause;
+  }
 }

@@ -1,13 +1,13 @@
 /** The `--data-dir` of `sexton parseable run`: its files, and what to do if the catalog is not in it. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync } from 'node:fs';
+import { readFile, realpath, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { makeOwnDirectory } from '../../shared/own-directory.js';
-import { CREATION_LOCK, IDENTITY_FILE, volumeAdvice } from '../../shared/volume.js';
+import { CREATION_LOCK, IDENTITY_FILE, pathExists, volumeAdvice } from '../../shared/volume.js';
 
 /** Where the README's command and the systemd unit keep the catalog. */
 const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
@@ -78,12 +78,12 @@ export async function clusterIdOf(directory: string, given: string | undefined):
 }
 
 /** Whether `path` is the directory of a `local-store`, or lies inside it. Neither needs to exist. */
-export function isInStore(path: string, storeDirectory: string): boolean {
-  return `${withoutLinks(path)}/`.startsWith(`${withoutLinks(storeDirectory)}/`);
+export async function isInStore(path: string, storeDirectory: string): Promise<boolean> {
+  return `${await withoutLinks(path)}/`.startsWith(`${await withoutLinks(storeDirectory)}/`);
 }
 
-function withoutLinks(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
+async function withoutLinks(path: string): Promise<string> {
+  return (await pathExists(path)) ? realpath(path) : join(await withoutLinks(dirname(path)), basename(path));
 }
 
 /** The first advice for a missing catalog. Usually nothing is lost, and a restore would discard the latest holds and deletes. */

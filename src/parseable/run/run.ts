@@ -1,15 +1,16 @@
 /** `sexton parseable run`: a member, the helper and the gateway beside one Parseable. */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { SextonClient } from '../../client/index.js';
 import { aborted, onAbort } from '../../shared/abort.js';
 import { ChildProgram, PROGRAM } from '../../shared/child-program.js';
 import { delay, systemClock } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
+import { pathExists } from '../../shared/volume.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
 import {
   clusterIdOf,
@@ -100,9 +101,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   // Clients already depend on the gateway, so a failing member must not end the command.
   if (isRestored(directory)) await markSetUp(directory);
   const isFirstStart = !isSetUp(directory);
-  const misplaced = folderInStore(settings);
-  if (misplaced !== undefined && isFirstStart) throw misplaced;
-  if (misplaced !== undefined) warn(misplaced.message);
+  const misplaced = isFirstStart ? await folderInStore(settings) : undefined;
+  if (misplaced !== undefined) throw misplaced;
   const client = clientOrProblem(store, hooks, isFirstStart);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
@@ -223,6 +223,13 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       await warnOfOverriddenDefault(client, settings.defaultGracePeriodMs, hooks, signal);
   }
 
+  // The gateway does not wait for this check, because the mount of the store or of the backups may hang.
+  if (!isFirstStart)
+    void folderInStore(settings).then(
+      (problem) => problem && warn(problem.message),
+      (error: unknown) =>
+        warn(`cannot check that Sexton's folders are outside the store: ${errorText(error)}`),
+    );
   begin(start());
   await aborted(signal);
   forget();
@@ -240,10 +247,15 @@ export function logFilesOf(settings: RunSettings): readonly string[] {
   return Object.keys(COMMANDS).flatMap((name) => logFileOf(name, settings) ?? []);
 }
 
-export function folderInStore({ store, directory, backupDirectory }: RunSettings): SextonError | undefined {
+export async function folderInStore({
+  store,
+  directory,
+  backupDirectory,
+}: RunSettings): Promise<SextonError | undefined> {
   const folders = { '--data-dir': directory, '--backup-to': backupDirectory };
   for (const [flag, path] of Object.entries(folders)) {
-    if (path === undefined || store.directory === undefined || !isInStore(path, store.directory)) continue;
+    if (path === undefined || store.directory === undefined || !(await isInStore(path, store.directory)))
+      continue;
     return invalidArgument(
       flag,
       `must not be inside Parseable's store ${store.directory}, because Parseable can neither list its streams nor start beside Sexton's folders. Choose another place. If ${path} exists, stop this command and move the folder itself out of the store: even an empty one stops Parseable`,
@@ -325,12 +337,14 @@ export async function missingCatalog({ directory, member }: RunSettings, cluster
 
 /** Parseable refuses to start in a new directory that already has Sexton's folders. */
 async function awaitDirectory({ directory }: Store, say: Voice['say'], signal: AbortSignal): Promise<void> {
-  const isReady = () => directory === undefined || existsSync(join(directory, WRITER_LAYOUT.deployment.key));
-  if (!isReady())
+  const isReady = async () =>
+    directory === undefined || pathExists(join(directory, WRITER_LAYOUT.deployment.key));
+  if (!(await isReady()))
     say(
       `Waiting until Parseable has initialised ${directory}. The member starts then. If Parseable uses a bucket, its name is missing from the settings`,
     );
-  while (!isReady()) await delay(systemClock, POLL_MS, signal);
+  while (!(await isReady())) await delay(systemClock, POLL_MS, signal);
+  signal.throwIfAborted();
 }
 
 /** Waits until the gateway accepts deletes. Returns the reason if it does not in time. */

@@ -12,7 +12,9 @@ export async function requireWritable(settings: RunSettings): Promise<void> {
   const { backupDirectory } = settings;
   if (backupDirectory !== undefined) {
     // The first backup creates the directories that are missing.
-    const existing = existsSync(backupDirectory) ? backupDirectory : dirname(highestMissing(backupDirectory));
+    const existing = existsSync(backupDirectory)
+      ? backupDirectory
+      : dirname(await highestMissing(backupDirectory));
     const mode = constants.R_OK | constants.W_OK | constants.X_OK;
     await access(join(existing, '/'), mode).catch(refuse('--backup-to', 'cannot be used'));
   }

@@ -20,15 +20,22 @@ function headerOf({ interceptors }: OpenCredentials): unknown {
 it.each([
   ['is empty', ''],
   ['has two lines', 'secret-1\nsecret-2\n'],
-])('keeps the last token while the file %s, and warns once without the token', (_, text) => {
+])('keeps the last token while the file %s, and warns once without the token', async (_, text) => {
   const [tokenFile, clock, warn] = [join(directory, 'token'), new VirtualClock(), vi.fn()];
   writeFileSync(tokenFile, '\ufeffsecret-1\r\n');
   const credentials = openCredentials({ tokenFile }, { ...silentLogger, warn }, clock);
-  const headers = [text, text, 'secret-3'].map((content) => {
+  const timers = vi.spyOn(clock, 'setTimer');
+  const headers = [];
+  for (const content of [text, text, 'secret-3']) {
     writeFileSync(tokenFile, content);
     clock.advanceSync(10_000);
-    return headerOf(credentials);
-  });
+    expect(headerOf(credentials), 'a call does not wait for the read').toBe('Bearer secret-1');
+    timers.mockClear();
+    await vi.waitFor(() => expect(timers).toHaveBeenCalled(), 10_000);
+    headers.push(headerOf(credentials));
+  }
+  credentials.close();
+  expect(clock.pendingTimers).toBe(0);
   expect(headers).toEqual(['Bearer secret-1', 'Bearer secret-1', 'Bearer secret-3']);
   expect(warn).toHaveBeenCalledOnce();
   expect(JSON.stringify(warn.mock.calls)).not.toContain('secret-');

@@ -48,14 +48,15 @@ it('uses a catalog that was restored into the directory itself', () => {
   expect([memberDirectoryIn(directory), isRestored(directory)]).toEqual([directory, true]);
 });
 
-it('finds a folder inside the store, also through a link and before it exists', () => {
+it('finds a folder inside the store, also through a link and before it exists', async () => {
   const root = mkdtempSync(join(tmpdir(), 'sexton-run-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, 'data'));
   symlinkSync(join(root, 'data'), join(root, 'link'));
   const paths = ['data', 'data/new/backups', 'link/backups', 'data-sexton', '.'];
   for (const store of ['data', 'link']) {
-    const inside = paths.filter((path) => isInStore(join(root, path), join(root, store)));
+    const answers = await Promise.all(paths.map((path) => isInStore(join(root, path), join(root, store))));
+    const inside = paths.filter((_, at) => answers[at]);
     expect(inside).toEqual(['data', 'data/new/backups', 'link/backups']);
   }
 });
