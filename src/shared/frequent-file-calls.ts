@@ -2,6 +2,6 @@
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 
-export const lstat = promisify(fs.lstat) as typeof fs.promises.lstat;
+export const lstat: typeof fs.promises.lstat = promisify(fs.lstat);
 export const rename = promisify(fs.rename);
 export const unlink = promisify(fs.unlink);

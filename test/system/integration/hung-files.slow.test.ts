@@ -29,8 +29,8 @@ it.runIf(process.platform === 'linux')(
       `--object-store=local:${join(directory, 'bucket')}`,
       `--access-log=${accessLog}`,
     ];
-    // If the program did not enlarge this pool, the access log would take its only thread.
-    const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
+    // If the program did not enlarge this pool, the access log would take its only thread. A preloaded module would start it too early.
+    const env = { ...process.env, UV_THREADPOOL_SIZE: '1', NODE_OPTIONS: '' };
     const child = spawn(process.execPath, [PROGRAM, 'serve', ...flags], {
       stdio: ['ignore', full, full],
       env,
