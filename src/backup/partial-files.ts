@@ -1,9 +1,12 @@
 /** A backup is written to a partial file, and then renamed. A process that is killed leaves that file behind. */
-import { lstat, readdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '../shared/clock.js';
+import { fileCalls } from '../shared/file-calls.js';
+import { threadShares } from '../shared/thread-share.js';
 import { MINUTE_MS } from '../shared/time-units.js';
 import { clusterOf } from './backup-names.js';
+
+const { lstat, readdir, unlink } = fileCalls(threadShares.backups);
 
 /** The process id proves nothing, because machines share the directory. A writer that was only paused fails at its rename. */
 const ABANDONED_AFTER_MS = 10 * MINUTE_MS;
