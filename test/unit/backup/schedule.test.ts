@@ -122,6 +122,28 @@ const after = async (durationMs: number): Promise<void> => {
   await settled();
 };
 
+describe.each<[string, typeof runBackupSchedule]>([
+  ['a regular backup', runBackupSchedule],
+  ['a backup of recent changes', (deps, signal) => new RecentBackups(deps).run(signal)],
+])('%s', (_, run) => {
+  it('is saved again within five minutes after somebody has removed it', async () => {
+    lead(run);
+    await after(30_000);
+    await after(30_000);
+    expect(names).toHaveLength(1);
+    names = [];
+    await after(300_000);
+    expect(names).toHaveLength(1);
+  });
+
+  it('has failed if the location accepts it and does not keep it', async () => {
+    lead((deps, signal) => run({ ...deps, place: { ...place, save: () => Promise.resolve() } }, signal));
+    await after(30_000);
+    await after(120_000);
+    expect(duty.failure).toContain('was saved, but is not there');
+  });
+});
+
 describe('backups of recent changes', () => {
   let revision: number;
   const leadWithChanges = () =>
