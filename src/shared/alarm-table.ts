@@ -61,7 +61,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'The cluster cannot lose another member.',
     advice: () =>
-      "start the members that are down, repair stalled disks, and let members that are behind catch up; while a member's address changes, follow 'sexton doctor'",
+      "start the members that are down, repair stalled disks, let members that are behind catch up, and add or promote members until three vote; while a member's address changes, follow 'sexton doctor'",
     next: MEMBERS,
     mayNameStreams: false,
   },
@@ -188,6 +188,14 @@ export const ALARMS = {
     title: 'A member has refused a changed file.',
     advice: (member) => `correct the file that ${member} has refused`,
     next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  SETTINGS_DIFFER: {
+    severity: 'warning',
+    title: 'The members have different settings.',
+    advice: (member) =>
+      `give ${member} and the others the same value of the setting that the alarm names, and restart those that you change`,
+    next: 'sexton status',
     mayNameStreams: true,
   },
   ACCESS_FILES_DIFFER: {

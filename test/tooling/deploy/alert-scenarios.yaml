@@ -468,6 +468,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonAccessFilesDiffer", severity="warning", job="logs"}
             value: 1
+  - name: the settings differ
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="settings_differ", member="2"}
+        values: 1x20
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 14m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 16m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonSettingsDiffer", severity="warning", job="logs"}
+            value: 1
   - name: a member does not catch up
     interval: 1m
     input_series:

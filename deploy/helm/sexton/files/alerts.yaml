@@ -80,6 +80,7 @@ groups:
           summary: 'If {{ $labels.job }} loses one more member, all writes stop'
           description: >-
             Run `sexton member list` to see which members are unreachable, stalled or behind. Start them, or repair their disks.
+            Promote a learner, or add a member, if fewer than three vote.
             If the disk of a member is lost, replace the member: see docs/operating/members.md.
 
       - alert: SextonMemberUnreachable
@@ -214,6 +215,17 @@ groups:
           description: >-
             `sexton status` names the file and the cause. Until it is corrected, a token that was withdrawn in it still
             works, and the node may not start again.
+
+      - alert: SextonSettingsDiffer
+        expr: max by (job, namespace) (sexton_alarms{kind="settings_differ"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The members of {{ $labels.job }} have different settings'
+          description: >-
+            What the cluster does depends on which member leads. `sexton status` names the member and the setting. Give
+            all members the same value.
 
       - alert: SextonAccessFilesDiffer
         expr: max by (job, namespace) (sexton_alarms{kind="access_files_differ"}) > 0
