@@ -15,6 +15,12 @@ import type { Span } from '../shared/tracing.js';
  */
 export type NodesVerdict = 'awaited' | 'occupied' | 'forgotten';
 
+export interface BucketDoubt {
+  /** A voter is shown to have another bucket. False: the comparison has not ended yet. */
+  readonly isShown: boolean;
+  readonly message: string;
+}
+
 export interface PurgeCluster {
   readonly clusterId: string;
   readonly term: Term;
@@ -24,6 +30,8 @@ export interface PurgeCluster {
   summary(): CatalogSummary;
   /** S7: members differ and no majority shows which state is right. This node's catalog may be the wrong one. */
   inDoubt(): boolean;
+  /** P9: why this node's bucket may not be the majority's. Nothing is purged then. No event reports a change. */
+  bucketDoubt(): BucketDoubt | undefined;
   /**
    * True: this due purge has to wait for sessions, namely for their consent (P14), drain (P3) or confirmation (P15). The leader
    * notes the wait: it times it, and calls the listeners of {@link onStreamChanged} when a report ends it.

@@ -74,6 +74,7 @@ export class ObservedPurge {
       summary: () => cluster.summary(),
       inDoubt: () => cluster.inDoubt(),
       noteSessionWait: (stream) => cluster.noteSessionWait(stream),
+      bucketDoubt: () => cluster.bucketDoubt(),
       hasSessionAlarm: () => cluster.hasSessionAlarm(),
       nodesVerdict: (stream) => cluster.nodesVerdict(stream),
       pendingPurges: () => cluster.pendingPurges(),

@@ -46,6 +46,7 @@ export class FakeCatalog {
   /** Why a session keeps a stream DELETED. */
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
   hasSessionAlarm = false;
+  bucketDoubt: ReturnType<PurgeCluster['bucketDoubt']>;
   nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
@@ -223,6 +224,10 @@ export class FakeLeader implements PurgeCluster {
 
   nodesVerdict(stream: StreamRecord) {
     return this.#catalog.nodesVerdict(stream);
+  }
+
+  bucketDoubt(): ReturnType<PurgeCluster['bucketDoubt']> {
+    return this.#catalog.bucketDoubt;
   }
 
   hasSessionAlarm(): boolean {

@@ -58,6 +58,7 @@ export interface LeadershipDeps {
   readonly commitIndex: () => LogIndex;
   /** Whether this node's catalog may be wrong (S7). Purges then stop. */
   readonly inDoubt: () => boolean;
+  readonly bucketDoubt: PurgeCluster['bucketDoubt'];
   readonly watchNodes: WatchNodes;
   readonly startService: (cluster: PurgeCluster, signal: AbortSignal) => LeaderService;
   readonly fatal: (error: unknown) => void;
@@ -220,6 +221,7 @@ export class LeadershipServices {
         return this.#deps.inDoubt() ? { ...summary, purgesPaused: true } : summary;
       },
       inDoubt: this.#deps.inDoubt,
+      bucketDoubt: this.#deps.bucketDoubt,
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),

@@ -116,6 +116,8 @@ export class PrefixDeletion {
   #decide(): Clearance<'purge' | 'sweep'> | 'occupied' {
     this.stopSignal.throwIfAborted();
     const { cluster, ownership } = this.env;
+    // Store readiness keeps new attempts from starting. This ends those that are running (P9).
+    if (cluster.bucketDoubt() !== undefined) throw new PurgeStopped('gone');
     const record = cluster.stream(this.stream.incarnation);
     const ownsPrefix = record !== undefined && this.#policy.ownsPrefix(record);
     const decided = clearStream(this.#policy.kind, {

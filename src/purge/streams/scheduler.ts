@@ -298,6 +298,7 @@ export class PurgeScheduler {
       await lastLook(attempt.deletion);
       await this.#env.cluster.confirmHistory?.(); // P10: the point of no return follows.
       if (this.#env.cluster.summary().purgesPaused) return false;
+      if (this.#env.cluster.bucketDoubt() !== undefined) return false;
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
       return isSame && !this.#env.cluster.noteSessionWait(stream);
