@@ -106,6 +106,31 @@ export interface PeerReport {
   readonly accessDigest?: string;
   /** For the status: the sender's alarms about itself, worst first. Absent: its version does not report them. */
   readonly alarms?: readonly ReportedAlarm[];
+  /** The sender's values of the settings that must be the same on all members. At most 64. */
+  readonly settings?: readonly ReportedSetting[];
+  /** Absent: the sender's version does not compare buckets. */
+  readonly bucket?: BucketReport;
+}
+
+export interface ReportedSetting {
+  /** The flag, such as `--backup-to`. */
+  readonly name: string;
+  readonly value: string;
+}
+
+/** `unwritten`: the store has refused the token. */
+export type TokenFinding = 'found' | 'missing' | 'unwritten';
+
+/** See `node/monitoring/bucket-comparison.ts`. */
+export interface BucketReport {
+  /** A random id of the sender's process. */
+  readonly process: string;
+  /** The process of the receiver for which the other fields hold. */
+  readonly receiverProcess: string | undefined;
+  /** What the sender has written to its bucket. Empty: the store has refused it. Undefined: it has not tried yet. */
+  readonly token: string | undefined;
+  /** About the receiver's token. */
+  readonly finding: TokenFinding | undefined;
 }
 
 export interface ReportedAlarm {
