@@ -66,3 +66,10 @@ export function formatDuration(durationMs: number): string {
   }
   return parts.join(' ');
 }
+
+/** As a flag takes it, in the largest unit that loses nothing: `90s`, `7d`. */
+export function exactDuration(durationMs: number): string {
+  if (durationMs === 0) return '0s';
+  const unit = (['d', 'h', 'm', 's'] as const).find((each) => durationMs % UNIT_MS[each] === 0) ?? 'ms';
+  return `${durationMs / UNIT_MS[unit]}${unit}`;
+}

@@ -8,6 +8,7 @@
 import { readFeatureLevel } from '../catalog/cluster/feature-level.js';
 import type { StateDigest } from '../catalog/digest.js';
 import { readSummary, readDigest } from '../catalog/queries.js';
+import type { BucketTokens } from '../purge/store/bucket-tokens.js';
 import { raftConfig } from '../raft/config.js';
 import { RaftCore } from '../raft/core.js';
 import type { MemberId, Contradiction, RoleChange } from '../raft/types.js';
@@ -44,6 +45,7 @@ import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
 import { LaggingVoters } from './monitoring/lagging-voters.js';
 import { LostEntries } from './monitoring/lost-entries.js';
+import { MemberAgreement } from './monitoring/member-agreement.js';
 import { MemberDisks } from './monitoring/member-disks.js';
 import { ownAlarms } from './monitoring/own-alarms.js';
 import { PeerReports } from './monitoring/peer-reports.js';
@@ -83,6 +85,8 @@ export interface EngineDeps {
   readonly storeProblem?: () => string | undefined;
   /** For status: equal on members that admit the same callers. */
   readonly accessDigest?: () => string;
+  /** Shows whether the members have the same bucket; absent where there is no store. */
+  readonly bucketTokens?: BucketTokens;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;
@@ -111,6 +115,7 @@ export interface EngineParts {
   readonly catalogReads: CatalogReads;
   readonly watches: WatchHub;
   readonly reports: PeerReports;
+  readonly agreement: MemberAgreement;
   readonly laggingVoters: LaggingVoters;
   readonly disks: MemberDisks;
   readonly featureLevels: FeatureLevels;
@@ -307,6 +312,16 @@ function buildParts(deps: EngineDeps): EngineParts {
     isServing: () => leadership.isServing,
     propose: (command) => leadership.propose(command),
   });
+  const agreement: MemberAgreement = new MemberAgreement({
+    ...deps,
+    memberId,
+    members: memberIds,
+    voters: voterIds,
+    settings: options.sharedSettings ?? [],
+    tokens: deps.bucketTokens,
+    isSilent: (member) => reports.isSilent(member),
+    changed: () => reports.reportSoon(),
+  });
   const reports: PeerReports = new PeerReports({
     memberId,
     processEpoch: deps.processEpoch,
@@ -320,8 +335,8 @@ function buildParts(deps: EngineDeps): EngineParts {
     logWriteMs: () => writer.writeMs,
     appliedIndex: () => storage.appliedIndex,
     httpAddress: options.httpAddress,
-    storeProblem: deps.storeProblem,
-    accessDigest: deps.accessDigest,
+    storeProblem: () => deps.storeProblem?.() ?? agreement.storeProblem,
+    agreement,
     alarms: () => ownAlarms(memberId, [...lostEntries.alarms, ...digests.alarms], deps.processAlarms?.()),
     defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,
@@ -362,6 +377,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     commitIndex: () => core.commitIndex,
     timeIsKnown: () => clusterClock.stampMs() !== undefined,
     inDoubt: () => digests.inDoubt || lostEntries.inDoubt,
+    bucketDoubt: () => agreement.bucketDoubt,
     clock: clusterClock,
     logger,
     startService: deps.startService,
@@ -420,6 +436,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     catalogReads,
     watches,
     reports,
+    agreement,
     laggingVoters,
     disks,
     featureLevels,
@@ -480,6 +497,7 @@ function tick(options: NodeOptions, parts: EngineParts): void {
   parts.digests.tick();
   parts.lostEntries.tick();
   parts.membership.tick();
+  parts.agreement.tick();
   parts.reports.tick();
   // Every member reads the time. The next leader therefore knows it already, and a changed clock is noticed.
   parts.clusterClock.membersMs();

@@ -4,6 +4,7 @@
  */
 import { readSummary } from '../catalog/queries.js';
 import type { PurgeStatus } from '../purge/purge-status.js';
+import type { BucketTokens } from '../purge/store/bucket-tokens.js';
 import type { MemberId } from '../raft/types.js';
 import { delay, type Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
@@ -31,6 +32,7 @@ import { joinCluster } from './membership/join.js';
 import { DiskWatch } from './monitoring/disk-watch.js';
 import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
+import { speaksForCluster } from './status/views.js';
 import type { ClusterClock } from './time/cluster-clock.js';
 
 export interface NodeDeps {
@@ -68,6 +70,8 @@ export interface NodeDeps {
   readonly storeProblem?: () => string | undefined;
   /** For status: equal on members that admit the same callers. */
   readonly accessDigest?: () => string;
+  /** Shows whether the members have the same bucket; absent where there is no store. */
+  readonly bucketTokens?: BucketTokens;
   /** Path of the data directory, for messages. */
   readonly directory: string;
   /** The node has failed and does nothing more: the process should exit with the error's status. */
@@ -198,7 +202,7 @@ export class SextonNode implements NodeApi {
       lostEntriesMembers: engine?.lostEntries.alarms.length ?? 0,
       links: engine?.reports.ownLinks() ?? [],
       sessions: leadership?.sessions?.totals(),
-      purge: leadership?.isServing === true ? this.#deps.purgeStatus() : undefined,
+      purge: engine !== undefined && speaksForCluster(engine) ? this.#deps.purgeStatus() : undefined,
     };
   }
 

@@ -114,6 +114,7 @@ export function startPurger(deps: PurgerDeps): Purger {
   });
   const readiness = new StoreReadiness({
     ownership,
+    bucketDoubt: () => cluster.bucketDoubt(),
     store,
     clock,
     random,
@@ -193,7 +194,7 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
     return { kind: 'stateInDoubt', because: 'members differ, and no majority shows whose state is right' };
   }
   const summary = env.cluster.summary();
-  const storeStop = storeStopOf(readiness);
+  const storeStop = storeStopOf(env, readiness);
   // A recovery needs the bucket, so the marker comes first. The outdated catalog has its own alarm.
   if (summary.pausedByRestore)
     return storeStop?.kind === 'foreignMarker'
@@ -204,11 +205,13 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
   return summary.purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }
 
-function storeStopOf(readiness: StoreReadiness): Stop | undefined {
+function storeStopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefined {
   if (readiness.notReadyReason === undefined) return undefined;
   if (readiness.isStarting) return { kind: 'starting', because: 'the object store has not been probed yet' };
-  const kind = readiness.isUsable ? 'foreignMarker' : 'storage';
-  return { kind, because: readiness.notReadyReason };
+  const because = readiness.notReadyReason;
+  if (!readiness.isUsable) return { kind: 'storage', because };
+  if (env.ownership.obstacle !== undefined) return { kind: 'foreignMarker', because };
+  return { kind: env.cluster.bucketDoubt()?.isShown === true ? 'storage' : 'starting', because };
 }
 
 function describe(

@@ -13,6 +13,7 @@ import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS, clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
+import { quoted } from '../completion/command-tree.js';
 import { formatDuration } from '../duration.js';
 import { PREVIEW_ONLY } from '../flags/common.js';
 import { flag } from '../flags/flag.js';
@@ -164,7 +165,7 @@ function note({ member, promotable, promotionObstacle }: MemberProgress): string
   return promotionObstacle;
 }
 
-function addedText({ member, members, clusterId }: AddMemberAnswer): string {
+function addedText({ member, members, clusterId, joinArguments = [] }: AddMemberAnswer): string {
   const others = members.filter(({ memberId }) => memberId !== member.memberId);
   const list = others.map(({ memberId, address }) => `${memberId}=${address}`).join(',');
   const serve = [
@@ -177,6 +178,7 @@ function addedText({ member, members, clusterId }: AddMemberAnswer): string {
     `--members ${list}`,
     '--data-dir DIRECTORY',
     '--object-store URL',
+    ...joinArguments.map((word) => (/^[\w./:,-]+$/.test(word) ? word : quoted(word))),
   ].join(' ');
   return [
     `member ${member.memberId} is a ${member.role.toLowerCase()} at ${member.address}`,

@@ -33,7 +33,12 @@ const MEMBER_COLUMNS: readonly Column[] = [
   { title: 'CLOCK', align: 'right' },
 ];
 
-export function leaderStatusText(status: LeaderStatus, nowMs: number, look: TableLook = {}): string {
+export function leaderStatusText(
+  status: LeaderStatus,
+  nowMs: number,
+  look: TableLook = {},
+  lacksBackups = false,
+): string {
   const paint = look.paint ?? plain;
   const { purges, objectStore, streamCounts } = status;
   const states = STREAM_STATES.map(
@@ -61,6 +66,7 @@ export function leaderStatusText(status: LeaderStatus, nowMs: number, look: Tabl
     ['object store', storeText({ ...objectStore, problem: once(objectStore.problem) })],
   ];
   for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);
+  if (lacksBackups) fields.push(['backups', 'none are scheduled, because --backup-to is not set']);
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);
   if (purges.lateObjectsTotal > 0) {
     const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;

@@ -23,7 +23,7 @@ interface NodeAnswer {
 }
 
 type Reading =
-  | { readonly leader: LeaderStatus }
+  | { readonly leader: LeaderStatus; readonly lacksBackups: boolean }
   | { readonly leader?: undefined; readonly nodes: readonly NodeAnswer[]; readonly error: SextonError };
 
 /** An election takes one or two seconds. If there is still no leader after this time, the nodes are shown instead. */
@@ -100,7 +100,9 @@ async function read(flags: ClientFlags, client: SextonClient): Promise<Reading> 
     const tooLate = setTimeout(NODE_ALARMS_WAIT_MS, [], { signal: waited.signal }).catch(() => []);
     const nodes = await Promise.race([nodeAnswers, tooLate]);
     waited.abort();
+    const locations = nodes.flatMap(({ status: node }) => (node instanceof Error ? [] : node.backupTo));
     return {
+      lacksBackups: locations.length > 0 && locations.every((location) => location === 'off'),
       leader: {
         ...leader,
         alarms: withNodeAlarms(
@@ -141,7 +143,7 @@ function asText(io: CliIo, reading: Reading): string {
   const look = tableLook(io);
   return reading.leader === undefined
     ? `${firstLine(io, reading)}\n${nodeStatusTable(reading.nodes, look)}`
-    : leaderStatusText(reading.leader, Date.now(), look);
+    : leaderStatusText(reading.leader, Date.now(), look, reading.lacksBackups);
 }
 
 function asJson(reading: Reading): object {

@@ -1,6 +1,6 @@
-/** Only the leader saves scheduled backups. They continue after an election only if every member has the same place for them. */
+/** Whether scheduled backups are saved. The members compare their backup locations themselves, and raise SETTINGS_DIFFER. */
 import type { Alarm, NodeStatus } from '../../client/index.js';
-import { type Finding, notice, ok, warning } from './finding.js';
+import { type Finding, notice, ok } from './finding.js';
 
 const CHECK_AGAIN = 'sexton doctor';
 
@@ -14,15 +14,8 @@ export function judgeBackups(
   );
   const distinct = new Set(places.values());
   const [place] = distinct;
-  if (place === undefined) return [];
+  if (place === undefined || distinct.size > 1) return [];
   const advice = 'set --backup-to (SEXTON_BACKUP_TO) to the same bucket on every member, and restart each';
-  if (distinct.size > 1) {
-    const list = [...places].map(([memberId, each]) => `member ${memberId}: ${each}`).join(', ');
-    const effect = distinct.has('off')
-      ? 'no backups are saved while a member without --backup-to is the leader'
-      : 'the place of the backups depends on which member leads';
-    return [warning(`${effect} (${list})`, advice, CHECK_AGAIN)];
-  }
   if (place === 'off')
     return [
       notice(

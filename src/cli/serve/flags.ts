@@ -4,7 +4,7 @@ import { isHostPort } from '../../shared/host-port.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { variableFor } from '../flags/environment.js';
-import type { Flag } from '../flags/flag.js';
+import type { Flag, FlagValues } from '../flags/flag.js';
 import { duration, hostPort, wholeNumber } from '../flags/parsers.js';
 
 /** The value of a flag that is set to `off`. Commander cannot store undefined. */
@@ -293,6 +293,14 @@ export const SERVE_FLAGS = [
     oneOf('auto', 'json', 'pretty'),
   ),
 ];
+
+type Parsed = FlagValues<typeof SERVE_FLAGS>;
+type UnlessOff<Value> = Value extends typeof OFF ? undefined : Value;
+
+export type ServeFlags = { readonly [Name in keyof Parsed]: UnlessOff<Parsed[Name]> } & {
+  /** The flags that neither the command line nor a variable has set. */
+  readonly unset: ReadonlySet<string>;
+};
 
 /** `defaultText`: as a user would write it. */
 function row<Syntax extends string, Value>(

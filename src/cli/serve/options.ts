@@ -8,15 +8,8 @@ import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
 import { variableFor } from '../flags/environment.js';
 import type { FlagValues } from '../flags/flag.js';
-import { MEMBER_FLAGS, OFF, SERVE_FLAGS } from './flags.js';
-
-type Parsed = FlagValues<typeof SERVE_FLAGS>;
-type UnlessOff<Value> = Value extends typeof OFF ? undefined : Value;
-
-export type ServeFlags = { readonly [Name in keyof Parsed]: UnlessOff<Parsed[Name]> } & {
-  /** The flags that neither the command line nor a variable has set. */
-  readonly unset: ReadonlySet<string>;
-};
+import { joinArguments, sharedSettings } from './agreement.js';
+import { type MEMBER_FLAGS, OFF, type ServeFlags } from './flags.js';
 
 /** The flags of a command that has parsed its arguments. A flag that is `off` is absent. */
 export function serveFlags(command: Command): ServeFlags {
@@ -93,6 +86,8 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       clockOffsetAlarmMs: flags.clockOffsetAlarm,
       rollbackWindowMs: flags.rollbackWindow,
       snapshotEntries: flags.snapshotEntries,
+      sharedSettings: sharedSettings({ ...flags, heartbeatTicks }),
+      joinArguments: joinArguments(flags),
     },
     dataDirectory,
     listen: flags.listen,

@@ -3,8 +3,8 @@ import type { ServeHooks } from '../../server/serve.js';
 import { localCommand } from '../command.js';
 import { nextForNode } from '../error-advice.js';
 import type { CliIo } from '../io.js';
-import { SERVE_FLAGS } from './flags.js';
-import { serveFlags, type ServeFlags, serveSettings } from './options.js';
+import { SERVE_FLAGS, type ServeFlags } from './flags.js';
+import { serveFlags, serveSettings } from './options.js';
 
 const HELP = `
 Example:

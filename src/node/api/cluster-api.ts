@@ -141,6 +141,8 @@ export interface MembershipAnswer {
   readonly member: Member | undefined;
   /** All members, after the change. */
   readonly configuration: Configuration;
+  /** The flags and values with which a new member agrees with this one. */
+  readonly joinArguments?: readonly string[] | undefined;
 }
 
 /** Of the file system that holds the data directory. */

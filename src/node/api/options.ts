@@ -5,6 +5,7 @@
 import { assert } from '../../shared/assert.js';
 import type { Member, MemberId } from '../../raft/types.js';
 import { HOUR_MS } from '../../shared/time-units.js';
+import type { ReportedSetting } from '../../transport/transport.js';
 
 export interface NodeOptions {
   /** Distinguishes this cluster from others that use the same network or bucket. Part of every handshake. */
@@ -16,6 +17,10 @@ export interface NodeOptions {
   readonly httpAddress?: string | undefined;
   /** This node's `--default-grace-period`, which it reports to the other members. */
   readonly defaultGracePeriodMs?: number | undefined;
+  /** The settings whose values must be the same on all members. */
+  readonly sharedSettings?: readonly ReportedSetting[];
+  /** The flags and values with which a new member agrees with this one. */
+  readonly joinArguments?: readonly string[];
   /** The members of the first start, including this node. Afterwards only their addresses count. */
   readonly initialMembers: readonly Member[];
   /** This node waits until a running cluster has added it. */

@@ -3,8 +3,8 @@
  * timeout, every member sends a report to every other one. It contains the time since the last message from each member and
  * the measurements of their clocks. The leader combines the reports into a matrix. A node without a leader still shows its
  * own row. Link states are only for status displays and readiness. The cluster's time is computed from the clock measurements
- * (`node/time/cluster-clock.ts`, C3). A report also has the feature level that its sender accepts (`feature-levels.ts`), and
- * the sender's alarms about itself (`own-alarms.ts`).
+ * (`node/time/cluster-clock.ts`, C3). A report also has the feature level that its sender accepts (`feature-levels.ts`),
+ * the sender's alarms about itself (`own-alarms.ts`), and its settings (`member-agreement.ts`).
  *
  * Clocks are measured as in NTP. A report carries the number of the latest report from its receiver, and how long the
  * sender held that one. The receiver knows when it sent that report, and therefore the round trip:
@@ -28,6 +28,7 @@ import type { Logger } from '../../shared/logger.js';
 import { CLOCK_SET_MS, type ClockReadings } from '../time/cluster-clock.js';
 import type { LinkView } from '../api/cluster-api.js';
 import type { ClockMeasurement, PeerItem, PeerReport, ReportedAlarm } from '../../transport/transport.js';
+import type { MemberAgreement } from './member-agreement.js';
 
 /** Report intervals without a message after which a member counts as silent. One or two lost reports do not suffice. */
 const SILENT_AFTER_INTERVALS = 3;
@@ -37,8 +38,6 @@ const DEPARTURES_MAX = 8;
 const MEASUREMENTS_MAX = 8;
 /** Measurements with a larger error do not count for the time. Consensus needs far better links anyway. */
 const TIME_ERROR_MS_MAX = 500;
-/** A new access file reaches the members one after the other, and each looks for it every ten seconds. */
-const ACCESS_DIFFERS_AFTER_MS = 30_000;
 /** A link that is still missing this long after the start is broken, and has an alarm. */
 const LINKING_MS_MAX = 60_000;
 
@@ -62,7 +61,7 @@ export interface PeerReportsDeps {
   readonly httpAddress?: string | undefined;
   readonly defaultGracePeriodMs?: number | undefined;
   readonly storeProblem?: (() => string | undefined) | undefined;
-  readonly accessDigest?: (() => string) | undefined;
+  readonly agreement: Pick<MemberAgreement, 'receive' | 'reportFor'>;
   readonly alarms: () => readonly ReportedAlarm[];
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
@@ -87,8 +86,6 @@ interface Peer {
   isFar: boolean;
   /** It already got one extra report since the last regular one. More could become a storm. */
   isAnswered: boolean;
-  /** Since when its reports have had another access digest than this node. */
-  otherAccessSinceMs?: number | undefined;
 }
 
 export class PeerReports implements ClockReadings {
@@ -136,7 +133,7 @@ export class PeerReports implements ClockReadings {
     // A duplicate contains no new information.
     if (report.sequence === peer.report?.report.sequence) return;
     peer.report = { report, atMs: nowMs };
-    peer.otherAccessSinceMs = this.#hasOtherAccess(report) ? (peer.otherAccessSinceMs ?? nowMs) : undefined;
+    this.#deps.agreement.receive(from, report);
     this.#measure(from, peer, report, nowMs);
     const knowsUs = report.heard.some(
       ({ member, clock }) => member === this.#deps.memberId && clock !== undefined,
@@ -229,17 +226,15 @@ export class PeerReports implements ClockReadings {
     return problems;
   }
 
-  /** The members that have admitted other callers than this node for a while. A silent member has another alarm. */
-  membersWithOtherAccess(): readonly MemberId[] {
-    const sinceMs = this.#deps.clock.monotonicMs() - ACCESS_DIFFERS_AFTER_MS;
-    return [...this.#peers].flatMap(([id, { otherAccessSinceMs = Infinity }]) =>
-      otherAccessSinceMs <= sinceMs && this.#hasOtherAccess(this.#recentReportOf(id)) ? id : [],
-    );
+  /** No report of the member has come lately, although this node has run for long enough to get one. */
+  isSilent(member: MemberId): boolean {
+    const sinceMs = this.#peers.get(member)?.report?.atMs ?? this.#startedMs;
+    return this.#deps.clock.monotonicMs() - sinceMs > this.#silentAfterMs;
   }
 
-  #hasOtherAccess(report: PeerReport | undefined): boolean {
-    const own = this.#deps.accessDigest?.();
-    return own !== undefined && (report?.accessDigest ?? own) !== own;
+  /** The next tick sends reports, because the others wait for their content. */
+  reportSoon(): void {
+    this.#ticks = 0;
   }
 
   /** The longest default grace period that another member has reported, even one that is silent now. */
@@ -407,7 +402,6 @@ export class PeerReports implements ClockReadings {
       return { member, agoMs: nowMs - heardAtMs, ...(measured === undefined ? {} : { clock: measured }) };
     });
     const storeProblem = this.#deps.storeProblem?.();
-    const accessDigest = this.#deps.accessDigest?.();
     const report: PeerReport = {
       sequence,
       wallMs: Math.round(clock.wallMs()),
@@ -421,7 +415,7 @@ export class PeerReports implements ClockReadings {
       alarms: this.#deps.alarms(),
       ...(httpAddress === undefined ? {} : { httpAddress }),
       ...(storeProblem === undefined ? {} : { storeProblem }),
-      ...(accessDigest === undefined ? {} : { accessDigest }),
+      ...this.#deps.agreement.reportFor(to),
       ...(this.#deps.defaultGracePeriodMs === undefined
         ? {}
         : { defaultGracePeriodMs: this.#deps.defaultGracePeriodMs }),

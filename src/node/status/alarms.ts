@@ -109,23 +109,12 @@ export function timeAlarms(time: TimeView, boundMs: number): AlarmView[] {
   return [{ kind: 'COMMITTED_TIME_AHEAD', memberId: undefined, message, raisedMs: undefined }];
 }
 
-/** `problems`: why followers cannot read from the object store. */
+/** `problems`: why followers cannot use the object store. */
 export function followerStoreAlarms(problems: ReadonlyMap<MemberId, string>): AlarmView[] {
   return Array.from(problems, ([memberId, problem]) => ({
     kind: 'MEMBER_WITHOUT_STORE',
     memberId,
-    message: `member ${memberId} cannot read from the object store, and would purge nothing as the leader: ${problem}`,
-    raisedMs: undefined,
-  }));
-}
-
-export function accessAlarms(differing: readonly MemberId[], leaderId: MemberId): AlarmView[] {
-  return differing.map((memberId) => ({
-    kind: 'ACCESS_FILES_DIFFER',
-    memberId,
-    message:
-      `member ${memberId} admits other callers than the leader, member ${leaderId}. Either of them may have outdated files, ` +
-      'so a withdrawn token or certificate may still work, or a new one may be refused',
+    message: `member ${memberId} cannot use the object store as a leader must: ${problem}`,
     raisedMs: undefined,
   }));
 }

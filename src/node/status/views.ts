@@ -16,7 +16,6 @@ import { atCurrentAddresses } from '../membership/addresses.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
 import { fromReport, ownAlarms } from '../monitoring/own-alarms.js';
 import {
-  accessAlarms,
   guardAlarms,
   clockAlarms,
   followerStoreAlarms,
@@ -107,6 +106,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const awayForMs = 2 * electionTimeoutMs(options);
   const facts: AlarmFacts = {
     voters: peers.filter(({ role }) => role === 'voter'),
+    learners: peers.filter(({ role }) => role === 'learner'),
     // Two election timeouts: a single one passes quickly on a busy machine.
     isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
     canStore: ({ id }) => engine.disks.canStore(id),
@@ -157,7 +157,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
           ]),
       ...(sessions?.nodes.alarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
-      ...accessAlarms(engine.reports.membersWithOtherAccess(), options.memberId),
+      ...engine.agreement.alarms,
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),
@@ -176,13 +176,18 @@ function withMemberAlarms(sources: ViewSources, found: readonly AlarmView[]): re
   return [...found, ...[...alarmsOfNode(sources), ...reported].filter(isNew)];
 }
 
+/** A core that steps down forgets its peers at once, and the leader's services end only in a later event-loop iteration. */
+export function speaksForCluster({ core, leadership }: Engine): boolean {
+  return core.role === 'leader' && leadership.isServing;
+}
+
 /** For metrics and the log. A leader shows the alarms of the whole cluster, any other member only its own. */
 export function knownAlarms(
   sources: OwnAlarmSources,
   pending: PendingPurges | undefined,
 ): readonly AlarmView[] {
   const { engine } = sources;
-  return engine?.leadership.isServing === true
+  return engine !== undefined && speaksForCluster(engine)
     ? leaderView({ ...sources, engine }, pending).alarms
     : alarmsOfNode(sources);
 }
@@ -230,6 +235,7 @@ const HELD_BACK_ALARMS_MAX = 10;
 
 interface AlarmFacts {
   readonly voters: readonly PeerView[];
+  readonly learners: readonly PeerView[];
   readonly isAway: (peer: PeerView) => boolean;
   readonly canStore: (peer: PeerView) => boolean;
   readonly disks: readonly DiskTrouble[];
@@ -242,7 +248,7 @@ interface AlarmFacts {
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, isAway, canStore, disks, isNewLeader, clientsStillSending, purge } = facts;
+  const { voters, learners, isAway, canStore, disks, isNewLeader, clientsStillSending, purge } = facts;
   const found: AlarmView[] = [];
   const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
@@ -250,12 +256,13 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   const away = voters.filter(isAway);
   const working = voters.filter((voter) => !isAway(voter) && canStore(voter)).length;
   const needed = quorumSize(voters.length);
-  if (working < voters.length && working <= needed) {
+  // A single member is a choice. Whoever runs more expects the cluster to survive the loss of one.
+  if (working < needed || (working === needed && voters.length + learners.length > 1)) {
     const effect =
       working < needed
         ? 'too few members can store, and writes fail'
         : 'one more lost member stops all writes';
-    add('NO_FAULT_TOLERANCE', undefined, `no fault tolerance left: ${effect}`);
+    add('NO_FAULT_TOLERANCE', undefined, `no fault tolerance left: ${effect}${missingVoterText(facts)}`);
   }
   found.push(...disks.map(slowDiskAlarm));
   for (const { id, address } of away) {
@@ -308,6 +315,12 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
   return found;
+}
+
+function missingVoterText({ voters, learners: [learner] }: AlarmFacts): string {
+  if (learner !== undefined)
+    return `. Member ${learner.id} is a learner, and does not vote until you run 'sexton member promote ${learner.id}'`;
+  return voters.length === 2 ? ". The cluster has only two voters: add a third with 'sexton member add'" : '';
 }
 
 function recreatedText({

@@ -1,6 +1,7 @@
 /**
  * Decides whether the store can be purged. Nothing starts before a probe has succeeded and the bucket bears this cluster's
- * marker (P9). The next probe is due after `probeIntervalMs`, because versioning may have been switched on, or at once after
+ * marker, and the other voters have the same bucket (P9).
+ * The next probe is due after `probeIntervalMs`, because versioning may have been switched on, or at once after
  * an error that concerns the whole bucket or a jump of our clock. The marker is checked every minute.
  */
 import { ObjectStoreError, type Capabilities, type ObjectStore } from '../../objectstore/object-store.js';
@@ -13,6 +14,7 @@ import { assertDefined } from '../../shared/assert.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { cutText } from '../failure.js';
 import type { PurgeMetrics } from '../metrics.js';
+import type { BucketDoubt } from '../purge-cluster.js';
 import type { BucketOwnership } from './ownership-marker.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { abortable } from '../../shared/abort.js';
@@ -21,6 +23,8 @@ import { abortable } from '../../shared/abort.js';
 const OWNERSHIP_INTERVAL_MS = MINUTE_MS;
 /** A greater jump of our wall clock is checked by a probe, because the monotonic clock stands still while a machine sleeps. */
 const CLOCK_JUMP_MS = 30_000;
+/** The comparison of the members' buckets is read from memory. */
+const DOUBT_POLL_MS = 100;
 
 export interface StoreReadinessDeps {
   readonly store: ObjectStore;
@@ -29,6 +33,7 @@ export interface StoreReadinessDeps {
   readonly logger: Logger;
   readonly metrics: PurgeMetrics;
   readonly ownership: BucketOwnership;
+  readonly bucketDoubt: () => BucketDoubt | undefined;
   readonly probeIntervalMs: number;
   readonly backoff: { readonly initialMs: number; readonly maxMs: number };
   /** Called after each successful probe. */
@@ -56,11 +61,11 @@ export class StoreReadiness {
   /** Why nothing may start. Undefined: ready. */
   get notReadyReason(): string | undefined {
     if (this.#notReadyReason !== undefined) return this.#notReadyReason;
-    const { obstacle } = this.#deps.ownership;
+    const obstacle = this.#deps.ownership.obstacle ?? this.#deps.bucketDoubt()?.message;
     return obstacle === undefined ? undefined : `storage: ${obstacle}`;
   }
 
-  /** The store itself works. Only its marker can then keep purges from starting. */
+  /** The store itself works. Only its marker or the other voters can then keep purges from starting. */
   get isUsable(): boolean {
     return this.#notReadyReason === undefined;
   }
@@ -93,8 +98,13 @@ export class StoreReadiness {
     return Math.trunc(clock.wallMs() - clock.monotonicMs() - this.#probedAheadMs);
   }
 
+  /** When {@link probeIfDue} should be called and {@link notReadyReason} be read again. */
   get msToNextProbe(): number {
-    return Math.max(0, Math.min(this.#nextProbeMs, this.#nextVerifyMs) - this.#deps.clock.monotonicMs());
+    const dueInMs = Math.max(
+      0,
+      Math.min(this.#nextProbeMs, this.#nextVerifyMs) - this.#deps.clock.monotonicMs(),
+    );
+    return this.#deps.bucketDoubt() === undefined ? dueInMs : Math.min(dueInMs, DOUBT_POLL_MS);
   }
 
   /** Starts nothing until another probe succeeds. That probe is due at once. */

@@ -52,11 +52,12 @@ export function clusterHandlers({
     AddMember: async (request, call) => {
       const input = fromAddMember(request);
       if (!leader.isLeader) return undefined;
-      const { member, configuration } = await cluster.addMember(input, call);
+      const { member, configuration, joinArguments = [] } = await cluster.addMember(input, call);
       return {
         member: toMemberById(configuration, member?.id ?? 0),
         members: toMembers(configuration),
         clusterId: cluster.clusterId,
+        joinArguments: [...joinArguments],
       };
     },
     PromoteMember: async (request, call) => {

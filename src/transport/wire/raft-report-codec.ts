@@ -2,6 +2,7 @@
  * PeerReport on the wire (`raft-wire.ts` puts it into frames). Times are milliseconds here and whole
  * microseconds on the wire, which is far more precise than any machine's clock.
  */
+import type { BucketReport__Output } from '../../generated/sexton/raft/v1/BucketReport.js';
 import type {
   HeardMember as WireHeardMember,
   HeardMember__Output,
@@ -10,9 +11,16 @@ import type {
   PeerReport as WirePeerReport,
   PeerReport__Output,
 } from '../../generated/sexton/raft/v1/PeerReport.js';
-import { unlessZero } from '../../shared/absent.js';
+import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { isHostPort } from '../../shared/host-port.js';
-import type { HeardMember, PeerReport, ReportedAlarm } from '../transport.js';
+import type {
+  BucketReport,
+  HeardMember,
+  PeerReport,
+  ReportedAlarm,
+  ReportedSetting,
+  TokenFinding,
+} from '../transport.js';
 import { WireError } from '../../rpc/protobuf-wire.js';
 
 /** The maximum number of members in one report: more than any cluster has. */
@@ -28,18 +36,33 @@ const PROBLEM_CHARACTERS_MAX = 512;
 const ALARMS_MAX = 16;
 /** The lengths of an alarm and of its two texts, with their tags. */
 const ALARM_BYTES = 9;
+const SETTINGS_MAX = 64;
+/** As for an alarm, but the tag has two bytes. */
+const SETTING_BYTES = 10;
+/** A token becomes part of a key. */
+const BUCKET_TEXT = /^[\da-z-]{0,64}$/;
+/** Four such texts and a flag, with their lengths and tags. */
+const BUCKET_BYTES = 4 + 4 * 66 + 2;
+const FINDINGS: readonly TokenFinding[] = ['found', 'missing', 'unwritten'];
 
 /** The size that the report adds to an empty item in a frame, never too low. */
 export function peerReportBytes(report: PeerReport): number {
   const alarms = bounded(report.alarms);
+  const settings = boundedSettings(report.settings);
   const texts = [
+    ...settings.map(({ name, value }) => name + value),
     report.httpAddress ?? '',
     shortened(report.storeProblem),
     shortened(report.accessDigest),
     ...alarms.map(({ kind, message }) => kind + message),
   ].join('');
   return (
-    FIXED_BYTES + report.heard.length * HEARD_BYTES + alarms.length * ALARM_BYTES + Buffer.byteLength(texts)
+    FIXED_BYTES +
+    report.heard.length * HEARD_BYTES +
+    alarms.length * ALARM_BYTES +
+    settings.length * SETTING_BYTES +
+    (report.bucket === undefined ? 0 : BUCKET_BYTES) +
+    Buffer.byteLength(texts)
   );
 }
 
@@ -60,6 +83,18 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     accessDigest: shortened(report.accessDigest),
     reportsAlarms: report.alarms !== undefined,
     alarms: bounded(report.alarms),
+    settings: boundedSettings(report.settings),
+    ...(report.bucket && { bucket: toWireBucket(report.bucket) }),
+  };
+}
+
+function toWireBucket({ process, receiverProcess = '', token, finding }: BucketReport): BucketReport__Output {
+  return {
+    process,
+    receiverProcess,
+    hasTried: token !== undefined,
+    token: token ?? '',
+    finding: finding ?? '',
   };
 }
 
@@ -94,6 +129,25 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(wire.storeProblem === '' ? {} : { storeProblem: shortened(wire.storeProblem) }),
     ...(wire.accessDigest === '' ? {} : { accessDigest: shortened(wire.accessDigest) }),
     ...(wire.reportsAlarms ? { alarms: bounded(wire.alarms) } : {}),
+    ...(wire.settings.length === 0 ? {} : { settings: boundedSettings(wire.settings) }),
+    ...(wire.bucket && { bucket: readBucket(wire.bucket) }),
+  };
+}
+
+function readBucket({
+  process,
+  receiverProcess,
+  hasTried,
+  token,
+  finding,
+}: BucketReport__Output): BucketReport {
+  if (![process, receiverProcess, token].every((text) => BUCKET_TEXT.test(text)))
+    throw new WireError('a peer report has an invalid bucket token or process id');
+  return {
+    process,
+    receiverProcess: unlessEmpty(receiverProcess),
+    token: hasTried ? token : undefined,
+    finding: FINDINGS.find((each) => each === finding),
   };
 }
 
@@ -104,6 +158,12 @@ function readHeard({ member, agoUs, clockOffsetUs, clockErrorUs }: HeardMember__
   return { member, agoMs, clock: { offsetMs: clockOffsetUs / 1000, errorMs: clockErrorUs / 1000 } };
 }
 
+function boundedSettings(settings: readonly ReportedSetting[] = []): ReportedSetting[] {
+  return settings
+    .slice(0, SETTINGS_MAX)
+    .map(({ name, value }) => ({ name: shortened(name), value: shortened(value) }));
+}
+
 function bounded(alarms: readonly ReportedAlarm[] = []): ReportedAlarm[] {
   return alarms
     .slice(0, ALARMS_MAX)
@@ -111,7 +171,7 @@ function bounded(alarms: readonly ReportedAlarm[] = []): ReportedAlarm[] {
 }
 
 /** The buffer replaces half of a surrogate pair, which would not be valid UTF-8. */
-function shortened(problem: string | undefined): string {
+export function shortened(problem: string | undefined): string {
   return problem === undefined ? '' : Buffer.from(problem.slice(0, PROBLEM_CHARACTERS_MAX)).toString();
 }
 

@@ -47,6 +47,30 @@ describe('the leader', () => {
     expect((await leader.cluster.leaderView())?.alarms).toMatchObject([{ kind: 'PURGES_STOPPED' }]);
   });
 
+  it('has no fault tolerance until a third member votes', async () => {
+    cluster = await NodeCluster.start(2, { electionTicks: 50 });
+    const leader = await cluster.leader();
+    const alarm = async () =>
+      (await leader.cluster.leaderView())?.alarms.find(({ kind }) => kind === 'NO_FAULT_TOLERANCE')?.message;
+    expect(await alarm()).toContain('only two voters');
+    await leader.cluster.addMember({ id: 3, address: 'host-3:7401', directoryId: undefined }, call());
+    await cluster.joinNode(3);
+    await cluster.until(() => leader.engine?.membership.promotionObstacle(3) === undefined || undefined);
+    expect(await alarm()).toContain('sexton member promote 3');
+    await leader.cluster.promoteMember(3, call());
+    expect(await alarm()).toBeUndefined();
+  });
+
+  it('raises no alarm about the cluster from the moment it steps down', async () => {
+    cluster = await NodeCluster.start(3);
+    const leader = await cluster.leader();
+    await cluster.until(() => leader.gauges().purge);
+    await leader.alarms();
+    leader.engine?.driver.feed({ kind: 'stepDown', cause: 'it was frozen' });
+    expect(leader.gauges().purge).toBeUndefined();
+    expect(await leader.alarms()).toEqual([]);
+  });
+
   it('says what stops purges, and who must act', async () => {
     let purges: PurgeStatus = { ...IDLE_PURGES, stopKind: 'stateInDoubt', notReadyReason: 'members differ' };
     cluster = await NodeCluster.start(1, {}, () => ({ purgeStatus: () => purges }));

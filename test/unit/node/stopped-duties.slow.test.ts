@@ -30,7 +30,7 @@ let ending: AbortController;
 
 beforeAll(async () => {
   // With the test's clock, a stall of a busy machine looks like an offset between the members.
-  nodes = await NodeCluster.start(2, { clockOffsetAlarmMs: HOUR_MS }, (id) => ({
+  nodes = await NodeCluster.start(3, { clockOffsetAlarmMs: HOUR_MS }, (id) => ({
     purgeStatus: () => world.terms.at(-1)?.purger.status() ?? IDLE_PURGES,
     serviceAlarms: () => backups?.alarms() ?? [],
     storeProblem: () => (id === 2 ? storeWatch?.problem : undefined),

@@ -90,6 +90,19 @@ describe('member add', () => {
     expect(stdout).toContain('--advertise host-4:7404 --listen host-4:7404 --members');
   });
 
+  it('carries the settings on which members must agree', async () => {
+    const node = await oneNode();
+    const joinArguments = ['--backup-to', '/srv/my backups', '--scan-every', 'off'];
+    node.on('AddMember', () => ({
+      member: learner(4),
+      members: [voter(1)],
+      clusterId: 'logs',
+      joinArguments,
+    }));
+    const { stdout } = await ask(node, 'add', '--address', 'host-4:7401');
+    expect(stdout).toContain("URL --backup-to '/srv/my backups' --scan-every off\n");
+  });
+
   it('prints the command that starts the new node', async () => {
     const node = await oneNode();
     const members = [voter(1), voter(2), learner(4)];

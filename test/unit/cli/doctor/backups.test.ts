@@ -5,12 +5,6 @@ it.each([
   [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'the place for backups is s3://b/'],
   [['/srv/backups'], 'ok', 'the place for backups is /srv/backups'],
   [['s3://b/', '', ''], 'ok', 'the place for backups is s3://b/'],
-  [
-    ['/srv/backups', 'off', 'off'],
-    'warning',
-    'no backups are saved while a member without --backup-to is the leader',
-  ],
-  [['s3://b/', 's3://c/'], 'warning', 'member 2: s3://c/'],
   [['/srv/backups', '/srv/backups'], 'notice', 'its own directory'],
   [['off', 'off'], 'notice', 'no scheduled backups'],
 ])('members with the places %j get the severity %s', (places, severity, text) => {
@@ -19,6 +13,11 @@ it.each([
     [],
   );
   expect(findings).toMatchObject([{ severity, message: expect.stringContaining(text) }]);
+});
+
+it('leaves different locations to the alarm, and calls none of them OK', () => {
+  const nodes = ['s3://b/', 'off'].map((backupTo, at) => ({ memberId: at + 1, backupTo }));
+  expect(judgeBackups(nodes, [])).toEqual([]);
 });
 
 it('says nothing about members of an earlier version', () => {

@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { optionOf } from '../../../../src/cli/flags/flag.js';
+import { AGREEMENT, flagOf } from '../../../../src/cli/serve/agreement.js';
 import { SERVE_FLAGS } from '../../../../src/cli/serve/flags.js';
 import { serveFlags, serveSettings } from '../../../../src/cli/serve/options.js';
 import type { ServeSettings } from '../../../../src/server/serve.js';
@@ -20,6 +22,47 @@ function settings(...args: string[]): ServeSettings {
   if (parsed === undefined) throw new Error('not parsed');
   return parsed;
 }
+
+describe('settings on which members must agree', () => {
+  const node = (...args: string[]) => settings(...REQUIRED, ...args).node;
+
+  it('do not depend on spelling or endpoints, and contain no secret', () => {
+    const one = node(
+      '--scan-every=1d',
+      '--access-log=/a',
+      '--backup-to=s3://b/p?proxy=http://u:hunter2@proxy',
+    );
+    const two = node('--log-level=debug', '--access-log=-', '--backup-to=s3://b/p/?endpoint=http://other');
+    expect(one.sharedSettings).toEqual(two.sharedSettings);
+    expect(JSON.stringify(one)).not.toContain('hunter2');
+    expect(one.joinArguments).toContain('s3://b/p/?PARAMETERS');
+  });
+
+  it('are the same on a member that is started with the printed arguments', () => {
+    const first = node(
+      '--backup-to=local:/b/',
+      '--backup-every=90m',
+      '--sweep-after=off',
+      '--scan-every=off',
+      '--election-ticks=6',
+    );
+    expect(first.sharedSettings).not.toEqual(node().sharedSettings);
+    expect(node(...(first.joinArguments ?? [])).sharedSettings).toEqual(first.sharedSettings);
+    expect(node().joinArguments).toEqual([]);
+  });
+
+  it('are those that the manual lists', () => {
+    const page = readFileSync(new URL('../../../../docs/operating/members.md', import.meta.url), 'utf8');
+    const listed = page
+      .match(/^\| `--[^|]*/gm)
+      ?.join('')
+      .match(/--[a-z-]+/g);
+    const agreed = Object.entries(AGREEMENT).flatMap(([name, row]) =>
+      row.agree === false ? [] : flagOf(name),
+    );
+    expect(listed?.toSorted()).toEqual(agreed.toSorted());
+  });
+});
 
 describe('serve settings', () => {
   it('come from flags, with defaults for the rest', () => {

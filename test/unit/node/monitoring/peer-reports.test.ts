@@ -28,7 +28,6 @@ class Cluster {
   /** How far the wall clocks of members were set since their start. */
   readonly setByMs = new Map<number, number>();
   readonly warnings: string[] = [];
-  readonly accessDigests = new Map<number, string>();
   delayMs = (from: number, to: number): number | undefined => (from === to ? 0 : 1);
   onSent: (from: number, report: PeerReport) => void = () => undefined;
   #flights: Flight[] = [];
@@ -67,7 +66,7 @@ class Cluster {
       logWriteMs: () => LOG_WRITE_MS,
       appliedIndex: () => 0,
       alarms: () => [],
-      accessDigest: () => this.accessDigests.get(id) ?? 'same',
+      agreement: { receive: () => undefined, reportFor: () => ({}) },
       send: (to, item) => {
         this.#send(id, to, item);
       },
@@ -113,18 +112,6 @@ class Cluster {
       .find((link) => link.from === from && link.to === to);
   }
 }
-
-it('finds a member that has admitted other callers for half a minute', () => {
-  const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
-  cluster.accessDigests.set(1, 'new').set(2, 'new');
-  cluster.run(25_000);
-  expect(cluster.at(1).membersWithOtherAccess()).toEqual([]);
-  cluster.run(10_000);
-  expect(cluster.at(1).membersWithOtherAccess()).toEqual([3]);
-  cluster.accessDigests.set(3, 'new');
-  cluster.run(2 * INTERVAL_MS);
-  expect(cluster.at(1).membersWithOtherAccess()).toEqual([]);
-});
 
 describe('clocks of members', () => {
   it('are measured within the reported error, whichever way the delay lies', () => {

@@ -203,6 +203,16 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
         httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
         accessDigest: fc.constantFrom('everybody', 'a'.repeat(43)),
+        settings: fc.array(
+          fc.record({ name: fc.constant('--backup-to'), value: fc.constantFrom('off', 'ü'.repeat(512)) }),
+          { minLength: 1, maxLength: 4 },
+        ),
+        bucket: fc.record({
+          process: fc.constant('p'.repeat(64)),
+          receiverProcess: fc.constantFrom(undefined, 'q'),
+          token: fc.constantFrom(undefined, '', 'p-1'),
+          finding: fc.constantFrom(undefined, 'found', 'missing', 'unwritten'),
+        }),
         storeProblem: fc.constantFrom('access denied', 'ü'.repeat(512)),
         alarms: fc.array(
           fc.record({ kind: fc.constant('INSECURE'), message: fc.constantFrom('no TLS', 'ü'.repeat(512)) }),

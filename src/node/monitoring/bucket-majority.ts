@@ -1,0 +1,45 @@
+/**
+ * P9: whether a leader may purge its bucket, by what the other voters have found. Pure.
+ *
+ * A leader in doubt does not hand over by itself. The majority may be the side that an operator has forgotten to move.
+ */
+import type { BucketDoubt } from '../../purge/purge-cluster.js';
+import { quorumSize } from '../../raft/quorum.js';
+import type { MemberId } from '../../raft/types.js';
+
+/** `untestable`: the member's version does not compare, or the store takes a write from neither of the two. */
+export type BucketRelation = 'same' | 'other' | 'awaited' | 'untestable';
+
+export interface OtherVoter {
+  readonly id: MemberId;
+  readonly relation: BucketRelation;
+  readonly isSilent: boolean;
+}
+
+/** Undefined: the leader may purge. */
+export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefined {
+  const having = (...relations: BucketRelation[]): OtherVoter[] =>
+    others.filter(({ relation }) => relations.includes(relation));
+  const heard = (relation: BucketRelation): OtherVoter[] =>
+    having(relation).filter(({ isSilent }) => !isSilent);
+  const makeMajority = (voters: readonly OtherVoter[]): boolean =>
+    voters.length + 1 >= quorumSize(others.length + 1);
+  if (makeMajority(heard('same'))) return undefined;
+  if (having('other').length > 0)
+    return {
+      isShown: true,
+      message:
+        `the leader has another bucket than ${membersText(having('other').map(({ id }) => id))}, and no majority confirms its own. ` +
+        'Give every member the --object-store that the writers use',
+    };
+  // Members that cannot be tested count only when every running member has answered, and none has contradicted.
+  if (heard('awaited').length === 0 && makeMajority(having('same', 'untestable'))) return undefined;
+  return {
+    isShown: false,
+    message: `the leader is still comparing its bucket with ${membersText(having('awaited').map(({ id }) => id))}`,
+  };
+}
+
+export function membersText(ids: readonly MemberId[]): string {
+  return `${ids.length === 1 ? 'member' : 'members'} ${ids.toSorted((a, b) => a - b).join(', ')}`;
+}

@@ -1,0 +1,177 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import {
+  MemberAgreement,
+  type MemberAgreementDeps,
+} from '../../../../src/node/monitoring/member-agreement.js';
+import type { BucketTokens } from '../../../../src/purge/store/bucket-tokens.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { VirtualClock } from '../../../support/clocks.js';
+
+class Bucket implements BucketTokens {
+  keys = new Set<string>();
+  isFull = false;
+  isDown = false;
+  isRetained = false;
+  mirror: Bucket | undefined;
+
+  copy(): Bucket {
+    return Object.assign(new Bucket(), { keys: new Set(this.keys) });
+  }
+
+  async write(token: string) {
+    await this.has(token);
+    if (this.isFull) return { isRetained: false, refusal: 'no space' };
+    this.keys.add(token);
+    this.mirror?.keys.add(token);
+    return { isRetained: this.isRetained };
+  }
+
+  has(token: string): Promise<boolean> {
+    return this.isDown ? Promise.reject(new Error('no answer')) : Promise.resolve(this.keys.has(token));
+  }
+
+  remove(token: string): Promise<void> {
+    this.keys.delete(token);
+    return Promise.resolve();
+  }
+}
+
+const IDS = [1, 2, 3];
+const clock = new VirtualClock();
+const running = new Map<number, MemberAgreement>();
+let starts = 0;
+let old: Bucket;
+
+/** A member without tokens reports what version 1.1.0 does. */
+function start(memberId: number, tokens: Bucket | undefined, more: Partial<MemberAgreementDeps> = {}): void {
+  const member = new MemberAgreement({
+    memberId,
+    tokens,
+    clock,
+    processEpoch: ++starts,
+    logger: silentLogger,
+    settings: [],
+    members: () => IDS,
+    voters: () => IDS,
+    isSilent: (id) => !running.has(id),
+    changed: () => undefined,
+    fatal: (error) => expect.fail(String(error)),
+    ...more,
+  });
+  running.set(memberId, member);
+}
+
+/** Returns the members that could have purged at some moment. */
+async function run(seconds: number): Promise<number[]> {
+  const purging = new Set<number>();
+  for (let second = 0; second < seconds; second++) {
+    for (const [id, member] of running) {
+      for (const [from, other] of running) if (from !== id) member.receive(from, other.reportFor(id));
+      if (member.bucketDoubt === undefined) purging.add(id);
+      member.tick();
+    }
+    await new Promise((resolve) => setImmediate(resolve));
+    clock.advanceSync(1_000);
+  }
+  return IDS.filter((id) => purging.has(id));
+}
+
+const alarmsAt = (id: number) =>
+  running
+    .get(id)
+    ?.alarms.map(({ kind, message }) => `${kind}: ${message}`)
+    .join('\n');
+
+beforeEach(async () => {
+  old = new Bucket();
+  for (const id of IDS) start(id, old);
+  await run(6);
+});
+
+describe('a member that was left on the old bucket', () => {
+  it.each<[string, (moved: Bucket) => unknown]>([
+    ['the new one is a complete copy', () => undefined],
+    ['it has just started', () => start(3, old)],
+    ['the old one is full', () => (old.isFull = true)],
+    ['the new one is full', (moved) => (moved.isFull = true)],
+    ['the old one is mirrored to the new one', (moved) => (old.mirror = moved)],
+    ['one follower is too old to compare', () => start(2, undefined)],
+    ['one follower agreed and has died', () => running.delete(2)],
+  ])('may never purge if %s', async (_, change) => {
+    const moved = old.copy();
+    for (const id of [1, 2]) start(id, moved);
+    change(moved);
+    expect(await run(20)).not.toContain(3);
+    expect(running.get(3)?.bucketDoubt?.isShown).toBe(true);
+    expect(alarmsAt(1)).toMatch(/^SETTINGS_DIFFER: member 3 has another bucket in --object-store/);
+    start(3, moved);
+    expect(await run(10)).toContain(3);
+    expect(alarmsAt(1)).toBe('');
+  });
+
+  it('waits while the others cannot reach theirs', async () => {
+    for (const id of [1, 2]) start(id, Object.assign(old.copy(), { isDown: true }));
+    expect(await run(100)).toEqual([]);
+    expect(running.get(1)?.storeProblem).toBe('no answer');
+  });
+});
+
+it('finds a member that starts on a copy with all tokens, and lets the majority purge', async () => {
+  start(3, old.copy());
+  expect(await run(20)).toEqual([1, 2]);
+  expect(alarmsAt(3)).toMatch(/member 3 has another bucket in --object-store than members 1, 2/);
+});
+
+it('finds a mount that has been swapped under a running member', async () => {
+  const mount = Object.assign(new Bucket(), { keys: old.keys });
+  start(3, mount);
+  expect(await run(10)).toEqual(IDS);
+  mount.keys = new Set(old.keys);
+  await run(320);
+  expect(await run(1)).toEqual([1, 2]);
+});
+
+it('reports a member that alone cannot write', async () => {
+  start(3, Object.assign(new Bucket(), { keys: old.keys, isFull: true }));
+  await run(100);
+  expect(IDS.map((id) => running.get(id)?.storeProblem)).toEqual([undefined, undefined, 'no space']);
+});
+
+it.each<[string, () => unknown]>([
+  ['the store is full', () => (old.isFull = true)],
+  ['both followers are too old to compare', () => [2, 3].forEach((id) => start(id, undefined))],
+  ['a follower is down', () => running.delete(3)],
+])('a new process purges quietly if %s', async (_, change) => {
+  change();
+  start(1, old);
+  expect(await run(6)).toContain(1);
+  await run(100);
+  expect([alarmsAt(1), running.get(1)?.storeProblem]).toEqual(['', undefined]);
+});
+
+it.each([
+  [false, 3],
+  [true, 6],
+])('tokens do not pile up (retained: %s)', async (isRetained, count) => {
+  old.isRetained = isRetained;
+  await run(1_000);
+  expect(old.keys.size).toBe(count);
+});
+
+it('names the member and the setting after 30 s, whoever leads, until a rolling change is complete', async () => {
+  const change = (id: number, value: string) =>
+    start(id, old, { settings: [{ name: '--backup-to', value }], accessDigest: () => `secret ${value}` });
+  for (const id of IDS) change(id, id === 3 ? 'off' : '/b');
+  await run(25);
+  expect(alarmsAt(1)).toBe('');
+  await run(10);
+  expect(alarmsAt(1)).toMatch(
+    /^SETTINGS_DIFFER: member 3 has --backup-to off \(members 1, 2: \/b\)\nACCESS_FILES_DIFFER: member 3 /,
+  );
+  expect(alarmsAt(1)).not.toContain('secret');
+  expect(alarmsAt(3)).toBe(alarmsAt(1));
+  change(3, '/b');
+  start(2, undefined);
+  await run(1);
+  expect(alarmsAt(1)).toBe('');
+});
