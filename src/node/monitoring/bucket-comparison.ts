@@ -149,7 +149,10 @@ export class BucketComparison {
       await this.#duty.attempt(work);
       this.#stepAtMs = -Infinity;
     } catch (error) {
-      if (isUnrecoverable(error)) return fatal(error);
+      if (isUnrecoverable(error)) {
+        fatal(error);
+        return;
+      }
       logger.debug(
         { err: error },
         'could not compare the bucket with those of the other members, will retry',

@@ -30,7 +30,7 @@ export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefi
       isShown: true,
       message:
         `the leader has another bucket than ${membersText(having('other').map(({ id }) => id))}, and no majority confirms its own. ` +
-        'Give every member the --object-store that the writers use',
+        'Give every member the --object-store that the writers use, before you let another member lead',
     };
   // Members that cannot be tested count only when every running member has answered, and none has contradicted.
   if (heard('awaited').length === 0 && makeMajority(having('same', 'untestable'))) return undefined;

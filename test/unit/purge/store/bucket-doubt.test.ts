@@ -32,6 +32,8 @@ it('a token tells a full store from one that does not answer', async () => {
   const store = new MemoryObjectStore({ clock: systemClock, latencyMs: 0 });
   const tokens = bucketTokens(store.as('member'), new AbortController().signal);
   expect(await tokens.write('a-10')).toEqual({ isRetained: false });
+  // This fake keeps small objects out of its listings.
+  for (const key of store.small.keys()) store.put(key);
   expect([await tokens.has('a-10'), await tokens.has('a-1')]).toEqual([true, false]);
   const fault = { error: storeError('TRANSIENT') };
   store.onRequest = ({ kind }) => (kind === 'listObjects' ? undefined : fault);
