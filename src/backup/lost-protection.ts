@@ -4,28 +4,41 @@ import { KEY_SPACE } from '../catalog/keys.js';
 import { readCurrent, readMeta } from '../catalog/queries.js';
 import { decodeMeta, decodeStream } from '../catalog/record-codec.js';
 import type { CatalogReader, Hold, StreamRecord } from '../catalog/types.js';
+import { laterOf } from '../shared/absent.js';
 import type { CatalogRecord } from '../storage/snapshot/chunk.js';
 
-/**
- * The time of the record's latest hold, pause or undelete that the catalog lacks, or 0 if it has none. An undelete has no stored time,
- * and gives Infinity. Throws DecodeError.
- */
-export function lostProtectionMs([key, value]: CatalogRecord, catalog: CatalogReader): number {
-  if (key[0] === KEY_SPACE.META)
-    return readMeta(catalog).pause === undefined ? (decodeMeta(value).pause?.timeMs ?? 0) : 0;
-  if (key[0] !== KEY_SPACE.STREAM) return 0;
+/** The holds, pauses and undeletes of a backup that the catalog lacks. */
+export interface LostProtections {
+  /** An undelete has no stored time. */
+  readonly hasUndelete: boolean;
+  /** The time of the latest hold or pause. Undefined: none is lost. */
+  readonly latestMs: number | undefined;
+}
+
+export const NO_LOST_PROTECTIONS: LostProtections = { hasUndelete: false, latestMs: undefined };
+
+/** Adds those of one record to `found`. Throws DecodeError. */
+export function withLostProtections(
+  found: LostProtections,
+  [key, value]: CatalogRecord,
+  catalog: CatalogReader,
+): LostProtections {
+  if (key[0] === KEY_SPACE.META && readMeta(catalog).pause === undefined)
+    return { ...found, latestMs: laterOf(found.latestMs, decodeMeta(value).pause?.timeMs) };
+  if (key[0] !== KEY_SPACE.STREAM) return found;
   const theirs = decodeStream(value);
   const stored = catalog.get(key);
   // A stream that both have adopted has two incarnations.
   const ours = stored === undefined ? readCurrent(catalog, theirs.tenant, theirs.name) : decodeStream(stored);
-  if (ours === undefined || ours.state === 'PURGED') return 0;
-  if (theirs.state === 'ACTIVE' && theirs.revision > (ours.tombstoneRevision ?? Infinity)) return Infinity;
+  if (ours === undefined || ours.state === 'PURGED') return found;
+  if (theirs.state === 'ACTIVE' && theirs.revision > (ours.tombstoneRevision ?? Infinity))
+    return { ...found, hasUndelete: true };
   const reasons = new Set(holdsOf(ours).map(({ reason }) => reason));
   const isPauseLost = ours.state !== 'ACTIVE' && !ours.purge.paused && !isPausedInRecovery(theirs);
-  return Math.max(
-    isPauseLost ? (theirs.purge.pause?.timeMs ?? 0) : 0,
-    ...holdsOf(theirs).map(({ reason, timeMs }) => (reasons.has(reason) ? 0 : timeMs)),
-  );
+  let latestMs = laterOf(found.latestMs, isPauseLost ? theirs.purge.pause?.timeMs : undefined);
+  for (const { reason, timeMs } of holdsOf(theirs))
+    if (!reasons.has(reason)) latestMs = laterOf(latestMs, timeMs);
+  return { ...found, latestMs };
 }
 
 function holdsOf({ hold, laterHolds = [] }: StreamRecord): readonly Hold[] {
