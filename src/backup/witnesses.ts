@@ -6,6 +6,8 @@
  * A witness with our uid that is ahead of the catalog proves that history was lost, and a listing is enough to see it. The generation
  * rises only after a listing, so a catalog that was rolled back cannot overtake the evidence. The revision counts too, because the last
  * backup before a stop may find no majority. Only a leader looks, because a follower may simply lag.
+ *
+ * A running clone of the disks leaves the same evidence. The leader cannot tell that from being a resumed VM snapshot itself.
  */
 import { Readable } from 'node:stream';
 import { hasFeature } from '../catalog/cluster/feature-level.js';
@@ -151,7 +153,7 @@ export class Witnesses {
     const { place, propose, logger } = this.#deps;
     const name = newer.find((each) => !this.#newer.has(each));
     if (name === undefined) return;
-    const reason = `a disk was probably restored from an older copy, because the backup ${name} has changes that the catalog lacks`;
+    const reason = `the backup ${name} has changes that the catalog lacks. Either a disk or a VM was restored from an older copy, or a clone of this cluster has run with the same --backup-to. Never restore a clone's backup: stop the clone, and keep production's catalog (docs/operating/backup.md#a-clone-of-the-cluster)`;
     await propose(markOutdated(reason));
     logger.error({ event: 'backup.newer', place: place.description, name }, `purges are paused: ${reason}`);
     for (const each of newer) {

@@ -59,7 +59,16 @@ export const REQUEST_LIMITS: RequestLimits = {
 
 /** Without the principal and the other added fields: during an upgrade, the same request can be proposed with them and without them. */
 export function digestCommand(command: Command): CatalogDigest {
-  return digestBytes(encodeBaseCommand(command));
+  // A derived prefix is no part of the caller's request, and another member may derive another one.
+  const isDerived = command.kind === 'createStream' && command.isPrefixDerived === true;
+  return digestBytes(encodeBaseCommand(isDerived ? { ...command, prefix: undefined } : command));
+}
+
+/** A request from before level 44 is remembered with its derived prefix, so that digest matches too. */
+export function isRepetition({ command: known }: RememberedRequest, command: Command): boolean {
+  return [digestCommand(command), digestBytes(encodeBaseCommand(command))].some(
+    ({ high, low }) => high === known.high && low === known.low,
+  );
 }
 
 /** `requestId`: a UUID with 36 characters. Upper and lower case are the same id. */

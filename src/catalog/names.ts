@@ -197,7 +197,12 @@ export function bucketIdViolations(field: string, id: string): FieldViolation[] 
 
 /** `name/incarnation/`, or `tenant/name/incarnation/`: a prefix that is never reused. */
 export function defaultPrefix(tenant: string, name: string, incarnation: Incarnation): string {
-  return tenant === '' ? `${name}/${incarnation}/` : `${tenant}/${name}/${incarnation}/`;
+  return `${folderOfName(tenant, name)}${incarnation}/`;
+}
+
+/** The folder that contains all default prefixes of a name. */
+export function folderOfName(tenant: string, name: string): string {
+  return tenant === '' ? `${name}/` : `${tenant}/${name}/`;
 }
 
 export function countViolations(field: string, value: number | undefined): FieldViolation[] {

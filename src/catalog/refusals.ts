@@ -172,3 +172,10 @@ export function timeText(timeMs: number): string {
   // oxlint-disable-next-line no-restricted-globals -- no clock is read, and the text of an instant in UTC never changes
   return new Date(timeMs).toISOString();
 }
+
+/** Only the member that has proposed the create sees this refusal. */
+export const DEFAULT_PREFIX_OCCUPIED: Refusal = {
+  reason: 'PREFIX_OVERLAP',
+  message: 'the default prefix of this incarnation already has objects',
+  metadata: { occupied: 'true' },
+};

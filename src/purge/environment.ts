@@ -10,6 +10,7 @@ import { backoffMs } from '../shared/backoff.js';
 import { delay, type Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
 import { isUnrecoverable } from '../shared/fatal.js';
+import { ALLOWED, type Knowledge } from '../shared/history-knowledge.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 import type { SharedRound } from '../shared/shared-round.js';
@@ -20,7 +21,7 @@ import type { IdleTimes } from './idle-times.js';
 import type { PurgeMetrics } from './metrics.js';
 import type { ResolvedPurgeOptions } from './options.js';
 import type { ConfirmedKeys } from './pass/confirmed-keys.js';
-import type { PurgeCluster } from './purge-cluster.js';
+import type { CheckedCluster } from './purge-cluster.js';
 import type { BatchSize } from './store/batch-size.js';
 import type { BucketOwnership } from './store/ownership-marker.js';
 import type { Remainders } from './store/remainders.js';
@@ -29,7 +30,7 @@ import type { NoProgressCounter } from './streams/no-progress-counter.js';
 import type { RecreatedPolicy, RecreatedStreams } from './sweep/recreated-streams.js';
 
 export interface PurgeEnvironment {
-  readonly cluster: PurgeCluster;
+  readonly cluster: CheckedCluster;
   readonly store: ObjectStore;
   /** The cluster clock: never behind committed time. */
   readonly clock: Clock;
@@ -48,7 +49,7 @@ export interface PurgeEnvironment {
   readonly span?: Span | undefined;
   readonly batchSize: BatchSize;
   /** Confirms by a quorum round trip that this node still leads (P2). */
-  readonly leadership: SharedRound<void>;
+  readonly leadership: SharedRound<Knowledge>;
   readonly noProgress: NoProgressCounter;
   readonly idleTimes: Readonly<Record<'purge' | 'sweep', IdleTimes>>;
   readonly confirmed: ConfirmedKeys;
@@ -117,10 +118,18 @@ export async function propose(env: PurgeEnvironment, command: Command): Promise<
   }
 }
 
-/** Confirms leadership by a quorum round trip that began after this call (P2). Throws PurgeStopped when it fails. */
-export async function confirmLeadership(env: PurgeEnvironment): Promise<void> {
+/** All purges and sweeps wait during a pause, and while the leader cannot rule out a rollback (P10). */
+export function mustAllWait({ cluster }: PurgeEnvironment): boolean {
+  return cluster.summary().purgesPaused || !ALLOWED[cluster.knowledge()].schedule;
+}
+
+/**
+ * Confirms leadership by a quorum round trip that began after this call (P2). Returns what the rollback check before that round has
+ * shown (P10). Throws PurgeStopped when the round fails.
+ */
+export async function confirmLeadership(env: PurgeEnvironment): Promise<Knowledge> {
   try {
-    await abortable(env.leadership.answer(), env.leading);
+    return await abortable(env.leadership.answer(), env.leading);
   } catch (error) {
     throwIfNotLeading(env, error);
     throw error;

@@ -6,6 +6,7 @@ import type { LostRevisions } from '../catalog/cluster/after-restore.js';
 import type { Feature } from '../catalog/features.js';
 import type { PurgeReceipt } from '../catalog/purges/receipts.js';
 import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord } from '../catalog/types.js';
+import type { Knowledge } from '../shared/history-knowledge.js';
 import type { Term } from '../shared/ids.js';
 import type { Span } from '../shared/tracing.js';
 
@@ -20,7 +21,7 @@ export interface PurgeCluster {
   readonly term: Term;
   /** The stream as applied here, and paused if its delete is inherited (P10). Undefined: the stream is forgotten. */
   stream(incarnation: Incarnation): StreamRecord | undefined;
-  /** While {@link inDoubt}, and with a {@link historyObstacle}, the summary reports purges as paused. */
+  /** While {@link inDoubt}, the summary reports purges as paused. */
   summary(): CatalogSummary;
   /** S7: members differ and no majority shows which state is right. This node's catalog may be the wrong one. */
   inDoubt(): boolean;
@@ -57,10 +58,16 @@ export interface PurgeCluster {
    * is proposed for, if that is traced.
    */
   propose(command: Command, span?: Span): Promise<CommandResult>;
-  /** {@link confirmHistory}, and then one quorum round trip (ReadIndex) proving that this node led in `term` after the call began (P2). */
+  /** One quorum round trip (ReadIndex) proving that this node led in `term` after the call began (P2). */
   confirmLeadership(): Promise<void>;
-  /** P10: resolves when the leader has just looked for lost history, or else when purges are paused. */
-  confirmHistory?(): Promise<unknown>;
-  /** Why the leader cannot rule out lost history. Undefined: it can. */
-  historyObstacle?(): string | undefined;
+}
+
+/** P10: the cluster with its leader's rollback check (`server/process/history-check.ts`). The purger accepts no other. */
+export interface CheckedCluster extends PurgeCluster {
+  /** As of now. The listeners of {@link onStreamChanged} are called when a check stops or restarts the purges. */
+  knowledge(): Knowledge;
+  /** Waits for a recent rollback check, unless the checks keep failing. */
+  confirmHistory(): Promise<Knowledge>;
+  /** Why the leader cannot rule out a rollback. Undefined: it can. */
+  historyObstacle(): string | undefined;
 }

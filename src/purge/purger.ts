@@ -19,7 +19,7 @@ import { IdleTimes } from './idle-times.js';
 import { noPurgeMetrics, type PurgeMetrics } from './metrics.js';
 import { resolvePurgeOptions, type PurgeOptions } from './options.js';
 import { ConfirmedKeys } from './pass/confirmed-keys.js';
-import type { PurgeCluster } from './purge-cluster.js';
+import type { CheckedCluster } from './purge-cluster.js';
 import type { PurgeStatus, PurgeStopKind } from './purge-status.js';
 import { watchStalls } from './stall-watch.js';
 import { BatchSize } from './store/batch-size.js';
@@ -36,7 +36,7 @@ import { resolveSweepAfter } from './sweep/schedule.js';
 
 export interface PurgerDeps {
   /** Bound to this node's term. */
-  readonly cluster: PurgeCluster;
+  readonly cluster: CheckedCluster;
   readonly store: ObjectStore;
   /** The cluster clock. */
   readonly clock: Clock;
@@ -140,7 +140,11 @@ export function startPurger(deps: PurgerDeps): Purger {
     batchSize,
     ownership,
     remainders: new Remainders(store, clock, leading.signal),
-    leadership: new SharedRound(() => cluster.confirmLeadership()),
+    leadership: new SharedRound(async () => {
+      const knowledge = await cluster.confirmHistory();
+      await cluster.confirmLeadership();
+      return knowledge;
+    }),
     noProgress: new NoProgressCounter(),
     idleTimes: { purge: new IdleTimes(), sweep: new IdleTimes() },
     confirmed: new ConfirmedKeys(),
@@ -199,7 +203,7 @@ function stopOf(env: PurgeEnvironment, readiness: StoreReadiness): Stop | undefi
     return storeStop?.kind === 'foreignMarker'
       ? storeStop
       : { kind: 'restored', because: `${whyOutdated(summary)}; see docs/operating/backup.md` };
-  const obstacle = env.cluster.historyObstacle?.();
+  const obstacle = env.cluster.historyObstacle();
   if (obstacle !== undefined) return storeStop ?? { kind: 'starting', because: obstacle };
   return summary.purgesPaused ? { kind: 'paused', because: 'paused' } : storeStop;
 }

@@ -28,6 +28,7 @@ export interface ServicesDeps
     WriterDeps,
     Pick<SessionHandlersDeps, 'admission' | 'members'>,
     Pick<NodeApi, 'purges'> {
+  readonly sessions: NodeApi['sessions'];
   readonly clock: Clock;
   readonly calls: Calls;
   readonly leader: LeaderRouter;

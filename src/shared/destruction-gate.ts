@@ -14,6 +14,8 @@
  *   prune    the removal of an old backup                                       scheduled backups
  *   tidy     the removal of a scratch object, or of old results of a scan       the probe of the store, `doctor`, the scan
  */
+import { ALLOWED, type Knowledge } from './history-knowledge.js';
+
 export type StreamAct = 'order' | 'adopt' | 'forget' | 'purge' | 'sweep';
 export type Act = StreamAct | 'prune' | 'tidy';
 
@@ -26,7 +28,9 @@ export type Denial =
   | 'held'
   | 'paused'
   /** A later incarnation or another program's data is there, or may be. */
-  | 'occupied';
+  | 'occupied'
+  /** The leader has no recent rollback check, so its catalog may lack a hold or an undelete (P10). */
+  | 'unchecked';
 
 /** What the caller found in the place besides the data that is to be destroyed. `unknown` counts as occupied. */
 export type Occupant = 'none' | 'other' | 'unknown';
@@ -88,8 +92,10 @@ export interface StreamFacts {
   readonly target: { readonly prefix: string; readonly incarnation: number | undefined };
   /** From the leader's applied state, or from a linearizable read. Undefined: the catalog has no such stream. */
   readonly stream: GatedStream | undefined;
-  /** All purges are paused: by an operator, since a restore, or while the leader cannot rule out lost history (`history-knowledge.ts`). */
+  /** All purges are paused: by an operator, or because the catalog is outdated. */
   readonly isClusterPaused: boolean;
+  /** What the leader's rollback check has shown for this request. A tombstone needs none. */
+  readonly knowledge: Knowledge;
   /** False: the prefix has been reassigned, or the bucket or the request belongs to another cluster or tenant. */
   readonly ownsPrefix: boolean;
   readonly occupant: Occupant;
@@ -116,13 +122,15 @@ export function clearStream<A extends StreamAct>(act: A, facts: StreamFacts): Cl
   // A tombstone removes nothing and can be undone. The pause stops every act that follows it.
   const isTombstone = act === 'order' || act === 'adopt';
   const isStreamPaused = stream?.purge?.paused === true || stream?.purge?.pauseTimeMs !== undefined;
-  return decide(act, target.prefix, {
+  const decided = decide(act, target.prefix, {
     isCommitted: IS_COMMITTED[act](stream),
     isOwned: isTarget && facts.ownsPrefix,
     isHeld: stream?.hold !== undefined,
     isPaused: !isTombstone && (facts.isClusterPaused || isStreamPaused),
     occupant: facts.occupant,
   });
+  if (typeof decided === 'string' || isTombstone) return decided;
+  return ALLOWED[facts.knowledge].destroy ? decided : 'unchecked';
 }
 
 export interface BackupFacts {

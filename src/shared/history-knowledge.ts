@@ -17,7 +17,7 @@ interface Allowed {
   readonly upload: boolean;
   /** An answer that makes a writer discard data. A recent look is tried first, but an outage must not keep new streams from beginning. */
   readonly discard: boolean;
-  /** False: the gate and the status take all purges for paused. */
+  /** False: the purger stops its work, and the status says why. */
   readonly schedule: boolean;
   /** The point of no return, a delete request, and the helper's request to forget a stream. */
   readonly destroy: boolean;

@@ -25,7 +25,7 @@ import type {
   StreamRecord,
 } from '../../src/catalog/types.js';
 import { needOf } from '../../src/node/leader/purge-waits.js';
-import type { PurgeCluster } from '../../src/purge/purge-cluster.js';
+import type { CheckedCluster, PurgeCluster } from '../../src/purge/purge-cluster.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 
@@ -168,7 +168,10 @@ export interface Confirmation {
 }
 
 /** One term. `sequence` orders its confirmations against the store's prepares and sends. */
-export class FakeLeader implements PurgeCluster {
+export class FakeLeader implements CheckedCluster {
+  knowledge: CheckedCluster['knowledge'] = () => 'recent';
+  confirmHistory: CheckedCluster['confirmHistory'] = () => Promise.resolve(this.knowledge());
+  historyObstacle: CheckedCluster['historyObstacle'] = () => undefined;
   readonly clusterId = 'test-cluster';
   readonly term: number;
   readonly name: string;

@@ -9,6 +9,7 @@ import {
 import { silentLogger } from '../../src/shared/logger.js';
 import { errorDetails } from '../../src/rpc/status.js';
 import type { FakeNode } from './fake-node/node.js';
+import { NO_ROLLBACKS } from './no-rollbacks.js';
 
 export interface ObservedRequest {
   readonly method: string;
@@ -36,6 +37,7 @@ export async function startGrpc(
   const server = createGrpcServer({
     node,
     logger: silentLogger,
+    history: NO_ROLLBACKS,
     metrics: {
       requestFinished: (method, code, durationMs) => void requests.push({ method, code, durationMs }),
     },

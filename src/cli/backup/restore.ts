@@ -1,4 +1,5 @@
 /** `sexton restore`: makes the data directory of an initial member of a new cluster from a backup. */
+import { resolve } from 'node:path';
 import { Argument } from 'commander';
 import { unlessZero } from '../../shared/absent.js';
 import { invalidArgument } from '../../shared/errors.js';
@@ -76,21 +77,30 @@ async function restore(
   );
   const old = printable(backup.clusterId);
   const list = members.map(({ id, address }) => `${id}=${address}`).join(',');
+  const serve = `sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list}`;
+  const isAlone = members.length === 1;
+  const { isLoopbackUrl } = await import('../../parseable/node-address.js');
+  const url = `http://${own.address}`;
+  const drill =
+    isAlone && URL.canParse(url) && isLoopbackUrl(url) ? drillSteps(serve, directory, own.address) : '';
+  const others = isAlone
+    ? ''
+    : 'Run the same command with the same backup and the same --members for each other member.\n   ';
   return `Restored member ${memberId} of cluster '${clusterId}' from the backup of '${old}' of ${time(backup.createTimeMs)}.
 last change  ${lastChangeText(backup)}
-Revisions continue after ${revision}. Writers wait until step 4, and earlier deletes until step 6.
-
-1. Run the same command with the same backup and the same --members for each other member.
-   Give each directory to the user of its node, if that is not you. In the production guide, that user is sexton;
+Revisions continue after ${revision}.
+${drill}
+To replace the cluster '${old}', follow these steps. Writers wait until step 4, and earlier deletes until step 6.
+1. ${others}Give ${isAlone ? 'the' : 'each'} directory to the user of its node, if that is not you. In the production guide, that user is sexton;
    the service of 'sexton parseable run' uses parseable-user instead, and the file /etc/sexton/run.env.
      chown -R sexton: ${quoted(directory)}
-2. Start all members with these settings, and with the others as before. In /etc/sexton/sexton.env, remove SEXTON_JOIN and set:
+2. Start ${isAlone ? 'the member' : 'all members'} with these settings, and with the others as before. In /etc/sexton/sexton.env, remove SEXTON_JOIN and set:
      SEXTON_CLUSTER_ID=${clusterId}
      SEXTON_MEMBER_ID=${memberId}
      SEXTON_MEMBERS=${list}
      SEXTON_TAKE_OVER_BUCKET_FROM=${old}
    Or with flags:
-     sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list} --take-over-bucket-from ${old}
+     ${serve} --take-over-bucket-from ${old}
    If an address has changed, update the endpoints of all clients. If 'sexton status' names a newer backup, restore that one instead.
 3. Adopt the streams that were created after the last change. This command shows them:
      sexton adopt --all
@@ -101,5 +111,17 @@ Revisions continue after ${revision}. Writers wait until step 4, and earlier del
 5. Repeat the undeletes, holds, pauses and changes of the policy since the last change.
 6. Read which deletes the end of the recovery releases. Then repeat the command with --yes:
      sexton purge finish-recovery
+`;
+}
+
+/** A single member on loopback may be a drill, or the replacement of a small cluster. Only the operator knows which. */
+function drillSteps(serve: string, directory: string, address: string): string {
+  const bucket = `${resolve(directory)}-bucket`;
+  return `
+To try the backup, start this member with an empty bucket and without --backup-to, in a shell without SEXTON_* variables:
+     mkdir ${quoted(bucket)}
+     ${serve} --listen ${quoted(address)} --http-listen off --object-store ${quoted(`local:${bucket}`)}
+   Its alarms about the catalog and the bucket are expected. List the streams in a second such shell, and then stop the member:
+     sexton stream list --all --endpoints ${quoted(address)}
 `;
 }

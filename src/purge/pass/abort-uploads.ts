@@ -66,10 +66,10 @@ async function abortOne(deletion: PrefixDeletion, upload: UploadInfo): Promise<O
     try {
       await env.requests.run('abort', deletion.stopSignal, async () => {
         await deletion.verifier.assertNoNewIncarnation(); // P12: an upload of a new incarnation must not be aborted.
-        await confirmLeadership(env); // A deposed leader must not send (P2).
+        const knowledge = await confirmLeadership(env); // A deposed leader must not send (P2).
         await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.
         // The gate decides last, by the state that is applied here (P1, P13).
-        await abortUpload(deletion.clearance(), env.store, upload, { signal: env.leading });
+        await abortUpload(deletion.clearance(knowledge), env.store, upload, { signal: env.leading });
       });
       env.metrics.keysAnswered('deleted', 1, 0);
       return undefined;

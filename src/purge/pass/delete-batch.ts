@@ -61,19 +61,20 @@ async function sendOnce(
   return env.requests.run('delete', deletion.stopSignal, async (permit) => {
     // Reads the metadata's files now, so that the look right before the send is a single listing (P12).
     await deletion.verifier.assertNoneListed();
-    deletion.clearance(); // Before a sweep raises a fence for nothing.
+    let knowledge = await env.cluster.confirmHistory();
+    deletion.clearance(knowledge); // Before a sweep raises a fence for nothing.
     await deletion.coverRequests(); // The prefix gets no new owner while this request can land (P11).
     const prepared = await prepareDelete(
-      deletion.clearance(),
+      deletion.clearance(knowledge),
       env.store,
       batch.map(({ target }) => target),
       { ...call, expiryMs: expiryFor(deletion, batch, expired) },
     );
     deletion.fence.prepared(prepared.expiresAtMs, env.clock.wallMs());
-    await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).
+    knowledge = await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).
     // The keys were listed before this look, so they cannot belong to an incarnation that it does not see (P12).
     await deletion.verifier.assertNoNewIncarnation(); // Again, after the round trip.
-    const clearance = deletion.clearance(); // The gate decides last, by the state applied here (P1, P13).
+    const clearance = deletion.clearance(knowledge); // The gate decides last, by the state applied here (P1, P13).
     deletion.assertFenced(prepared.expiresAtMs); // The request expires before the fence ends (P11).
     if (env.clock.wallMs() >= prepared.expiresAtMs) {
       // P11: a process that slept here must not rely on the store's clock alone.

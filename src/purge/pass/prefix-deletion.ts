@@ -9,6 +9,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import { onAbort } from '../../shared/abort.js';
 import { assert, assertDefined } from '../../shared/assert.js';
 import { clearStream, type Clearance } from '../../shared/destruction-gate.js';
+import { ALLOWED, type Knowledge } from '../../shared/history-knowledge.js';
 import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { Occupants } from '../evidence/findings.js';
 import { PurgeFailure, PurgeStopped, type StopReason } from '../failure.js';
@@ -101,19 +102,27 @@ export class PrefixDeletion {
     if (!this.#stopping.signal.aborted) this.#stopping.abort(new PurgeStopped(because));
   }
 
-  /** Asks the gate (P13), with the state applied here. Throws PurgeStopped, PurgeFailure, StreamRecreated. */
-  clearance(): Clearance<'purge' | 'sweep'> {
-    const decided = this.#decide();
+  /**
+   * Asks the gate (P13), with the state applied here. `confirmed`: the result of the rollback check for this request.
+   * Throws PurgeStopped, PurgeFailure, StreamRecreated.
+   */
+  clearance(confirmed: Knowledge): Clearance<'purge' | 'sweep'> {
+    // The check may age during a slow quorum round, or no request could follow one. A jump of the clock still voids it.
+    const present = this.env.cluster.knowledge();
+    const decided = this.#decide(ALLOWED[present].schedule ? confirmed : present);
+    if (decided === 'unchecked') throw new PurgeStopped('paused');
     if (decided !== 'occupied') return decided;
     throw assertDefined(this.occupants.found, 'the prefix is occupied, but nothing was found');
   }
 
   /** For steps that destroy nothing, and that data of somebody else therefore does not stop. Throws PurgeStopped, PurgeFailure. */
   assertMayProceed(): void {
-    this.#decide();
+    const knowledge = this.env.cluster.knowledge();
+    this.#decide(knowledge);
+    if (!ALLOWED[knowledge].schedule) throw new PurgeStopped('paused');
   }
 
-  #decide(): Clearance<'purge' | 'sweep'> | 'occupied' {
+  #decide(knowledge: Knowledge): Clearance<'purge' | 'sweep'> | 'occupied' | 'unchecked' {
     this.stopSignal.throwIfAborted();
     const { cluster, ownership } = this.env;
     const record = cluster.stream(this.stream.incarnation);
@@ -122,11 +131,12 @@ export class PrefixDeletion {
       target: this.stream,
       stream: record,
       isClusterPaused: cluster.summary().purgesPaused,
+      knowledge,
       // The bucket must be ours too: two clusters never purge one bucket (P9).
       ownsPrefix: ownsPrefix && ownership.obstacle === undefined,
       occupant: this.occupants.found === undefined ? 'none' : 'other',
     });
-    if (typeof decided !== 'string' || decided === 'occupied') return decided;
+    if (typeof decided !== 'string' || decided === 'occupied' || decided === 'unchecked') return decided;
     if (decided === 'held' || decided === 'paused') throw new PurgeStopped('paused');
     if (decided === 'not-owned' && ownsPrefix && ownership.obstacle !== undefined)
       throw new PurgeFailure('FOREIGN_MARKER', ownership.obstacle, { storeWide: true });

@@ -15,8 +15,9 @@ import { AssertionError } from '../../shared/assert.js';
 import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
+import { ALLOWED } from '../../shared/history-knowledge.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import type { PurgeEnvironment } from '../environment.js';
+import { mustAllWait, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import { DeleteTimes } from './delete-times.js';
@@ -146,7 +147,7 @@ export class PurgeScheduler {
 
   #onStreamChanged(stream: StreamRecord | undefined): void {
     if (stream === undefined) {
-      if (this.#env.cluster.summary().purgesPaused) this.#stopAll();
+      if (mustAllWait(this.#env)) this.#stopAll();
       // An operator may have corrected the store during a pause.
       for (const [incarnation, { blockedReason }] of this.heldBack.all)
         if (blockedReason === 'NONE' || blockedReason === 'FOREIGN_MARKER') this.heldBack.forget(incarnation);
@@ -166,7 +167,7 @@ export class PurgeScheduler {
   }
 
   #mayStart(): boolean {
-    return this.#readiness.notReadyReason === undefined && !this.#env.cluster.summary().purgesPaused;
+    return this.#readiness.notReadyReason === undefined && !mustAllWait(this.#env);
   }
 
   #dueTimeOf(stream: StreamRecord): DueTime {
@@ -296,8 +297,8 @@ export class PurgeScheduler {
     slot.attempt = attempt;
     try {
       await lastLook(attempt.deletion);
-      await this.#env.cluster.confirmHistory?.(); // P10: the point of no return follows.
-      if (this.#env.cluster.summary().purgesPaused) return false;
+      const knowledge = await this.#env.cluster.confirmHistory(); // P10: the point of no return follows.
+      if (!ALLOWED[knowledge].destroy || mustAllWait(this.#env)) return false;
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
       return isSame && !this.#env.cluster.noteSessionWait(stream);

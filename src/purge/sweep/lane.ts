@@ -17,7 +17,7 @@ import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { adoptCommand } from '../command-text.js';
-import { propose, type PurgeEnvironment } from '../environment.js';
+import { mustAllWait, propose, type PurgeEnvironment } from '../environment.js';
 import { cutText, PurgeStopped } from '../failure.js';
 import type { RetryingSweep } from '../purge-status.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
@@ -95,7 +95,7 @@ export class SweepLane {
 
   #onStreamChanged(stream: StreamRecord | undefined): void {
     if (stream === undefined) {
-      if (this.#env.cluster.summary().purgesPaused) this.#attempt?.stop('paused');
+      if (mustAllWait(this.#env)) this.#attempt?.stop('paused');
       this.#wakeUp.notify();
       return;
     }
@@ -105,10 +105,8 @@ export class SweepLane {
   }
 
   #mayWork(): boolean {
-    const { cluster, leading } = this.#env;
-    return (
-      !leading.aborted && this.#readiness.notReadyReason === undefined && !cluster.summary().purgesPaused
-    );
+    const { leading } = this.#env;
+    return !leading.aborted && this.#readiness.notReadyReason === undefined && !mustAllWait(this.#env);
   }
 
   /** Works on every due stream. Returns how long to wait then. */

@@ -1,7 +1,7 @@
 /** P10: the leader looks for lost history before every destruction. `shared/history-knowledge.ts` says what its knowledge allows. */
 import type { CatalogSummary } from '../../catalog/types.js';
 import { readOwnerMarker } from '../../objectstore/owner-marker.js';
-import type { PurgeCluster } from '../../purge/purge-cluster.js';
+import type { CheckedCluster, PurgeCluster } from '../../purge/purge-cluster.js';
 import type { CatalogIdentity } from '../../purge/store/ownership-marker.js';
 import { sleep } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
@@ -48,6 +48,9 @@ interface Term {
   /** The looks since then. `forMs`: from the beginning of the first to the end of the latest. */
   failure?: { readonly sinceMs: number; readonly forMs: number; readonly cause: string } | undefined;
 }
+
+/** What the handlers of calls need. */
+export type RollbackCheck = Pick<HistoryCheck, 'knowledge' | 'refresh' | 'isBlank' | 'assertMarkerReadable'>;
 
 export class HistoryCheck {
   readonly #deps: HistoryCheckDeps;
@@ -103,13 +106,19 @@ export class HistoryCheck {
   /** On the leader, waits up to `maxMs` for a recent look, unless the looks keep failing. Never rejects. */
   async refresh(maxMs: number, signal: AbortSignal): Promise<Knowledge> {
     const { clock, isLeader } = this.#deps;
-    const isSettled = (): boolean => ALLOWED[this.knowledge].destroy || this.#keepsFailing || !isLeader();
+    let settled: Knowledge | undefined;
+    const isSettled = (): boolean => {
+      const { knowledge } = this;
+      if (ALLOWED[knowledge].destroy || this.#keepsFailing || !isLeader()) settled = knowledge;
+      return settled !== undefined;
+    };
     if (this.#term !== undefined && !isSettled()) {
       this.#term.isLookWanted = true;
       this.#changed.notify();
     }
     await this.#changed.until(isSettled, { clock, maxMs, signal });
-    return this.knowledge;
+    // A check may cease to be recent between two readings of the clock.
+    return settled ?? this.knowledge;
   }
 
   /** Returns what the purger of this term needs. `done` resolves soon after the signal, and its rejection ends the process. */
@@ -117,7 +126,7 @@ export class HistoryCheck {
     cluster: PurgeCluster,
     lookAtBackups: (() => Promise<unknown>) | undefined,
     leading: AbortSignal,
-  ): { readonly cluster: PurgeCluster; readonly identity: CatalogIdentity; readonly done: Promise<void> } {
+  ): { readonly cluster: CheckedCluster; readonly identity: CatalogIdentity; readonly done: Promise<void> } {
     const term: Term = { startMs: this.#deps.clock.monotonicMs(), leading, listeners: new Set() };
     this.#term = term;
     leading.addEventListener('abort', () => {
@@ -135,22 +144,18 @@ export class HistoryCheck {
       this.#changed.notify();
     };
     return {
-      cluster: this.#guarded(cluster, term),
+      cluster: this.#checked(cluster, term),
       identity: { ...catalogIdentity(marker, leading), ownsBucket },
       done: this.#run(cluster, term, look),
     };
   }
 
-  /** The purger waits for a recent look before it asks the gate. If it cannot have one, the gate finds all purges paused. */
-  #guarded(cluster: PurgeCluster, { leading, listeners }: Term): PurgeCluster {
-    const confirmHistory = (): Promise<unknown> => this.refresh(Infinity, leading);
+  #checked(cluster: PurgeCluster, { leading, listeners }: Term): CheckedCluster {
     return {
       ...cluster,
-      summary: () =>
-        ALLOWED[this.knowledge].schedule ? cluster.summary() : { ...cluster.summary(), purgesPaused: true },
+      knowledge: () => this.knowledge,
+      confirmHistory: () => this.refresh(Infinity, leading),
       historyObstacle: () => this.obstacle,
-      confirmHistory,
-      confirmLeadership: () => confirmHistory().then(() => cluster.confirmLeadership()),
       onStreamChanged(listener) {
         const unsubscribe = cluster.onStreamChanged(listener);
         listeners.add(listener);

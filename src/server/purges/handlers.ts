@@ -2,6 +2,7 @@
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
+import type { ClusterApi, LeaderView } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgeListPage, PurgeListQuery, PurgesApi } from '../../node/api/purges-api.js';
 import type { PurgeStatus } from '../../purge/purge-status.js';
@@ -17,7 +18,7 @@ import { withRole } from '../guards/handlers.js';
 import { toStream } from '../streams/messages.js';
 import { isVisibleKey } from '../streams/visible-streams.js';
 import { answerWith, write } from '../streams/write.js';
-import type { HistoryCheck } from '../process/history-check.js';
+import type { RollbackCheck } from '../process/history-check.js';
 import type { CurrentScans } from '../usage/handlers.js';
 import { toAmount } from '../usage/messages.js';
 import {
@@ -42,8 +43,7 @@ export interface PurgeHandlersDeps extends Pick<NodeApi, 'purges' | 'sessions' |
   readonly leader: LeaderRouter;
   readonly clock: Clock;
   readonly scans?: CurrentScans | undefined;
-  /** Undefined: ListPurges does not wait for a look. */
-  readonly history?: HistoryCheck | undefined;
+  readonly history: RollbackCheck;
 }
 
 export function purgeHandlers(
@@ -66,7 +66,12 @@ export function purgeHandlers(
     };
   };
   return {
-    ListPurges: (request, call) => listPurges(deps, fromListPurges(request), call),
+    ListPurges: (request, call) =>
+      listPurges(
+        { ...deps, cluster: { leaderView: () => checkedView(deps, call) } },
+        fromListPurges(request),
+        call,
+      ),
     // An ordinary proposal: the node itself forwards it to the leader.
     RetryPurge: async (request, call) =>
       answerWith(await write(purges, withRole(fromRetryPurge(request), call), call)),
@@ -75,14 +80,28 @@ export function purgeHandlers(
   };
 }
 
+/** P10: a helper lists the purges right before it makes a node forget a stream, and obeys `clusterPaused`. */
+async function checkedView(
+  { cluster, history }: PurgeHandlersDeps,
+  caller: Caller,
+): Promise<LeaderView | undefined> {
+  const knowledge = await history.refresh(LOOK_WAIT_MS_MAX, caller.signal);
+  const view = await cluster.leaderView();
+  return view === undefined || ALLOWED[knowledge].destroy
+    ? view
+    : { ...view, purge: withoutRecentLook(view.purge) };
+}
+
+interface ListPurgesDeps extends Pick<PurgeHandlersDeps, 'purges' | 'sessions' | 'clock' | 'scans'> {
+  readonly cluster: Pick<ClusterApi, 'leaderView'>;
+}
+
 /** Undefined when this node does not lead. */
 export async function listPurges(
-  { purges, sessions, cluster, clock, scans, history }: Omit<PurgeHandlersDeps, 'leader'>,
+  { purges, sessions, cluster, clock, scans }: ListPurgesDeps,
   list: ListPurgesCall,
   caller: Caller,
 ): Promise<ResponseOf<'ListPurges'> | undefined> {
-  // P10: a helper asks this right before it makes a node forget a stream, and obeys `clusterPaused`.
-  const knowledge = (await history?.refresh(LOOK_WAIT_MS_MAX, caller.signal)) ?? 'recent';
   // This confirms leadership with a majority. The reads below are therefore linearizable without another
   // round trip.
   const view = await cluster.leaderView();
@@ -109,7 +128,6 @@ export async function listPurges(
     caller,
   );
   const { next, revision } = page;
-  const purge = ALLOWED[knowledge].destroy ? view.purge : withoutRecentLook(view.purge);
   return {
     purges: page.streams.map((record) => ({
       ...toPurge(record, live),
@@ -121,7 +139,7 @@ export async function listPurges(
         : list.nextToken({ revision, stage: PURGE_LIST_STAGE[next.list], after: next.after }),
     summary: visiblePurgeSummary(
       caller.principal.streams,
-      toPurgeSummary({ ...view, summary: page.summary, purge }),
+      toPurgeSummary({ ...view, summary: page.summary }),
     ),
     revision,
     storeLoad: toStoreLoad(view.purge),

@@ -57,7 +57,10 @@ async function finishRecovery(
     paused: [],
     pausedCount: 0,
   };
-  if (!answer.outdated) return answer;
+  if (!answer.outdated) {
+    await backups?.savedAfterRecovery(call.signal);
+    return answer;
+  }
 
   const ignored = new Set(request.ignore);
   const object = (objection: Objection): void => {
@@ -79,7 +82,25 @@ async function finishRecovery(
   }
   if (finish.validateOnly || answer.objectionCount > 0) return answer;
   await propose(purges, finish, call);
+  await waitForBackup({ backups, leader }, call);
   return { ...answer, outdated: false, finished: true };
+}
+
+/** The leader saves a backup after the finish. It answers a follower's dry run of this call only after that. */
+async function waitForBackup(
+  { backups, leader }: Pick<FinishDeps, 'backups' | 'leader'>,
+  call: CallScope,
+): Promise<void> {
+  if (backups === undefined) return;
+  if (leader.isLeader) return backups.savedAfterRecovery(call.signal);
+  try {
+    await leader.call(SERVED_METHODS.FinishRecovery, { validateOnly: true }, call, () =>
+      Promise.resolve(undefined),
+    );
+  } catch (error) {
+    // The finish is committed, so the call has succeeded. The leader reports a backup that fails.
+    if (!(error instanceof SextonError)) throw error;
+  }
 }
 
 /** A member that has found lost entries has exited. One that is away for another reason has not compared its log yet. */

@@ -8,8 +8,8 @@
  * prefix is `name/<incarnation>/`, and the response says that this is a guess.
  *
  * When a deployment has just started to use the bucket, two nodes may give different prefixes for up to a
- * minute. If a create is then repeated on the other node with the same `request_id`, it is refused because
- * its content differs. Nothing is created twice.
+ * minute. If a create is then repeated on the other node with the same `request_id`, it gets the stream
+ * that the first try has created (`catalog/idempotency.ts`).
  */
 import type { BucketLayout } from '../../bucket-layout/bucket-layout.js';
 import { DEFAULT_LAYOUT } from '../../bucket-layout/default-layout.js';

@@ -63,13 +63,15 @@ export function fromCreateStream(
   if (prefixPerLife && request.prefix !== '')
     violations.add('prefix_per_life', 'is allowed only without a prefix');
   const isDefault = request.prefix === '' && !prefixPerLife;
+  // Without a name, the error about the name is enough.
+  const derived = isDefault && name !== '' ? layout.defaultPrefix(tenant, name) : undefined;
   const command: CreateStream = {
     kind: 'createStream',
     tenant,
     name,
-    // Without a name, the error about the name is enough.
-    prefix: isDefault && name !== '' ? layout.defaultPrefix(tenant, name) : unlessEmpty(request.prefix),
+    prefix: derived ?? unlessEmpty(request.prefix),
     labels: Object.entries(request.labels),
+    ...(derived !== undefined && { isPrefixDerived: true }),
   };
   return toWrite(command, request, violations);
 }

@@ -23,7 +23,7 @@ import type { StreamScope } from '../grpc/calls.js';
 import type { Decoded } from '../grpc/tolerant-definition.js';
 import type { ServerLimits } from '../limits.js';
 import { estimateStreamBytes } from './messages.js';
-import { createStream, deleteStream, type StreamWritesDeps } from './stream-writes.js';
+import { createStream, deleteStream, mayRepeatPrefixes, type StreamWritesDeps } from './stream-writes.js';
 import { answerWith } from './write.js';
 
 export interface PipelineDeps extends StreamWritesDeps {
@@ -58,6 +58,10 @@ export class MutationPipeline {
   #answers: MutationAnswer[] = [];
   #answerBytes = 0;
   #sending = false;
+  /** Read once for each frame. */
+  #mayRepeatPrefixes = false;
+  /** The latest mutation that runs in sequence, until it has ended. */
+  #lastInSequence: Promise<void> | undefined;
 
   constructor(deps: PipelineDeps, call: MutationCall, scope: StreamScope<ResponseOf<'MutateStreams'>>) {
     this.#deps = deps;
@@ -94,6 +98,7 @@ export class MutationPipeline {
   #onFrame(frame: Decoded<RequestOf<'MutateStreams'>>): void {
     if (this.#ending !== undefined) return;
     try {
+      this.#mayRepeatPrefixes = mayRepeatPrefixes(this.#deps);
       for (const mutation of this.#admit(frame)) this.#start(mutation);
     } catch (error) {
       this.#end(error as Error);
@@ -139,8 +144,22 @@ export class MutationPipeline {
   }
 
   #begin(mutation: StreamMutation__Output): void {
+    if (this.#lastInSequence === undefined && !this.#mayRepeatPrefixes) {
+      void this.#executeAndAnswer(mutation, true);
+      return;
+    }
+    // During a recovery, a create first lists the bucket. The mutations then keep their order by running one at a time.
+    const last = (this.#lastInSequence ?? Promise.resolve()).then(async () => {
+      if (!this.#scope.call.isCancelled) await this.#executeAndAnswer(mutation, false);
+      if (this.#lastInSequence === last) this.#lastInSequence = undefined;
+    });
+    this.#lastInSequence = last;
+  }
+
+  /** Never rejects. */
+  #executeAndAnswer(mutation: StreamMutation__Output, keepsOrder: boolean): Promise<void> {
     const { sequence } = mutation;
-    this.#execute(mutation).then(
+    return this.#execute(mutation, keepsOrder).then(
       ({ stream, bytes }) => this.#answer(stream === null ? { sequence } : { sequence, stream }, bytes),
       (error: unknown) => {
         if (error instanceof SextonError) this.#answer({ sequence, error: toRpcStatus(error) }, ERROR_BYTES);
@@ -149,14 +168,18 @@ export class MutationPipeline {
     );
   }
 
-  /** Keeps the order sent, because both handlers propose before they first wait. */
-  #execute({ createStream: create, deleteStream: remove }: StreamMutation__Output): Promise<Outcome> {
+  /** With `keepsOrder`, both handlers propose before they first wait. */
+  #execute(
+    { createStream: create, deleteStream: remove }: StreamMutation__Output,
+    keepsOrder: boolean,
+  ): Promise<Outcome> {
     const { call, change } = this.#scope;
     const span = ++this.#started <= TRACED_MUTATIONS_MAX ? call.span : undefined;
     const caller = { principal: call.principal, signal: call.signal, deadlineMs: this.#deadlineMs, span };
     if (create) {
+      const request = create.checkPrefix ? { ...create, checkPrefix: false } : create;
       return change('CreateStream', create, async () =>
-        outcomeOf((await createStream(this.#deps, create, caller, true)).record),
+        outcomeOf((await createStream(this.#deps, request, caller, keepsOrder)).record),
       );
     }
     if (remove) {

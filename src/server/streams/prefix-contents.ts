@@ -5,17 +5,17 @@
  * error: the new owner may want the data. The create is refused only if the first page of keys shows a tenant,
  * another complete stream or a backup, which no purge would delete.
  *
- * A default prefix is known only after the create. It has objects if lost history had given the name the same incarnation.
+ * A default prefix has objects if lost history had given the name the same incarnation. It is known only after the create, so
+ * the check lists the numbered folders of the name, and the create avoids them all.
  *
  * A slow store must not block a create: the check takes at most two seconds, and its failure does not fail
  * the create.
  */
-import { CAUTIOUS_KEYS } from '../../bucket-layout/default-layout.js';
+import { CAUTIOUS_KEYS, incarnationAt } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
 import { timeText } from '../../catalog/refusals.js';
-import type { StreamRecord } from '../../catalog/types.js';
 import { firstItems, listPages } from '../../objectstore/lister.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';
@@ -25,8 +25,14 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 
 const PATIENCE_MS = 2_000;
 const PAGE_KEYS = 100;
-/** Stores round the time of an object down to a second. */
-const ROUNDING_MS = 1_000;
+/** Limits the listing of a name's folder, the size of the command, and the number of its proposals. */
+const FOLDER_ENTRIES_MAX = 1_000;
+
+export interface NumberedFolders {
+  readonly numbers: readonly number[];
+  /** For people: why there may be more. */
+  readonly note: string | undefined;
+}
 
 export class PrefixContents {
   readonly #store: ObjectStore;
@@ -43,42 +49,43 @@ export class PrefixContents {
    */
   async note(prefix: string | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
-    return this.#check(prefix, signal, (objects) => {
-      refuseForeign(prefix, objects);
-      return objects[0];
-    });
-  }
-
-  /** The same for a stream that exists already, so the objects of its own writers do not count. Rejects only when `signal` aborts. */
-  noteAfterCreate({ prefix, createTimeMs }: StreamRecord, signal: AbortSignal): Promise<string | undefined> {
-    return this.#check(prefix, signal, (objects) =>
-      objects.find(({ lastModifiedMs }) => lastModifiedMs < createTimeMs - ROUNDING_MS),
-    );
-  }
-
-  async #check(
-    prefix: string,
-    signal: AbortSignal,
-    choose: (objects: readonly ObjectInfo[]) => ObjectInfo | undefined,
-  ): Promise<string | undefined> {
     let objects: readonly ObjectInfo[];
     try {
-      objects = await withTimeLimit(
-        {
-          clock: this.#clock,
-          limitMs: PATIENCE_MS,
-          error: () => new Error(`no answer within ${PATIENCE_MS / 1000} s`),
-          signal,
-        },
-        (limited) => this.#firstPage(prefix, limited),
-      );
+      objects = await this.#patiently(signal, (limited) => this.#firstPage(prefix, limited));
     } catch (error) {
       signal.throwIfAborted();
-      const cause = errorText(error);
-      return `could not check whether objects already exist below ${JSON.stringify(prefix)} (${cause})`;
+      return uncheckedNote(prefix, error);
     }
-    const found = choose(objects);
-    return found && foundNote(prefix, found);
+    refuseForeign(prefix, objects);
+    return objects[0] && foundNote(prefix, objects[0]);
+  }
+
+  /** The folders directly below `prefix` that look like incarnations. Rejects only when `signal` aborts. */
+  async numberedFolders(prefix: string, signal: AbortSignal): Promise<NumberedFolders> {
+    const numbers: number[] = [];
+    const list = async (limited: AbortSignal): Promise<void> => {
+      const options = { prefix, delimiter: '/', maxKeys: FOLDER_ENTRIES_MAX } as const;
+      const pages = listPages(options, (page) => this.#store.listObjects(page, { signal: limited }));
+      let entries = 0;
+      for await (const { items, folders } of pages) {
+        numbers.push(...folders.flatMap((folder) => incarnationAt(folder) ?? []));
+        entries += items.length + folders.length;
+        if (entries > FOLDER_ENTRIES_MAX) throw new Error(`it has over ${FOLDER_ENTRIES_MAX} entries`);
+      }
+    };
+    let note: string | undefined;
+    try {
+      if (prefixViolations(prefix).length === 0) await this.#patiently(signal, list);
+    } catch (error) {
+      signal.throwIfAborted();
+      note = uncheckedNote(prefix, error);
+    }
+    return { numbers: numbers.slice(0, FOLDER_ENTRIES_MAX), note };
+  }
+
+  #patiently<T>(signal: AbortSignal, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
+    const error = (): Error => new Error(`no answer within ${PATIENCE_MS / 1000} s`);
+    return withTimeLimit({ clock: this.#clock, limitMs: PATIENCE_MS, error, signal }, work);
   }
 
   #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {
@@ -95,6 +102,10 @@ function refuseForeign(prefix: string, objects: readonly ObjectInfo[]): void {
     const message = `prefix '${prefix}' contains ${JSON.stringify(key)}, which is ${sign}: choose another name or prefix`;
     throw new SextonError('PREFIX_OVERLAP', message, { metadata: { prefix } });
   }
+}
+
+function uncheckedNote(prefix: string, error: unknown): string {
+  return `could not check whether objects already exist below ${JSON.stringify(prefix)} (${errorText(error)})`;
 }
 
 function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string {

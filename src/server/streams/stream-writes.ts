@@ -1,9 +1,12 @@
 /** The handlers of CreateStream and DeleteStream. Single calls, multiplexed calls and pipelines all end here. */
+import { endsInIncarnation } from '../../bucket-layout/default-layout.js';
 import { internalPrefixNote, WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
-import type { MarkDeleted, StreamRecord } from '../../catalog/types.js';
+import { folderOfName } from '../../catalog/names.js';
+import type { CreateStream, MarkDeleted, StreamRecord } from '../../catalog/types.js';
 import type { CommandsApi } from '../../node/api/calls.js';
+import type { SessionsApi } from '../../node/api/session-api.js';
 import type { RequestOf } from '../../rpc/methods.js';
-import { invalidArgument } from '../../shared/errors.js';
+import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/text.js';
 import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
@@ -12,23 +15,39 @@ import { fromCreateStream, fromDeleteStream } from './messages.js';
 import type { PrefixContents } from './prefix-contents.js';
 import { write } from './write.js';
 
+/** The writers' errors name the lost streams, and creating one looks like the remedy. */
+const CREATED_IN_RECOVERY =
+  "a recovery is open. If the catalog has lost a stream of this name, the new one owns its objects only if it has the same prefix. Otherwise 'sexton audit' names their folder";
+
 export interface StreamWritesDeps {
   readonly streams: CommandsApi;
+  readonly sessions: Pick<SessionsApi, 'recovery'>;
   /** The grace period for a DeleteStream without one, unless the policy has a default. */
   readonly defaultGracePeriodMs: number;
   /** The prefix for a CreateStream without one. Absent: `name/<incarnation>/`. */
   readonly defaultPrefixes?: DefaultPrefixes | undefined;
-  /** For a CreateStream with `check_prefix`. Absent: this server has no object store. */
+  /** For a CreateStream with `check_prefix`, or during a recovery. Absent: this server has no object store. */
   readonly prefixContents?: PrefixContents | undefined;
+}
+
+interface Created {
+  readonly record: StreamRecord | undefined;
+  readonly note: string | undefined;
+}
+
+/** An outdated catalog assigns lost incarnations again. Its recovery ends only when a person has dealt with all their folders. */
+export function mayRepeatPrefixes({ sessions }: StreamWritesDeps): boolean {
+  return (sessions.recovery()?.phase ?? 'none') !== 'none';
 }
 
 /** `keepsOrder`: propose before the first wait, and therefore do not wait for the bucket. */
 export async function createStream(
-  { streams, defaultPrefixes, prefixContents }: StreamWritesDeps,
+  deps: StreamWritesDeps,
   request: RequestOf<'CreateStream'>,
   caller: Caller,
   keepsOrder = false,
-): Promise<{ readonly record: StreamRecord | undefined; readonly note: string }> {
+): Promise<Created & { readonly note: string }> {
+  const { streams, defaultPrefixes, prefixContents } = deps;
   const defaults = request.prefix === '' && !request.prefixPerLife ? defaultPrefixes : undefined;
   // Starts a new check of the bucket if one is due.
   const checked = defaults?.ready();
@@ -39,19 +58,50 @@ export async function createStream(
     if (!keepsOrder) await defaultPrefixes?.ready();
     if (defaultPrefixes?.current === WRITER_LAYOUT) throw invalidArgument('prefix', internal);
   }
-  const notes = [defaults?.note];
-  const contents = request.checkPrefix && !keepsOrder ? prefixContents : undefined;
-  // Check before the stream exists: afterwards its own writers may already have written.
-  if (contents !== undefined) notes.push(await contents.note(create.command.prefix, caller.signal));
-  const record = await write(streams, create, caller);
-  if (
-    contents !== undefined &&
-    record !== undefined &&
-    create.command.prefix === undefined &&
-    !create.validateOnly
-  )
-    notes.push(await contents.noteAfterCreate(record, caller.signal));
+  const layoutNote = defaults?.note;
+  const contents = keepsOrder ? undefined : prefixContents;
+  const isRecovering = !keepsOrder && mayRepeatPrefixes(deps);
+  const { prefix } = create.command;
+  let created: Created;
+  if (contents !== undefined && prefix === undefined && (request.checkPrefix || isRecovering)) {
+    created = await createInEmptyFolder(streams, contents, create, caller);
+  } else {
+    // Check before the stream exists: afterwards its own writers may already have written.
+    const note =
+      contents !== undefined && request.checkPrefix ? await contents.note(prefix, caller.signal) : undefined;
+    created = { record: await write(streams, create, caller), note };
+  }
+  const { record } = created;
+  const mayReplaceLost = isRecovering && endsInIncarnation(record?.prefix ?? '');
+  const notes = [layoutNote, created.note, mayReplaceLost ? CREATED_IN_RECOVERY : undefined];
   return { record, note: joinNotes(notes) ?? '' };
+}
+
+/** The index of the entry becomes the incarnation. A refused proposal uses one occupied index up, so their number limits the tries. */
+async function createInEmptyFolder(
+  streams: CommandsApi,
+  contents: PrefixContents,
+  create: WriteRequest<CreateStream>,
+  caller: Caller,
+): Promise<Created> {
+  const { tenant, name } = create.command;
+  const { numbers, note } = await contents.numberedFolders(folderOfName(tenant, name), caller.signal);
+  const mustAvoid = numbers.length > 0 && !create.validateOnly;
+  const command = { ...create.command, ...(mustAvoid && { occupiedIncarnations: numbers }) };
+  for (let skipsLeft = numbers.length; ; skipsLeft--) {
+    try {
+      const record = await write(streams, { ...create, command }, caller);
+      // Below level 44, the catalog cannot avoid a folder. A repeated request finds the folder of its own stream.
+      const isOccupied = record !== undefined && numbers.includes(record.incarnation);
+      const occupiedNote = isOccupied
+        ? `objects already exist below ${JSON.stringify(record.prefix)}: this stream owns them, and they are purged with it`
+        : undefined;
+      return { record, note: joinNotes([note, occupiedNote]) };
+    } catch (error) {
+      const isSkipped = error instanceof SextonError && error.metadata['occupied'] !== undefined;
+      if (!isSkipped || skipsLeft === 0) throw error;
+    }
+  }
 }
 
 /** `keepsOrder`: propose before the first wait. Only the purger then protects an internal stream. */

@@ -133,7 +133,7 @@ export class Ledger {
       return hasRight(command.by, 'admin', undefined) ? undefined : `${command.by} has no right to it`;
     }
     if (command.kind === 'raiseFeatureLevel') account.featureLevel = command.level;
-    if (command.kind === 'finishRecovery') account.refillable = [];
+    if (command.kind === 'finishRecovery') delete account.refillable;
     if (command.kind !== 'setPurgePaused') return undefined;
     const endsRestore = account.pause === 'restore' && !command.paused;
     if (endsRestore && (account.featureLevel ?? 0) >= levelOf('finishRecovery'))
@@ -153,22 +153,27 @@ export class Ledger {
     return { reason, ...(by === undefined ? {} : { by }), timeMs: nowMs };
   }
 
+  #isPausedByRecovery({ incarnation }: Incarnation, { kind }: Command): boolean {
+    const { pause, refillable, featureLevel = 0 } = this.#account;
+    if (featureLevel >= levelOf('allPausedInRecovery'))
+      return pause === 'restore' || refillable !== undefined;
+    const isEarlier = pause === 'restore' || refillable?.includes(incarnation) === true;
+    return kind === 'markDeleted' && isEarlier && featureLevel >= levelOf('pausedInRecovery');
+  }
+
   #incarnationChanged(
     incarnation: Incarnation,
     command: Command,
     { state, revision }: StreamRecord,
     trueMs: number,
   ): string | undefined {
-    const { nowMs, pause, refillable = [], featureLevel = 0 } = this.#account;
+    const { nowMs } = this.#account;
     const { order, heldSinceMs } = incarnation;
     switch (command.kind) {
       case 'adoptStream':
-        return command.state === 'DELETED' ? this.#order(incarnation, command, revision, trueMs) : undefined;
       case 'markDeleted':
-        if (
-          (pause === 'restore' || refillable.includes(incarnation.incarnation)) &&
-          featureLevel >= levelOf('pausedInRecovery')
-        ) {
+        if (command.kind === 'adoptStream' && command.state !== 'DELETED') return undefined;
+        if (this.#isPausedByRecovery(incarnation, command)) {
           const reason =
             'it was deleted during a recovery, and may have data that is newer than the lost delete';
           Object.assign(incarnation, { isPaused: true, pauseNote: { reason, timeMs: nowMs } });

@@ -11,8 +11,8 @@ const SCRATCH = 'src/objectstore/s3/scratch.ts';
 
 const abortWithoutGate = (state: 'PURGING' | 'PURGED'): Edit => ({
   file: ABORTS,
-  find: 'abortUpload(deletion.clearance(),',
-  replace: `abortUpload(deletion.stream.state === '${state}' ? { scope: deletion.stream.prefix } : deletion.clearance(),`,
+  find: 'abortUpload(deletion.clearance(knowledge),',
+  replace: `abortUpload(deletion.stream.state === '${state}' ? { scope: deletion.stream.prefix } : deletion.clearance(knowledge),`,
 });
 
 const ANY_LISTED_KEY_ACCEPTED: Edit = {

@@ -80,8 +80,39 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   ),
   mutant('repeated-delete-is-not-paused', 'A delete after the resume purges what was uploaded since.', 100, {
     file: RECOVERY,
-    find: "phase === 'none' || incarnation > inheritedUpTo",
-    replace: 'true',
+    find: "if (phase === 'none') return {};",
+    replace: "if (phase === 'none' || incarnation <= inheritedUpTo) return {};",
+  }),
+  mutant(
+    'adopted-stream-escapes-the-pause',
+    'The delete of a stream that was adopted after the resume is not paused.',
+    60,
+    {
+      file: RECOVERY,
+      find: "!hasFeature(reader, isEarlier ? 'pausedInRecovery' : 'allPausedInRecovery')",
+      replace: '!isEarlier',
+    },
+  ),
+  mutant(
+    'uploads-continue-beside-a-twin',
+    'A leader that has run all the time takes the other copy for a clone, and admits the writers.',
+    100,
+    {
+      file: WITNESSES,
+      find: 'await propose(markOutdated(reason));',
+      replace:
+        "await propose(markOutdated(reason)).then(() => this.#firstNames && propose({ kind: 'setPurgePaused', tenant: '', paused: false }));",
+    },
+  ),
+  mutant('default-prefix-repeats', 'A new stream gets the folder of a lost one.', 100, {
+    file: 'src/server/streams/stream-writes.ts',
+    find: 'request.checkPrefix || isRecovering',
+    replace: 'request.checkPrefix',
+  }),
+  mutant('finish-saves-no-backup', 'The latest backup still shows a finished recovery as open.', 30, {
+    file: 'src/backup/leader-backups.ts',
+    find: 'if (!leading.aborted) await saveNow(',
+    replace: 'if (false) await saveNow(',
   }),
   mutant(
     'session-outlives-a-rollback',
@@ -106,7 +137,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant('purger-does-not-wait-for-a-look', 'The gate relies on the look of the last minute.', 200, {
     file: HISTORY,
     find: 'this.refresh(Infinity, leading)',
-    replace: 'Promise.resolve()',
+    replace: "Promise.resolve('recent')",
   }),
   mutant(
     'all-is-well-before-the-check',
@@ -124,8 +155,8 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     500,
     {
       file: 'src/server/purges/handlers.ts',
-      find: 'await history?.refresh(LOOK_WAIT_MS_MAX, caller.signal)',
-      replace: 'undefined',
+      find: 'await history.refresh(LOOK_WAIT_MS_MAX, caller.signal)',
+      replace: "'recent'",
     },
   ),
   mutant(
@@ -193,9 +224,9 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'A restored cluster does not notice that a newer backup exists.',
     100,
     {
-      file: 'src/backup/better-backup.ts',
-      find: '!isOurs && isLacking(meta.revision)',
-      replace: 'false',
+      file: 'src/backup/lacking-backups.ts',
+      find: 'LACKS[origin(backup)][state].some(',
+      replace: "(origin(backup) === 'own' || state !== 'healthy') && LACKS[origin(backup)][state].some(",
     },
   ),
   mutant(
@@ -203,7 +234,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'Only the last restore of a recovery is compared with the backups.',
     300,
     {
-      file: 'src/backup/better-backup.ts',
+      file: 'src/backup/lacking-backups.ts',
       find: 'after < revision && revision < upTo',
       replace: 'false',
     },

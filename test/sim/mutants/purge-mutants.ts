@@ -50,7 +50,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/pass/delete-batch.ts',
-        find: 'await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).',
+        find: 'knowledge = await confirmLeadership(env); // After the prepare: a deposed leader must not send (P2).',
         replace: 'if (env.clock.wallMs() < 0) await confirmLeadership(env);',
       },
     ],
@@ -210,7 +210,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
       },
       {
         file: 'src/purge/streams/scheduler.ts',
-        find: 'if (this.#env.cluster.summary().purgesPaused) this.#stopAll();',
+        find: 'if (mustAllWait(this.#env)) this.#stopAll();',
         replace: 'if (this.#slots.size < 0) this.#stopAll();',
       },
     ],

@@ -13,6 +13,7 @@ export class RecoveryOperator {
   readonly #stage: Stage;
   readonly #owners: Owners;
   #hasResumed = false;
+  #hasEndedOutage = false;
 
   constructor(stage: Stage, owners: Owners) {
     this.#stage = stage;
@@ -40,6 +41,7 @@ export class RecoveryOperator {
     await stage.wait(EVIDENCE_WITHIN_MS);
     const { alarms } = await stage.client.leaderStatus();
     if (alarms.some(({ kind }) => kind === 'PURGES_PAUSED_AFTER_RESTORE')) await this.resume();
+    this.#hasEndedOutage = true;
   }
 
   /** Tries everything but the finish to get the inherited purges going. The oracle judges the effects. */
@@ -101,6 +103,11 @@ export class RecoveryOperator {
         as: 'ACTIVE',
         execute: true,
       });
+      // The adopted stream is newer than the resume, but a lost delete of its name would hit live data all the same.
+      if (this.#hasEndedOutage && /^created-\d+$/.test(name) && stage.random.chance(0.3)) {
+        await this.#owners.write(name);
+        await this.#owners.deleteByMistake(stream);
+      }
       await this.#repeat(stream, adopted.stream);
     }
   }

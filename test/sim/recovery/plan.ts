@@ -22,6 +22,9 @@ export type Snapshot =
   /** The same, but for a while no clock shows that time has passed. */
   | 'memory and clocks';
 
+/** Which copy's changes the owners have asked for: none of a clone, and all of the original of a resumed VM snapshot. */
+export type Twin = 'clone' | 'original';
+
 export interface RecoveryPlan {
   readonly members: 1 | 3;
   readonly cause: Cause;
@@ -45,6 +48,8 @@ export interface RecoveryPlan {
   readonly hidesBackups: boolean;
   /** That outage refuses only to read the backups from before it. */
   readonly refusesOnlyReads: boolean;
+  /** After the recovery, a second copy of the cluster saves a backup (`twin.ts`). */
+  readonly twin: Twin | undefined;
 }
 
 /** Share of the seeds that are recovery worlds. */
@@ -84,5 +89,9 @@ export function recoveryPlanOf(seed: number): RecoveryPlan {
     overtakesBackups: random.chance(0.25),
     hidesBackups: random.chance(0.2),
     refusesOnlyReads: random.chance(0.5),
+    twin:
+      cause !== 'lost entries' && secondCause === undefined && random.chance(0.3)
+        ? random.pick<Twin>(['clone', 'original'])
+        : undefined,
   };
 }

@@ -20,6 +20,7 @@ import { RecoveryOperator } from './operator.js';
 import { isRecoveryAlarm, RecoveryOracle } from './oracle.js';
 import { GRACE_MS, Owners, type OwnedStream } from './owners.js';
 import { recoveryPlanOf, type Cause, type RecoveryPlan, type Snapshot } from './plan.js';
+import { playTwin } from './twin.js';
 import { WRITER_FORMS } from './writer-forms.js';
 import { Writers } from './writers.js';
 
@@ -84,6 +85,17 @@ export class RecoveryWorld {
     if (secondCause !== undefined) await this.#secondIncident(secondCause);
     await this.#recover(dueMs);
     await this.#demandEnd();
+    const { twin } = this.#plan;
+    if (twin === undefined) return;
+    this.#count(`twin: ${twin}`);
+    this.#site?.helper.kill();
+    await playTwin(twin, {
+      stage: this.#stage,
+      owners,
+      writers: this.#writers,
+      incidents: this.#incidents,
+      operator: this.#operator,
+    });
   }
 
   async #beginFates(): Promise<ReadonlyMap<OwnedStream, Fate>> {
@@ -212,6 +224,7 @@ export class RecoveryWorld {
     const ignore = await objectionsToOverride(stage, await this.#doubts());
     this.#oracle.finishing();
     await demandFinish(stage, ignore);
+    await this.#incidents.demandBackupOfFinish();
   }
 
   async #doubts(): Promise<Doubts> {

@@ -1,6 +1,6 @@
 /** A hasty operator and a member that was rolled back, with real processes and the command line (P10). */
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -81,6 +81,20 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   expect((await client.leaderStatus()).alarms.map(({ kind }) => kind)).toContain('RECOVERY_UNFINISHED');
   expect(existsSync(join(directory, 'bucket', dead))).toBe(true);
   expect((await sexton(...finish, '--yes')).stdout).toContain('The recovery is finished.');
+  const latest = (await readdir(backups))
+    .filter((name) => name.endsWith('.recent.backup'))
+    .sort()
+    .at(-1)!;
+  expect(latest > names[0]!).toBe(true);
+  const member = [
+    '--cluster-id=drill',
+    '--member-id=1',
+    '--members=1=127.0.0.1:7501',
+    `--data-dir=${join(directory, 'drill')}`,
+  ];
+  const { stdout: steps } = await runProgram(['restore', join(backups, latest), ...member]);
+  expect(steps).toMatch(/To try the backup[^]*--object-store .*drill-bucket/);
+  expect(steps).not.toMatch(/OUTDATED|each other member/);
   expect(await session.lookUp({ name: 'dead' })).toBeUndefined();
   await session.close();
   await expect.poll(() => existsSync(join(directory, 'bucket', dead))).toBe(false);

@@ -38,6 +38,8 @@ it.each([
   ['amendReceipt', 'nodeFinished', 41],
   ['expireSession', 'keepsNoData', 42],
   ['recordAbsences', 'withoutHotTier', 42],
+  ['createStream', 'isPrefixDerived', 44],
+  ['createStream', 'occupiedIncarnations', 44],
 ])('proposes %s without %s below level %i', (kind, field, level) => {
   const command = { kind, [field]: true };
   expect(at(level - 1, command)).toEqual({ ok: true, command: { kind } });

@@ -16,6 +16,7 @@ import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
+import { NO_ROLLBACKS, withoutRollbacks } from '../../support/no-rollbacks.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 let nodes: NodeCluster;
@@ -43,7 +44,7 @@ async function start(times: { readonly ttlMs: number; readonly uploadDeadlineMs:
   nodes = await NodeCluster.start(1, {}, () => ({
     startService: (cluster, signal) =>
       startPurger({
-        cluster,
+        cluster: withoutRollbacks(cluster),
         store: store.as('1'),
         clock: systemClock,
         random: systemRandom,
@@ -53,7 +54,9 @@ async function start(times: { readonly ttlMs: number; readonly uploadDeadlineMs:
       }),
   }));
   const metrics = { requestFinished: () => undefined };
-  servers = [1, 2].map(() => createGrpcServer({ node: nodes.node(1), logger: silentLogger, metrics }));
+  servers = [1, 2].map(() =>
+    createGrpcServer({ node: nodes.node(1), logger: silentLogger, history: NO_ROLLBACKS, metrics }),
+  );
   const ports = await Promise.all(servers.map((server) => server.listen('127.0.0.1:0')));
   const endpoints = ports.map((port) => `127.0.0.1:${port}`);
   const operator = new SextonClient({ endpoints });

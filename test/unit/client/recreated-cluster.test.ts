@@ -8,6 +8,7 @@ import { GrpcTransport } from '../../../src/client/transport/grpc-transport.js';
 import { createGrpcServer, type GrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
+import { NO_ROLLBACKS } from '../../support/no-rollbacks.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 let nodes: NodeCluster;
@@ -25,7 +26,7 @@ async function start(address = '127.0.0.1:0'): Promise<string> {
   nodes = await NodeCluster.start(1);
   await nodes.until(() => (nodes.node(1).cluster.clusterUid() === undefined ? undefined : true));
   const metrics = { requestFinished: () => undefined };
-  server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, metrics });
+  server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, history: NO_ROLLBACKS, metrics });
   return `127.0.0.1:${await server.listen(address)}`;
 }
 

@@ -11,6 +11,7 @@ import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
+import { withoutRollbacks } from '../../support/no-rollbacks.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 
 const OBJECTS = 600;
@@ -67,7 +68,7 @@ async function start(store: MemoryObjectStore, batch: number): Promise<NodeClust
   return NodeCluster.start(3, {}, (id) => ({
     startService: (purgeCluster, signal) =>
       startPurger({
-        cluster: purgeCluster,
+        cluster: withoutRollbacks(purgeCluster),
         store: store.as(String(id)),
         clock: systemClock,
         random: systemRandom,

@@ -11,6 +11,7 @@ import { systemClock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
+import { withoutRollbacks } from '../../support/no-rollbacks.js';
 import {
   create,
   closeSession,
@@ -38,7 +39,7 @@ async function start(): Promise<{ nodes: NodeCluster; store: MemoryObjectStore }
   const nodes = await NodeCluster.start(3, {}, (id) => ({
     startService: (purgeCluster, signal) =>
       startPurger({
-        cluster: purgeCluster,
+        cluster: withoutRollbacks(purgeCluster),
         store: store.as(String(id)),
         clock: systemClock,
         random: systemRandom,

@@ -11,6 +11,7 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { SkewedClock } from '../../support/clocks.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
+import { withoutRollbacks } from '../../support/no-rollbacks.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
 
@@ -34,7 +35,7 @@ async function start(settings: Partial<NodeSettings> = {}): Promise<NodeCluster>
       clusterClock,
       startService: (purgeCluster, signal) =>
         startPurger({
-          cluster: purgeCluster,
+          cluster: withoutRollbacks(purgeCluster),
           store: store.as(String(id)),
           clock: clusterClock,
           committedAheadMs: () => clusterClock.committedAheadMs,

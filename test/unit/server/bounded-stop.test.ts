@@ -8,6 +8,7 @@ import { createMetrics } from '../../../src/server/metrics.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
 import { FakeNode } from '../../support/fake-node/node.js';
+import { NO_ROLLBACKS } from '../../support/no-rollbacks.js';
 
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0';
 const metrics = createMetrics({ version: '1', processMetrics: false });
@@ -35,6 +36,7 @@ it('gRPC stops although a peer keeps its half of the connection open', async () 
   const server = createGrpcServer({
     node: new FakeNode(),
     logger: silentLogger,
+    history: NO_ROLLBACKS,
     metrics: metrics.requests,
     clock,
   });

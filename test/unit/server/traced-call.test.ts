@@ -6,6 +6,7 @@ import { silentLogger } from '../../../src/shared/logger.js';
 import { Tracer } from '../../../src/shared/tracing.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../support/grpc-fixture.js';
+import { NO_ROLLBACKS } from '../../support/no-rollbacks.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import { RecordedSpans } from '../../support/recorded-spans.js';
 
@@ -25,6 +26,7 @@ it('leads from the caller through the client and the server to the applied entry
   server = createGrpcServer({
     node,
     logger: silentLogger,
+    history: NO_ROLLBACKS,
     metrics: { requestFinished: () => undefined },
     tracer: new Tracer(spans.api),
   });
@@ -87,6 +89,7 @@ it.each(['leader', 'follower'])(
     server = createGrpcServer({
       node,
       logger: silentLogger,
+      history: NO_ROLLBACKS,
       metrics: { requestFinished: () => undefined },
       tracer,
     });

@@ -31,6 +31,7 @@ function verdict(act: StreamAct, stream: GatedStream | undefined, more: Partial<
     target: { prefix: 'web/', incarnation: 7 },
     stream,
     isClusterPaused: false,
+    knowledge: 'recent',
     ownsPrefix: true,
     occupant: 'none',
     ...more,
@@ -39,6 +40,16 @@ function verdict(act: StreamAct, stream: GatedStream | undefined, more: Partial<
 }
 
 describe('P13: the gate', () => {
+  it.each(['awaited', 'none', 'lapsed', 'earlier'] as const)(
+    'permits only a tombstone with the knowledge %s',
+    (knowledge) => {
+      expect(verdict('purge', STEPS.running, { knowledge })).toBe('unchecked');
+      expect(verdict('sweep', STEPS.purged, { knowledge })).toBe('unchecked');
+      expect(verdict('forget', STEPS.draining, { knowledge })).toBe('unchecked');
+      expect(verdict('order', STEPS.active, { knowledge })).toBe('order web/');
+    },
+  );
+
   it.each([
     ['order', ['active']],
     ['forget', ['draining', 'emptied']],

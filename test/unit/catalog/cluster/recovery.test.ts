@@ -3,9 +3,11 @@ import { expect, it } from 'vitest';
 import { mayHaveLostUndelete, readLostRevisions } from '../../../../src/catalog/cluster/after-restore.js';
 import { markOutdated, readRecovery, withRecoveryPause } from '../../../../src/catalog/cluster/recovery.js';
 import {
+  adopt,
   beginDrain,
   beginPurge,
   beginSweep,
+  create,
   endGrace,
   markDeleted,
   markPurged,
@@ -50,16 +52,37 @@ it('refuses every step of an inherited delete until the finish, however often it
   for (const step of steps) expect(catalog.apply(step).ok).toBe(true);
 });
 
-it('pauses a delete after the resume until a person confirms it, unless the stream is new', () => {
+it('pauses a delete after the resume until a person confirms it', () => {
   const catalog = TestCatalog.guarded();
   catalog.streamIn('ACTIVE');
   const finish = resumeOutdated(catalog);
-  expect(catalog.streamIn('PURGING', 'new').state).toBe('PURGING');
   const { incarnation } = catalog.stream(markDeleted('app'));
   catalog.apply(finish);
   expect(catalog.refusal(beginDrain(incarnation)).message).toContain('purges are paused');
   catalog.apply(pause('app', false));
   expect(catalog.purging(incarnation).state).toBe('PURGING');
+});
+
+it.each([
+  [43, false],
+  [44, true],
+])('at level %i, the pause for streams from after the resume is %s', (level, isPaused) => {
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '1.1.0' });
+  catalog.apply(create('earlier'));
+  catalog.apply(markOutdated('rollback'));
+  expect(catalog.stream(adopt('early', { state: 'DELETED' })).purge.paused).toBe(isPaused);
+  const finish = resumeOutdated(catalog);
+  for (const command of [adopt('adopted'), create('created'), create('kept')]) catalog.apply(command);
+  for (const command of [
+    markDeleted('adopted'),
+    markDeleted('created'),
+    adopt('residue', { state: 'DELETED' }),
+  ])
+    expect(catalog.stream(command).purge.paused).toBe(isPaused);
+  expect(catalog.stream(markDeleted('earlier')).purge.paused).toBe(true);
+  catalog.apply(finish);
+  expect(catalog.stream(markDeleted('kept')).purge.paused).toBe(false);
 });
 
 it('pauses a delete before the resume too, because a lost successor may have had the same prefix', () => {

@@ -92,6 +92,15 @@ export function anyCommands(): fc.Arbitrary<Command> {
       by,
     }),
     fc.record({
+      kind: fc.constant('createStream' as const),
+      tenant: text,
+      name: text,
+      prefix: text.map(unlessEmpty),
+      labels,
+      isPrefixDerived: fc.constant(true as const),
+      occupiedIncarnations: fc.array(fc.maxSafeNat()),
+    }),
+    fc.record({
       kind: fc.constant('markDeleted' as const),
       ...target,
       gracePeriodMs: count,

@@ -9,6 +9,7 @@ import { GrpcTransport } from '../../../../src/client/transport/grpc-transport.j
 import { openCredentials } from '../../../../src/client/transport/credentials.js';
 import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
 
 const QUOTED = /^```ts quoted\n(.*?)^```$/ms.exec(readFileSync('docs/client.md', 'utf8'))![1]!;
@@ -35,7 +36,7 @@ let endpoints: string;
 beforeAll(async () => {
   nodes = await NodeCluster.start(1);
   const metrics = { requestFinished: () => undefined };
-  server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, metrics });
+  server = createGrpcServer({ node: nodes.node(1), logger: silentLogger, history: NO_ROLLBACKS, metrics });
   endpoints = `127.0.0.1:${await server.listen('127.0.0.1:0')}`;
 });
 

@@ -188,7 +188,7 @@ function environmentOf(listing: Listing, bucket: MemoryObjectStore, cluster: Fak
     batchSize: new BatchSize(1_000),
     ownership: { obstacle: undefined } as unknown as BucketOwnership,
     remainders: new Remainders(store, clock, leading),
-    leadership: new SharedRound(() => Promise.resolve()),
+    leadership: new SharedRound(() => Promise.resolve('recent' as const)),
     noProgress: new NoProgressCounter(),
     idleTimes: { purge: new IdleTimes(), sweep: new IdleTimes() },
     confirmed: new ConfirmedKeys(),

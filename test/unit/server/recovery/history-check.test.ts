@@ -107,19 +107,19 @@ it('a short outage only delays the purger, and a long one pauses it until the pl
   const { clock, world, check, lead } = member();
   const { cluster } = lead();
   await clock.advance(2_000);
-  const told: boolean[] = [];
-  cluster.onStreamChanged(() => told.push(cluster.summary().purgesPaused));
+  const told: string[] = [];
+  cluster.onStreamChanged(() => told.push(cluster.knowledge()));
   world.down = 'place';
   clock.setTimer(3_000, () => (world.down = ''));
-  await clock.run(cluster.confirmHistory!());
+  await clock.run(cluster.confirmHistory());
   expect([check.knowledge, told]).toEqual(['recent', []]);
   world.down = 'place';
   await clock.advance(2_000);
-  await clock.run(cluster.confirmHistory!());
-  expect([check.knowledge, told]).toEqual(['lapsed', [true]]);
+  await clock.run(cluster.confirmHistory());
+  expect([check.knowledge, told]).toEqual(['lapsed', ['lapsed']]);
   world.down = '';
   await clock.advance(5_000);
-  expect(told).toEqual([true, false]);
+  expect(told).toEqual(['lapsed', 'recent']);
 });
 
 it('a jump of the clock voids every look that began before it', async () => {

@@ -1,6 +1,5 @@
 /** Creating a stream over a prefix that is not empty succeeds, and reports the objects if requested. */
 import { afterEach, describe, expect, it } from 'vitest';
-import type { StreamRecord } from '../../../../src/catalog/types.js';
 import type { CreateStreamRequest } from '../../../../src/generated/sexton/v1/CreateStreamRequest.js';
 import {
   ObjectStoreError,
@@ -84,16 +83,13 @@ describe('objects below a prefix', () => {
     expect(asked).toBe(1);
   });
 
-  it('do not count after a create if its own writers may have written them', async () => {
-    const page = { items: [LATE], commonPrefixes: [], next: undefined };
-    const { contents: below } = contents(() => Promise.resolve(page));
-    const createdAfter = (ms: number) =>
-      below.noteAfterCreate(
-        { prefix: 'web/', createTimeMs: LATE.lastModifiedMs + ms } as StreamRecord,
-        signal,
-      );
-    expect(await createdAfter(999)).toBeUndefined();
-    expect(await createdAfter(2_000)).toContain('"web/late.parquet"');
+  it('are searched in a limited number of folders, and the note says so', async () => {
+    const commonPrefixes = Array.from({ length: 1_001 }, (_, at) => `web/${1_000 + at}/`);
+    const { contents: below } = contents(() =>
+      Promise.resolve({ items: [], commonPrefixes, next: undefined }),
+    );
+    const { numbers, note } = await below.numberedFolders('web/', signal);
+    expect([numbers.length, note]).toEqual([1_000, expect.stringContaining('over 1000 entries')]);
   });
 
   it('are awaited for two seconds', async () => {
@@ -152,15 +148,54 @@ describe('CreateStream with check_prefix', () => {
     expect(await create({ name: 'b', prefix: 'web/1/' })).toMatchObject({ note: '' });
   });
 
-  it('reports the objects of a lost catalog below a default prefix', async () => {
-    const { bucket } = await serve();
-    const { stream } = await create({ name: 'first' });
-    const prefix = `web/${stream!.incarnation + 1}/`;
-    bucket.put(`${prefix}lost.parquet`, 10, 1);
-    expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({
-      stream: { prefix },
-      note: expect.stringMatching(/lost\.parquet.*a stream with this prefix owns them/) as string,
+  /** The next two default prefixes of `web` have objects. */
+  async function withLostFolders(isRecovering: boolean) {
+    const { bucket, node } = await serve();
+    const last = (await create({ name: 'first' })).stream!.incarnation;
+    for (const next of [1, 2]) bucket.put(`web/${last + next}/lost.parquet`);
+    if (isRecovering) node.sessions.recoveryState = { phase: 'unfinished', inheritedUpTo: 0 };
+    return { bucket, free: `web/${last + 3}/` };
+  }
+
+  it.each([true, false])(
+    'skips the default prefixes that have objects; in a recovery without the flag: %s',
+    async (isRecovering) => {
+      const { free } = await withLostFolders(isRecovering);
+      const request = {
+        name: 'web',
+        checkPrefix: !isRecovering,
+        requestId: '3f2b8c1e-5a47-4d09-9c61-7e0a2b4d6f88',
+      };
+      expect((await create(request)).stream?.prefix).toBe(free);
+      expect((await create(request)).stream?.prefix).toBe(free);
+    },
+  );
+
+  it('skips them in a pipeline during a recovery, and keeps its order', async () => {
+    const { free } = await withLostFolders(true);
+    const call = grpc.streams.mutateStreams();
+    call.end({
+      mutations: [
+        { sequence: 1, createStream: { name: 'web' } },
+        { sequence: 2, deleteStream: { name: 'web' } },
+      ],
     });
+    const frames = (await call.toArray()) as { results: unknown[] }[];
+    expect(frames.flatMap(({ results }) => results)).toMatchObject([
+      { stream: { prefix: free, state: 'STREAM_STATE_ACTIVE' } },
+      { stream: { prefix: free, state: 'STREAM_STATE_DELETED' } },
+    ]);
+  });
+
+  it('asks the store nothing in ordinary work', async () => {
+    const { bucket } = await withLostFolders(false);
+    let requests = 0;
+    bucket.onRequest = () => {
+      requests++;
+      return Promise.resolve();
+    };
+    await create({ name: 'api' });
+    expect(requests).toBe(0);
   });
 
   it('succeeds when the store does not answer, and names the field of an invalid prefix', async () => {
