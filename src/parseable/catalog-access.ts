@@ -70,7 +70,14 @@ export async function ownsPartOf(streams: AsyncIterable<Stream>, prefix: string)
 export function clearOrder(stream: Stream, prefix: string): Clearance<'order'> | Denial {
   const target = { prefix, incarnation: stream.incarnation };
   // A tombstone removes nothing. The purge checks the pause and the contents of the prefix itself.
-  return clearStream('order', { target, stream, isClusterPaused: false, ownsPrefix: true, occupant: 'none' });
+  return clearStream('order', {
+    target,
+    stream,
+    isClusterPaused: false,
+    knowledge: 'none',
+    ownsPrefix: true,
+    occupant: 'none',
+  });
 }
 
 /** Deletes exactly this incarnation. */

@@ -98,7 +98,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'Purges and writers wait, because the catalog may be outdated.',
     advice: () =>
-      `restore a newer backup if the alarm names one; otherwise adopt the lost streams with 'sexton adopt --all', then admit the writers with 'sexton purge resume --all' (${RECOVERY_GUIDE})`,
+      `restore a newer backup if the alarm names one, unless a clone of this cluster has saved it; otherwise stop any clone, adopt the lost streams with 'sexton adopt --all', then admit the writers with 'sexton purge resume --all' (${RECOVERY_GUIDE})`,
     next: 'sexton stream list --all',
     mayNameStreams: false,
   },

@@ -123,6 +123,8 @@ export class ForgetPermission {
       target: tombstone,
       stream,
       isClusterPaused,
+      // A leader without a recent rollback check reports a pause.
+      knowledge: isClusterPaused ? 'none' : 'recent',
       ownsPrefix,
       occupant,
     });
@@ -179,6 +181,7 @@ export class ForgetPermission {
 const WAITS = {
   held: 'the stream is held, and no node may forget it',
   paused: 'the purge is paused, and no node may forget the stream',
+  unchecked: 'the leader cannot rule out a rollback, and no node may forget the stream',
   occupied:
     'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
     "'sexton purge retry NAME --discard-new-writes' discards whatever the node holds",

@@ -33,7 +33,7 @@ export interface RenewalDeps {
   readonly sessions: SessionsApi;
   readonly cluster: ClusterApi;
   /** Undefined: everything is allowed. */
-  readonly history?: Pick<HistoryCheck, 'knowledge'> | undefined;
+  readonly history: Pick<HistoryCheck, 'knowledge'>;
 }
 
 /** Made once: thousands of frames can reach a member that has only begun to lead. */
@@ -70,7 +70,5 @@ export function neverExisted(sessionId: string): SextonError {
 
 /** A gateway's refusal of events is a discard too. A leader that has not looked for lost history cannot vouch for any tombstone. */
 function doubtedUpTo({ history, sessions }: RenewalDeps): number {
-  return ALLOWED[history?.knowledge ?? 'recent'].discard
-    ? (sessions.recovery()?.inheritedUpTo ?? 0)
-    : Infinity;
+  return ALLOWED[history.knowledge].discard ? (sessions.recovery()?.inheritedUpTo ?? 0) : Infinity;
 }

@@ -49,6 +49,7 @@ function cleared(name: string) {
     target: stream,
     stream,
     isClusterPaused: false,
+    knowledge: 'recent',
     ownsPrefix: true,
     occupant: 'none',
   } as const;

@@ -13,6 +13,7 @@ import { deferred } from '../../../../src/shared/deferred.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
+import { NO_ROLLBACKS, withoutRollbacks } from '../../../support/no-rollbacks.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
 import { OLD_STREAM_JSON } from '../../../support/parseable/fixtures.js';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
@@ -31,7 +32,7 @@ beforeEach(async () => {
   cluster = await NodeCluster.start(1, {}, (id) => ({
     startService: (purgeCluster, signal) =>
       startPurger({
-        cluster: purgeCluster,
+        cluster: withoutRollbacks(purgeCluster),
         store: store.as(String(id)),
         clock: systemClock,
         random: systemRandom,
@@ -45,6 +46,7 @@ beforeEach(async () => {
   const server: GrpcServer = createGrpcServer({
     node: cluster.node(1),
     logger: silentLogger,
+    history: NO_ROLLBACKS,
     metrics: { requestFinished: () => undefined },
     audits: {
       store: store.as('audits'),

@@ -21,6 +21,7 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import type { StreamRecord } from '../../../../src/catalog/types.js';
+import { NO_ROLLBACKS, withoutRollbacks } from '../../../support/no-rollbacks.js';
 import { run as runCommand } from '../../cli/run.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
@@ -46,7 +47,7 @@ beforeEach(async () => {
   cluster = await NodeCluster.start(3, {}, (id) => ({
     startService: (purgeCluster, signal) =>
       startPurger({
-        cluster: purgeCluster,
+        cluster: withoutRollbacks(purgeCluster),
         store: store.as(String(id)),
         clock: systemClock,
         random: systemRandom,
@@ -68,7 +69,7 @@ beforeEach(async () => {
       const hint = leaderHint();
       return hint?.address === undefined ? hint : { ...hint, address: at(hint.address) };
     });
-    const server = createGrpcServer({ node, logger: silentLogger, metrics, audits });
+    const server = createGrpcServer({ node, logger: silentLogger, history: NO_ROLLBACKS, metrics, audits });
     servers.set(`host-${id}:7401`, { server, address: `127.0.0.1:${await server.listen('127.0.0.1:0')}` });
   }
   client = newClient();

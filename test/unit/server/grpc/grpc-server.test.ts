@@ -5,6 +5,7 @@ import { createGrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 
 let node: FakeNode;
 let grpc: GrpcFixture;
@@ -15,7 +16,12 @@ beforeEach(async () => {
 afterEach(() => grpc.close());
 
 const another = () =>
-  createGrpcServer({ node, logger: silentLogger, metrics: { requestFinished: () => undefined } });
+  createGrpcServer({
+    node,
+    logger: silentLogger,
+    history: NO_ROLLBACKS,
+    metrics: { requestFinished: () => undefined },
+  });
 
 describe('listening', () => {
   it('on a port in use fails with the address and what to do', async () => {

@@ -20,6 +20,7 @@ import { sleep } from '../../../../src/shared/clock.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 
 const { KeepAlive } = ingestServiceDefinition;
 const { RelayKeepAlives } = relayServiceDefinition;
@@ -46,7 +47,7 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
     node.sessions.asLeader = () =>
       node.leader?.id === node.memberId ? ({ keepAlive } as unknown as LeaderSessions) : undefined;
   const calls = { fromMember: (_name: string, handle: unknown) => handle } as never;
-  const handle = relayHandler({ sessions: leader.sessions, cluster: leader.cluster, calls }) as unknown as (
+  const handle = relayHandler({ history: NO_ROLLBACKS, sessions: leader.sessions, cluster: leader.cluster, calls }) as unknown as (
     request: object,
   ) => Promise<object>;
   const batches: { address: string; frames: number | undefined }[] = [];
@@ -67,7 +68,7 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
   };
   const exchange = vi.fn<() => Promise<object>>().mockResolvedValue({});
   const { sessions, cluster } = follower;
-  const relay = new KeepAliveRelay({
+  const relay = new KeepAliveRelay({ history: NO_ROLLBACKS,
     clock,
     sessions,
     cluster,
