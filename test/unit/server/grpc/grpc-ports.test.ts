@@ -13,6 +13,7 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { freePorts } from '../../../../src/demo/local-cluster.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 
 const HOST = '127.0.0.1';
 
@@ -95,7 +96,7 @@ it.runIf(process.platform === 'linux')(
   async () => {
     const { address, offset, port, peerPort } = await twoPorts();
     const metrics = createMetrics({ version: '1', processMetrics: false }).requests;
-    const server = createGrpcServer({ node: new FakeNode(), logger: silentLogger, metrics });
+    const server = createGrpcServer({ node: new FakeNode(), logger: silentLogger, metrics, history: NO_ROLLBACKS });
     onTestFinished(() => server.stop(0));
     await server.listen(address, offset);
     const [localPort] = await freePorts(HOST, 1);
