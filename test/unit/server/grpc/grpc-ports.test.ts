@@ -96,7 +96,12 @@ it.runIf(process.platform === 'linux')(
   async () => {
     const { address, offset, port, peerPort } = await twoPorts();
     const metrics = createMetrics({ version: '1', processMetrics: false }).requests;
-    const server = createGrpcServer({ node: new FakeNode(), logger: silentLogger, metrics, history: NO_ROLLBACKS });
+    const server = createGrpcServer({
+      node: new FakeNode(),
+      logger: silentLogger,
+      metrics,
+      history: NO_ROLLBACKS,
+    });
     onTestFinished(() => server.stop(0));
     await server.listen(address, offset);
     const [localPort] = await freePorts(HOST, 1);

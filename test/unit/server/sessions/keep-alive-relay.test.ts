@@ -47,9 +47,12 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
     node.sessions.asLeader = () =>
       node.leader?.id === node.memberId ? ({ keepAlive } as unknown as LeaderSessions) : undefined;
   const calls = { fromMember: (_name: string, handle: unknown) => handle } as never;
-  const handle = relayHandler({ history: NO_ROLLBACKS, sessions: leader.sessions, cluster: leader.cluster, calls }) as unknown as (
-    request: object,
-  ) => Promise<object>;
+  const handle = relayHandler({
+    history: NO_ROLLBACKS,
+    sessions: leader.sessions,
+    cluster: leader.cluster,
+    calls,
+  }) as unknown as (request: object) => Promise<object>;
   const batches: { address: string; frames: number | undefined }[] = [];
   const unary = async (
     _: unknown,
@@ -68,7 +71,8 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
   };
   const exchange = vi.fn<() => Promise<object>>().mockResolvedValue({});
   const { sessions, cluster } = follower;
-  const relay = new KeepAliveRelay({ history: NO_ROLLBACKS,
+  const relay = new KeepAliveRelay({
+    history: NO_ROLLBACKS,
     clock,
     sessions,
     cluster,
