@@ -67,6 +67,5 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
   CMD ["node", "dist/cli/main.js", "health", "--endpoints", "127.0.0.1:7401"]
 
 # V8's memory reducer frees some memory in an idle node, and makes the next burst of writes a quarter slower.
-# With a small share of the CPU, four threads for garbage collection would starve the event loop.
-ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "--v8-pool-size=1", "/app/dist/cli/main.js"]
+ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "/app/dist/cli/main.js"]
 CMD ["serve"]

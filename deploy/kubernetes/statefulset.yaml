@@ -74,7 +74,6 @@ spec:
               --,
               node,
               --no-memory-reducer,
-              --v8-pool-size=1,
               --env-file=/etc/sexton/members/$(POD_NAME),
               /app/dist/cli/main.js,
             ]

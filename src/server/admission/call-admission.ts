@@ -5,18 +5,19 @@
 import type { ProcessAlarm } from '../../node/api/alarm.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
-import { CallLane, type LaneDeps } from './call-lane.js';
-import type { WindowLimits } from './call-window.js';
+import { CallLane, type LaneDeps, type LaneLimits } from './call-lane.js';
 import type { LoopBudget } from './loop-budget.js';
 
 /** A streaming call waits for its turn, but never counts as in progress. */
 const NO_WINDOW = { inProgressMin: Infinity, inProgressMax: Infinity };
+/** Opening one is expensive. A renewal takes about ten iterations of the event loop on its way through the cluster, so steps must be short. */
+const STREAMING = { ...NO_WINDOW, callsPerStep: 4 };
 
 const LANES = {
-  /** Keep-alives, and each of their frames. */
-  lease: NO_WINDOW,
+  /** New keep-alive calls. The library waits 2 s for the first answer, and then opens another one. */
+  lease: { ...STREAMING, inOrderMsMax: 250 },
   /** Thousands of them open after a failover. */
-  watch: NO_WINDOW,
+  watch: STREAMING,
   /** What saves data, or changes the members. */
   control: { inProgressMin: 64, inProgressMax: 2_048 },
   /** The leader's status. It is expensive, and the leader cannot tell apart the callers of a follower, so they wait there. */
@@ -27,7 +28,10 @@ const LANES = {
   ordinary: { inProgressMin: 64, inProgressMax: 4_096 },
   /** Each of these can cost as much as a hundred others. */
   list: { inProgressMin: 4, inProgressMax: 32 },
-} as const satisfies Readonly<Record<string, WindowLimits>>;
+} as const satisfies Readonly<Record<string, LaneLimits>>;
+
+/** A frame costs a fraction of a call. More frames than calls begin in a step, so frames never pile up behind new calls. */
+const FRAMES: LaneLimits = { ...NO_WINDOW, callsPerStep: 128 };
 
 export type Lane = keyof typeof LANES;
 
@@ -68,6 +72,8 @@ export function processAdmission(
 
 export class CallAdmission {
   readonly lanes: Readonly<Record<Lane, CallLane>>;
+  /** For the frames of open keep-alive calls. They are never refused. */
+  readonly frames: CallLane;
   readonly #deps: AdmissionDeps;
   #refusedMs = -Infinity;
   /** The address of the connection that was refused last. The more calls one has refused, the more likely it is this one. */
@@ -77,6 +83,7 @@ export class CallAdmission {
     this.#deps = deps;
     const lane = (name: Lane): CallLane =>
       new CallLane({ ...deps, onRefused: (caller) => this.#refused(name, caller) }, LANES[name]);
+    this.frames = new CallLane({ ...deps, onRefused: () => undefined }, FRAMES);
     this.lanes = {
       lease: lane('lease'),
       watch: lane('watch'),
@@ -90,7 +97,7 @@ export class CallAdmission {
 
   /** Throws TOO_MANY_REQUESTS. A session is a promise to answer its keep-alives, and those of the open sessions come first. */
   admitSession(): void {
-    if (this.lanes.lease.waitingCount <= FRAMES_BEHIND_MAX) return;
+    if (this.lanes.lease.waitingCount + this.frames.waitingCount <= FRAMES_BEHIND_MAX) return;
     this.#refused('lease');
     const text =
       'the leader is behind with the keep-alives of the open sessions, and did not open another one';

@@ -31,6 +31,16 @@ export interface LaneDeps extends WindowDeps {
   readonly onRefused: (caller: unknown) => void;
 }
 
+export interface LaneLimits extends WindowLimits {
+  /** Default: {@link CALLS_PER_STEP}. */
+  readonly callsPerStep?: number;
+  /**
+   * For calls whose clients give up without having sent a deadline. Once the queue is this old, the newest caller goes first. In their
+   * order, all calls would begin just before they are given up, and none would succeed.
+   */
+  readonly inOrderMsMax?: number;
+}
+
 interface Waiting {
   readonly caller: unknown;
   readonly call: ArrivingCall;
@@ -56,6 +66,7 @@ const OVERLOAD_ENDS_MS = 2_000;
 
 export class CallLane {
   readonly #deps: LaneDeps;
+  readonly #limits: LaneLimits;
   readonly #window: CallWindow;
   readonly #queue = new FairQueue<Waiting>();
   /** Calls that have left the queue, and whose refusal is not sent yet. */
@@ -65,7 +76,8 @@ export class CallLane {
   #review: Timer | undefined;
   #overloadedUntilMs = -Infinity;
 
-  constructor(deps: LaneDeps, limits: WindowLimits) {
+  constructor(deps: LaneDeps, limits: LaneLimits) {
+    this.#limits = limits;
     this.#deps = deps;
     this.#window = new CallWindow(deps, limits);
   }
@@ -163,7 +175,7 @@ export class CallLane {
   #planStep(): number {
     if (this.#room !== undefined) return this.#room;
     this.#deps.defer(() => this.#step());
-    this.#room = Math.min(CALLS_PER_STEP, this.#window.room);
+    this.#room = Math.min(this.#limits.callsPerStep ?? CALLS_PER_STEP, this.#window.room);
     return this.#room;
   }
 
@@ -173,7 +185,7 @@ export class CallLane {
     if (this.#queue.size === 0 || this.#window.room === 0) return;
     const nowMs = this.#deps.clock.monotonicMs();
     while (this.#planStep() > 0) {
-      const waiting = this.#queue.take();
+      const waiting = this.#queue.take(nowMs - (this.#limits.inOrderMsMax ?? Infinity));
       if (waiting === undefined) return;
       if (this.#isLate(waiting, nowMs)) {
         this.#refuse(waiting, nowMs);

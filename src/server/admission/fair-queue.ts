@@ -73,9 +73,11 @@ export class FairQueue<Item> {
     }
   }
 
-  take(): Item | undefined {
-    const entry =
-      (this.#isLightTurn ? this.#light.shift() : undefined) ?? this.#heavy.shift() ?? this.#light.shift();
+  /** If the next light caller has waited since before `staleBeforeMs`, its turn goes to the newest one. */
+  take(staleBeforeMs = -Infinity): Item | undefined {
+    const isLight = this.#light.length > 0 && (this.#isLightTurn || this.#heavy.length === 0);
+    const group = isLight ? this.#light : this.#heavy;
+    const entry = isLight && (group[0]?.sinceMs ?? Infinity) < staleBeforeMs ? group.pop() : group.shift();
     if (entry === undefined) return undefined;
     this.#isLightTurn = !this.#isLightTurn;
     this.#size--;

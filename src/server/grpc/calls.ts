@@ -75,6 +75,8 @@ export interface StreamScope<Response> {
   ) => Promise<Result>;
   /** Where one call of many in this call waits, as a call of `method` would. */
   readonly laneOf: (method: Method) => Entrance;
+  /** Where the frames of a keep-alive wait for their turn. */
+  readonly frameLane: Entrance;
 }
 
 interface OpenStream {
@@ -253,6 +255,7 @@ export class Calls {
           writer,
           change: (alone, request, handle) => this.#change(SERVED_METHODS[alone], scope, request, handle),
           laneOf: (alone) => admission?.lanes[SERVED_METHODS[alone].lane] ?? OPEN_ENTRANCE,
+          frameLane: admission?.frames ?? OPEN_ENTRANCE,
         });
       } finally {
         this.#streams.delete(ending);

@@ -50,15 +50,14 @@ export class KeepAliveCall {
   /** Resolves when the sender has half-closed the call, and has all its answers. Rejects with the error that ends the call. */
   async run(): Promise<void> {
     const call = this.#call;
-    const { signal } = this.#scope;
-    const lane = this.#scope.laneOf('KeepAlive');
+    const { signal, frameLane } = this.#scope;
     const forget = onAbort(signal, () => this.#ended.reject(signal.reason));
     call.on('data', (frame: Decoded<Frame>) => {
       call.pause();
       this.#isAnswering = true;
       const receivedMs = this.#deps.clock.monotonicMs();
       // Thousands of sessions report at the same moment when a purge starts.
-      lane.admit(this, {
+      frameLane.admit(this, {
         timeoutMs: Infinity,
         isGone: this.#isGone,
         begin: () => void this.#answer(frame, receivedMs).catch(this.#ended.reject),

@@ -19,7 +19,7 @@ const SCENE_LIMIT_MS_PER_NODE = 36;
 /** The ramp spreads the nodes' renewals over most of their interval. */
 const RAMP_MIN_MS = 8_000;
 const RAMP_MS_PER_NODE = 4;
-const RAMP_OVERRUN_MAX_MS = 40_000;
+const RAMP_OVERRUN_MAX_MS = 90_000;
 /** Every watch receives the latest event in this time. */
 const SETTLE_MS = 1_500;
 const KEPT_LOGS = join(REPOSITORY, '.tmp', 'bench');

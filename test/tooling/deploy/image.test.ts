@@ -89,7 +89,6 @@ describe('deploy/Dockerfile', () => {
       '--',
       'node',
       '--no-memory-reducer',
-      '--v8-pool-size=1',
       '/app/dist/cli/main.js',
     ]);
     expect(execForm(last(runtime, 'CMD'))).toEqual(['serve']);

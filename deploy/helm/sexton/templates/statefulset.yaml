@@ -61,7 +61,7 @@ spec:
         - name: sexton
           {{- include "sexton.containerSettings" . | nindent 10 }}
           # As in the image, and the id of the member from a file.
-          command: [tini, --, node, --no-memory-reducer, --v8-pool-size=1, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
+          command: [tini, --, node, --no-memory-reducer, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
           args: [serve]
           envFrom:
             - configMapRef:

@@ -216,6 +216,24 @@ describe('CallAdmission', () => {
     return { clock, refused, subject };
   }
 
+  it('begins keep-alive calls in time although twice as many arrive as can begin, and their frames at once', () => {
+    const { clock, subject } = admission();
+    const waitsMs: number[] = [];
+    for (let nowMs = 0; nowMs < 1_000; nowMs++) {
+      const isGone = () => clock.monotonicMs() - arrivedMs > 300;
+      const arrivedMs = clock.monotonicMs();
+      const frame = {
+        timeoutMs: Infinity,
+        isGone,
+        begin: () => waitsMs.push(clock.monotonicMs() - arrivedMs),
+      };
+      for (let nth = 0; nth < 8; nth++)
+        subject.lanes.lease.admit({}, { ...frame, begin: () => subject.frames.admit({}, frame) });
+      clock.advanceSync(1);
+    }
+    expect(waitsMs.slice(-1_000).filter((waitMs) => waitMs < 10).length).toBeGreaterThan(750);
+  });
+
   it('refuses a new session while keep-alives are behind, and has an alarm for 30 s', () => {
     const { clock, refused, subject } = admission();
     for (let nth = 0; nth < 1_000; nth++)

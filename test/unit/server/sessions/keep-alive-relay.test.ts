@@ -87,7 +87,7 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
       call: { principal },
       signal: leaving.signal,
       writer: { write: (answer: unknown) => answers.push(answer) },
-      laneOf: () => ({ admit: (_: unknown, { begin }: { begin: () => void }) => begin() }),
+      frameLane: { admit: (_: unknown, { begin }: { begin: () => void }) => begin() },
     };
     const call = new PassThrough({ objectMode: true }).end({ ok: true, request: frameOf(fields) });
     const outcome = outcomeOf(
