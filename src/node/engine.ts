@@ -42,6 +42,7 @@ import { ClusterUidAssigner } from './leader/cluster-uid-assigner.js';
 import { type LeadershipDeps, LeadershipServices } from './leader/leadership.js';
 import { MemberServices, type MemberServicesDeps } from './membership/member-services.js';
 import { StaleAddresses } from './membership/stale-addresses.js';
+import type { BackupLocation } from './monitoring/backup-comparison.js';
 import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
 import { LaggingVoters } from './monitoring/lagging-voters.js';
@@ -88,6 +89,8 @@ export interface EngineDeps {
   readonly accessDigest?: () => string;
   /** Shows whether the members have the same bucket; absent where there is no store. */
   readonly bucketTokens?: BucketTokens;
+  /** Shows whether the members have the same backup location; absent without scheduled backups. */
+  readonly backupLocation?: BackupLocation | undefined;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;

@@ -29,6 +29,7 @@ import { bootstrap } from './membership/bootstrap.js';
 import { awaitUpgradedMajority } from './membership/first-release.js';
 import { HandshakeResponder } from './membership/handshake-responder.js';
 import { joinCluster } from './membership/join.js';
+import type { BackupLocation } from './monitoring/backup-comparison.js';
 import { DiskWatch } from './monitoring/disk-watch.js';
 import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
@@ -72,6 +73,8 @@ export interface NodeDeps {
   readonly accessDigest?: () => string;
   /** Shows whether the members have the same bucket; absent where there is no store. */
   readonly bucketTokens?: BucketTokens;
+  /** Shows whether the members have the same backup location; absent without scheduled backups. */
+  readonly backupLocation?: BackupLocation | undefined;
   /** Path of the data directory, for messages. */
   readonly directory: string;
   /** The node has failed and does nothing more: the process should exit with the error's status. */

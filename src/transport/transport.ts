@@ -110,6 +110,10 @@ export interface PeerReport {
   readonly settings?: readonly ReportedSetting[];
   /** Absent: the sender's version does not compare buckets. */
   readonly bucket?: BucketReport;
+  /** From a leader: the backup that the receiver should see in its own backup location. */
+  readonly newestBackup?: string;
+  /** For the status: why the sender does not see that backup. A clause whose subject is the sender. */
+  readonly backupProblem?: string;
 }
 
 export interface ReportedSetting {
