@@ -196,6 +196,8 @@ export class BucketComparison {
       peer.foundToken = token;
       peer.absentSinceMs = undefined;
     } else {
+      // The store takes writes again, so the member can be tested and no longer counts as agreeing.
+      if (before === 'unwritten') delete peer.ownFinding;
       peer.absentSinceMs ??= nowMs;
       const absentMs = nowMs - peer.absentSinceMs;
       if (absentMs >= MISSING_AFTER_MS) peer.ownFinding = 'missing';

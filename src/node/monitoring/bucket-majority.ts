@@ -20,8 +20,9 @@ export interface OtherVoter {
 export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefined {
   const having = (...relations: BucketRelation[]): OtherVoter[] =>
     others.filter(({ relation }) => relations.includes(relation));
-  const heard = (relation: BucketRelation): OtherVoter[] =>
-    having(relation).filter(({ isSilent }) => !isSilent);
+  // A silent member confirms nothing, because it may have restarted on another bucket.
+  const heard = (...relations: BucketRelation[]): OtherVoter[] =>
+    having(...relations).filter(({ isSilent }) => !isSilent);
   const makeMajority = (voters: readonly OtherVoter[]): boolean =>
     voters.length + 1 >= quorumSize(others.length + 1);
   if (makeMajority(heard('same'))) return undefined;
@@ -33,10 +34,11 @@ export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefi
         'Give every member the --object-store that the writers use, before you let another member lead',
     };
   // Members that cannot be tested count only when every running member has answered, and none has contradicted.
-  if (heard('awaited').length === 0 && makeMajority(having('same', 'untestable'))) return undefined;
+  if (heard('awaited').length === 0 && makeMajority(heard('same', 'untestable'))) return undefined;
+  const awaited = others.filter(({ relation, isSilent }) => isSilent || relation === 'awaited');
   return {
     isShown: false,
-    message: `the leader is still comparing its bucket with ${membersText(having('awaited').map(({ id }) => id))}`,
+    message: `the leader is still comparing its bucket with ${membersText(awaited.map(({ id }) => id))}`,
   };
 }
 
