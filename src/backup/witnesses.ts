@@ -16,6 +16,7 @@ import { readClusterUid } from '../catalog/cluster/identity.js';
 import { markOutdated } from '../catalog/cluster/recovery.js';
 import { readMeta } from '../catalog/queries.js';
 import type { CatalogReader, Command } from '../catalog/types.js';
+import type { ListedBackup } from '../node/monitoring/backup-comparison.js';
 import { type Clock, delay } from '../shared/clock.js';
 import { clearBackup } from '../shared/destruction-gate.js';
 import { errorText } from '../shared/error-text.js';
@@ -64,6 +65,8 @@ export class Witnesses {
   /** Those of them that have no `.keep` yet, with the cause. */
   readonly #unprotected = new Map<string, string>();
   #namesake: Witness | undefined;
+  #saved: string | undefined;
+  #newest: ListedBackup | undefined;
 
   constructor(deps: WitnessDeps) {
     this.#deps = deps;
@@ -73,6 +76,11 @@ export class Witnesses {
   /** The witness of another cluster with our name. It has appeared during this term, and is still there. */
   get namesake(): Witness | undefined {
     return this.#namesake;
+  }
+
+  /** The newest backup of this leader that a listing has shown. */
+  get newest(): ListedBackup | undefined {
+    return this.#newest;
   }
 
   /** Lists the place, and commits what that proves. The listing begins after the call. A write that fails does not fail the look. */
@@ -96,6 +104,7 @@ export class Witnesses {
   /** Leaves the witness of a saved backup. `revision`: of the catalog before the backup began. */
   async add(backup: string, revision: number, signal: AbortSignal): Promise<void> {
     const { place, catalog, clock, logger } = this.#deps;
+    this.#saved = backup;
     const names = await this.list();
     const [uid, before] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined || before === undefined) return;
@@ -115,8 +124,10 @@ export class Witnesses {
   }
 
   async #look(): Promise<readonly string[]> {
-    const { place, clusterId, catalog } = this.#deps;
+    const { place, clusterId, catalog, clock } = this.#deps;
     const names = await place.list(clusterId);
+    if (this.#saved !== undefined && names.includes(this.#saved))
+      this.#newest = { name: this.#saved, listedMs: clock.monotonicMs() };
     // The catalog is read after the listing, so it knows every witness that this leader has written.
     const [uid, generation] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined) return names;

@@ -65,8 +65,11 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
   accessFile: { agree: 'by access digest', forNewMember: file('accessFile') },
   accessLog: byValue((flags) => (flags.accessLog === undefined ? 'off' : 'on'), file('accessLog')),
   insecure: OWN,
-  backupTo: byValue(backupLocation, (flags) =>
-    /:\/\/.*\?/.test(flags.backupTo ?? '') ? `${backupLocation(flags)}?PARAMETERS` : backupLocation(flags),
+  // The location is compared by the leader's newest backup (`node/monitoring/backup-comparison.ts`).
+  backupTo: byValue(
+    (flags) => (flags.backupTo === undefined ? 'off' : 'on'),
+    (flags) =>
+      /:\/\/.*\?/.test(flags.backupTo ?? '') ? `${backupLocation(flags)}?PARAMETERS` : backupLocation(flags),
   ),
   backupEvery: byValue((flags) => flags.backupTo && exactDuration(flags.backupEvery)),
   backupKeep: byValue((flags) => flags.backupTo && String(flags.backupKeep)),

@@ -9,6 +9,7 @@ import type { MemberId } from '../../raft/types.js';
 import type { PeerReport, ReportedSetting } from '../../transport/transport.js';
 import { shortened } from '../../transport/wire/raft-report-codec.js';
 import type { AlarmView } from '../api/alarm.js';
+import { BackupComparison, type BackupLocation, type NamedBackup } from './backup-comparison.js';
 import { BucketComparison, type BucketComparisonDeps } from './bucket-comparison.js';
 import { bucketDoubt, membersText } from './bucket-majority.js';
 
@@ -17,7 +18,7 @@ const DIFFERS_AFTER_MS = 30_000;
 /** The digest of all files that admit callers. It is never shown, and its alarm has a name of its own. */
 const ACCESS = 'access';
 
-type Compared = Pick<PeerReport, 'settings' | 'accessDigest' | 'bucket'>;
+type Compared = Pick<PeerReport, 'settings' | 'accessDigest' | 'bucket' | 'newestBackup' | 'backupProblem'>;
 
 export interface MemberAgreementDeps extends Omit<BucketComparisonDeps, 'tokens'> {
   readonly memberId: MemberId;
@@ -26,6 +27,8 @@ export interface MemberAgreementDeps extends Omit<BucketComparisonDeps, 'tokens'
   readonly accessDigest?: () => string;
   /** Undefined: this node has no store. */
   readonly tokens: BucketTokens | undefined;
+  /** Undefined: this member saves no backups. */
+  readonly backupLocation?: BackupLocation | undefined;
 }
 
 interface Difference {
@@ -38,6 +41,7 @@ interface Difference {
 export class MemberAgreement {
   readonly #deps: MemberAgreementDeps;
   readonly #buckets: BucketComparison | undefined;
+  readonly #backups: BackupComparison | undefined;
   readonly #reported = new Map<MemberId, Compared>();
   /** Monotonic, by the name of the setting. */
   readonly #differsSinceMs = new Map<string, number>();
@@ -45,6 +49,7 @@ export class MemberAgreement {
   constructor(deps: MemberAgreementDeps) {
     this.#deps = deps;
     this.#buckets = deps.tokens && new BucketComparison({ ...deps, tokens: deps.tokens });
+    this.#backups = deps.backupLocation && new BackupComparison(deps.backupLocation, deps.clock, deps.fatal);
   }
 
   get storeProblem(): string | undefined {
@@ -67,6 +72,7 @@ export class MemberAgreement {
     const sinceMs = this.#deps.clock.monotonicMs() - DIFFERS_AFTER_MS;
     const differences = [
       ...this.#bucketDifferences(),
+      ...this.#backupDifferences(),
       ...[...this.#holders()].flatMap(([name, byValue]) =>
         (this.#differsSinceMs.get(name) ?? Infinity) <= sinceMs ? differencesOf(name, byValue) : [],
       ),
@@ -81,7 +87,13 @@ export class MemberAgreement {
   }
 
   reportFor(member: MemberId): Compared {
-    return { ...this.#own(), ...(this.#buckets && { bucket: this.#buckets.reportFor(member) }) };
+    const { ownBackup: newestBackup, problem: backupProblem } = this.#backups ?? {};
+    return {
+      ...this.#own(),
+      ...(newestBackup !== undefined && { newestBackup }),
+      ...(backupProblem !== undefined && { backupProblem }),
+      ...(this.#buckets && { bucket: this.#buckets.reportFor(member) }),
+    };
   }
 
   receive(from: MemberId, report: Compared): void {
@@ -97,6 +109,7 @@ export class MemberAgreement {
 
   tick(): void {
     this.#buckets?.tick();
+    this.#backups?.tick(this.#namedBackup());
   }
 
   #own(): Compared {
@@ -126,6 +139,20 @@ export class MemberAgreement {
         byValue?.set(value, [...(byValue.get(value) ?? []), id]);
       }
     return holders;
+  }
+
+  #namedBackup(): NamedBackup | undefined {
+    for (const [leader, { newestBackup: name }] of this.#reported)
+      if (name !== undefined && !this.#deps.isSilent(leader)) return { leader, name };
+    return undefined;
+  }
+
+  #backupDifferences(): readonly Difference[] {
+    const ownId = this.#deps.memberId;
+    return [ownId, ...this.#heardMembers()].flatMap((memberId) => {
+      const text = memberId === ownId ? this.#backups?.problem : this.#reported.get(memberId)?.backupProblem;
+      return text === undefined ? [] : { kind: 'SETTINGS_DIFFER', memberId, text };
+    });
   }
 
   #bucketDifferences(): readonly Difference[] {

@@ -29,8 +29,8 @@ export const HEARD_MAX = 64;
 const MICROSECONDS_MAX = 4e15;
 /** Three numbers of at most eight bytes and one of at most five, with their tags. */
 const HEARD_BYTES = 40;
-/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs`, `reportsAlarms` and the lengths of three texts, with their tags. */
-const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 2 + 3 + 3 + 3;
+/** `runningMs`, `featureLevel`, `logWriteMs`, `appliedIndex`, `defaultGracePeriodMs`, `reportsAlarms` and the lengths of five texts, with their tags. */
+const FIXED_BYTES = 9 + 6 + 9 + 9 + 9 + 2 + 3 + 3 + 3 + 4 + 4;
 const PROBLEM_CHARACTERS_MAX = 512;
 /** A member has at most one alarm of each kind about itself, and there are fewer such kinds. */
 const ALARMS_MAX = 16;
@@ -54,6 +54,8 @@ export function peerReportBytes(report: PeerReport): number {
     report.httpAddress ?? '',
     shortened(report.storeProblem),
     shortened(report.accessDigest),
+    shortened(report.newestBackup),
+    shortened(report.backupProblem),
     ...alarms.map(({ kind, message }) => kind + message),
   ].join('');
   return (
@@ -81,6 +83,8 @@ export function toWireReport(report: PeerReport): WirePeerReport {
     defaultGracePeriodMs: report.defaultGracePeriodMs ?? 0,
     storeProblem: shortened(report.storeProblem),
     accessDigest: shortened(report.accessDigest),
+    newestBackup: shortened(report.newestBackup),
+    backupProblem: shortened(report.backupProblem),
     reportsAlarms: report.alarms !== undefined,
     alarms: bounded(report.alarms),
     settings: boundedSettings(report.settings),
@@ -128,6 +132,8 @@ export function readPeerReport(wire: PeerReport__Output): PeerReport {
     ...(defaultGracePeriodMs === 0 ? {} : { defaultGracePeriodMs }),
     ...(wire.storeProblem === '' ? {} : { storeProblem: shortened(wire.storeProblem) }),
     ...(wire.accessDigest === '' ? {} : { accessDigest: shortened(wire.accessDigest) }),
+    ...(wire.newestBackup === '' ? {} : { newestBackup: shortened(wire.newestBackup) }),
+    ...(wire.backupProblem === '' ? {} : { backupProblem: shortened(wire.backupProblem) }),
     ...(wire.reportsAlarms ? { alarms: bounded(wire.alarms) } : {}),
     ...(wire.settings.length === 0 ? {} : { settings: boundedSettings(wire.settings) }),
     ...(wire.bucket && { bucket: readBucket(wire.bucket) }),

@@ -175,3 +175,50 @@ it('names the member and the setting after 30 s, whoever leads, until a rolling 
   await run(1);
   expect(alarmsAt(1)).toBe('');
 });
+
+describe('the backup location', () => {
+  let listedMs: number | undefined;
+  let has: () => Promise<boolean>;
+  const found = () => Promise.resolve(true);
+
+  beforeEach(async () => {
+    listedMs = undefined;
+    has = found;
+    for (const id of IDS)
+      start(id, old, {
+        backupLocation: {
+          description: `/mount-${id}`,
+          newest: () => (id === 1 ? { name: 'b', listedMs: listedMs ?? clock.monotonicMs() } : undefined),
+          has: () => (id === 3 ? has() : found()),
+        },
+      });
+    await run(295);
+  });
+
+  it.each<[string, (repaired: Promise<boolean>) => Promise<boolean>]>([
+    ['all members need one shared directory, or one bucket and prefix', () => Promise.resolve(false)],
+    ['access denied', () => Promise.reject(new Error('access denied'))],
+    ['the listing gets no answer', (repaired) => repaired],
+  ])('of a follower raises an alarm until it is repaired, and stops no purge: %s', async (cause, fault) => {
+    let repair: (isFound: boolean) => void = () => undefined;
+    has = () => fault(new Promise((resolve) => (repair = resolve)));
+    await run(90);
+    expect(alarmsAt(1)).toBe('');
+    expect(await run(10)).toEqual(IDS);
+    for (const id of IDS)
+      expect(alarmsAt(id)).toBe(
+        `SETTINGS_DIFFER: member 3 does not see the newest backup of member 1 in its --backup-to /mount-3: ${cause}`,
+      );
+    has = found;
+    repair(true);
+    await run(12);
+    expect(alarmsAt(1)).toBe('');
+  });
+
+  it('does not differ if it fails for the leader too', async () => {
+    listedMs = clock.monotonicMs();
+    has = () => Promise.reject(new Error('refused'));
+    await run(100);
+    expect(alarmsAt(1)).toBe('');
+  });
+});

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Capabilities } from '../../../../src/objectstore/object-store.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
+import { bucketTokens } from '../../../../src/purge/store/bucket-tokens.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { SkewedClock } from '../../../support/clocks.js';
 import type { Versioning } from '../../../support/s3-endpoint/bucket.js';
@@ -150,6 +151,22 @@ describe('the S3 probe', () => {
     store = new S3Store(s3Config(endpoint.storeUrl('probe'), endpoint.environment), DEPS);
     await store.probe(call);
     expect(bucket.keys()).toEqual(['.sexton/owner']);
+  });
+
+  it("removes the versions and delete markers of the members' old tokens", async () => {
+    let shiftMs = -11 * 60_000;
+    await endpoint.stop();
+    endpoint = await S3Endpoint.start({ now: () => Date.now() + shiftMs });
+    const bucket = endpoint.createBucket('probe', 'Enabled');
+    store = new S3Store(s3Config(endpoint.storeUrl('probe'), endpoint.environment), DEPS);
+    const tokens = bucketTokens(store, call.signal);
+    await tokens.write('a-1');
+    await tokens.remove('a-1');
+    expect((await store.listVersions({ prefix: '.sexton/' }, call)).items).toHaveLength(2);
+    shiftMs = 0;
+    await tokens.write('a-2');
+    await store.probe(call);
+    expect([bucket.objects.size, bucket.keys()]).toEqual([1, ['.sexton/probe/member-a-2']]);
   });
 
   it('names the missing permissions, and leaves nothing behind, not even from earlier starts', async () => {

@@ -202,6 +202,8 @@ const item: fc.Arbitrary<PeerItem> = fc.oneof(
         logWriteMs: milliseconds(1),
         appliedIndex: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
         httpAddress: fc.constantFrom('sexton-1:7411', '[::1]:80'),
+        newestBackup: fc.constant('logs-20261221T041500Z.recent.backup'),
+        backupProblem: fc.constantFrom('no answer', 'ä'.repeat(512)),
         accessDigest: fc.constantFrom('everybody', 'a'.repeat(43)),
         settings: fc.array(
           fc.record({ name: fc.constant('--backup-to'), value: fc.constantFrom('off', 'ü'.repeat(512)) }),
