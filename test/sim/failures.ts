@@ -12,7 +12,7 @@ export async function failuresIn(
   seeds: Iterable<number>,
   world: Pick<
     RunOptions,
-    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay'
+    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay' | 'buckets'
   >,
 ): Promise<string> {
   const failures: string[] = [];

@@ -14,6 +14,7 @@
  *   npm run sim -- --seeds 1000 --disks         each a story about disks that are slow or hang
  *   npm run sim -- --seeds 1000 --recovery      each with a catalog that goes back in time
  *   npm run sim -- --seeds 1000 --relay         each a story about held and late keep-alives
+ *   npm run sim -- --seeds 1000 --buckets       each a story about members on different buckets
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { SEED } from '../support/suite/random-cases.js';
@@ -40,6 +41,7 @@ interface Flags {
   readonly disks?: boolean;
   readonly recovery?: boolean;
   readonly relay?: boolean;
+  readonly buckets?: boolean;
 }
 
 const program = new Command('sim')
@@ -64,6 +66,7 @@ const program = new Command('sim')
   .option('--disks', 'run only stories about disks that are slow or hang')
   .option('--recovery', 'run only worlds whose catalog goes back in time')
   .option('--relay', 'run only stories about held and late keep-alives')
+  .option('--buckets', 'run only stories about members on different buckets')
   .option('--keep-going', 'do not stop at the first failure');
 
 function positive(text: string): number {
@@ -110,6 +113,7 @@ async function main(): Promise<number> {
     ...(flags.disks === undefined ? {} : { disks: flags.disks }),
     ...(flags.recovery === undefined ? {} : { recovery: flags.recovery }),
     ...(flags.relay === undefined ? {} : { relay: flags.relay }),
+    ...(flags.buckets === undefined ? {} : { buckets: flags.buckets }),
     ended: (answer) => {
       totals.add(answer);
       for (const line of answer.result.trace) console.log(line);

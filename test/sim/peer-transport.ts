@@ -40,6 +40,8 @@ export interface SimulatedTransportDeps {
   readonly peers: PeerDirectory;
   /** Information about this node for the handshake. */
   readonly info: (to: MemberId) => HandshakeInfo;
+  /** How long the next peer report is held before it enters the network. Infinity: it is lost. */
+  readonly reportDelayMs?: (() => number) | undefined;
   /** Called for every message, before it enters the network. */
   readonly onSend: (to: MemberId, item: PeerItem) => void;
 }
@@ -77,8 +79,15 @@ export class SimulatedTransport implements Transport {
   send(to: MemberId, item: PeerItem): void {
     const host = this.#peers.get(to);
     if (host === undefined) return;
+    const { onSend, reportDelayMs, scheduler } = this.#deps;
+    onSend(to, item);
+    const delayMs = item.kind === 'report' ? (reportDelayMs?.() ?? 0) : 0;
+    if (delayMs === 0) this.#carry(host, item);
+    else if (delayMs < Infinity) scheduler.after(delayMs, () => this.#carry(host, item));
+  }
+
+  #carry(host: string, item: PeerItem): void {
     const { network, host: from } = this.#deps;
-    this.#deps.onSend(to, item);
     // Consensus tolerates repeated messages. A forwarded proposal must arrive at most once, as on its real connection.
     network.datagram(from, host, item.kind === 'message', () => {
       const receiver = this.#deps.peers.transportAt(host);

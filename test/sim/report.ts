@@ -13,6 +13,7 @@ export function failureText(
     disks,
     recovery,
     relay,
+    buckets,
   }: {
     readonly mutant?: string;
     readonly parseable?: boolean;
@@ -23,12 +24,20 @@ export function failureText(
     readonly disks?: boolean;
     readonly recovery?: boolean;
     readonly relay?: boolean;
+    readonly buckets?: boolean;
   } = {},
 ): string {
   const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({ relay, scenes, disks, recovery, absences, gateway, guarded }).find(
-    ([, isChosen]) => isChosen === true,
-  );
+  const special = Object.entries({
+    buckets,
+    relay,
+    scenes,
+    disks,
+    recovery,
+    absences,
+    gateway,
+    guarded,
+  }).find(([, isChosen]) => isChosen === true);
   const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
   return [
     `FAILED  ${violation?.invariant ?? ''}`,

@@ -32,6 +32,8 @@ export interface RunOptions {
   readonly recovery?: boolean;
   /** Whether all worlds are stories about held and late keep-alives (`relay/world.ts`). Default: none is. */
   readonly relay?: boolean;
+  /** Whether all worlds are stories about members on different buckets (`buckets/world.ts`). Default: none is. */
+  readonly buckets?: boolean;
   /** The name of the mutant to switch on, in a build with switches. */
   readonly switchedOn?: string;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
@@ -69,6 +71,7 @@ export class Simulator {
       disks,
       recovery,
       relay,
+      buckets,
       switchedOn,
       ended,
     }: RunOptions,
@@ -91,6 +94,7 @@ export class Simulator {
             disks,
             recovery,
             relay,
+            buckets,
             switchedOn,
           };
     };

@@ -12,6 +12,7 @@ import { planOf } from './plan.js';
 import { isRecoverySeed } from './recovery/plan.js';
 import { RecoveryWorld } from './recovery/world.js';
 import { RelayWorld } from './relay/world.js';
+import { BucketWorld } from './buckets/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
 import { simulate, type RunResult } from './world.js';
@@ -43,6 +44,7 @@ export interface WorkerRequest {
   readonly recovery?: boolean | undefined;
   /** Whether it is a story about held and late keep-alives. */
   readonly relay?: boolean | undefined;
+  readonly buckets?: boolean | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -81,8 +83,10 @@ function runWorld({
   disks,
   recovery,
   relay,
+  buckets,
 }: WorkerRequest): Promise<RunResult> {
   if (relay === true) return new RelayWorld(seed, { trace }).run();
+  if (buckets === true) return new BucketWorld(seed, { trace }).run();
   if (disks === true) return playSlowDisks(seed, { trace });
   if (scenes === true) return playScene(seed, { trace });
   if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();

@@ -115,7 +115,7 @@ const worldsOf = (
 ): SimulatorOptions &
   Pick<
     RunOptions,
-    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay'
+    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay' | 'buckets'
   > => ({
   mutant,
   parseable: mutant.inParseableWorlds ?? false,
@@ -125,6 +125,7 @@ const worldsOf = (
   disks: mutant.onSlowDisks ?? false,
   recovery: mutant.inRecoveries ?? false,
   relay: mutant.inRelayWorlds ?? false,
+  buckets: mutant.inBucketWorlds ?? false,
   absences: mutant.inAbsences ?? false,
 });
 

@@ -15,6 +15,7 @@ import { PURGE_MUTANTS } from './purge-mutants.js';
 import { RAFT_MUTANTS } from './raft-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { RELAY_MUTANTS } from './relay-mutants.js';
+import { BUCKET_MUTANTS } from './bucket-mutants.js';
 import { SESSION_MUTANTS } from './session-mutants.js';
 import { STORAGE_MUTANTS } from './storage-mutants.js';
 
@@ -32,6 +33,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,
   ...RELAY_MUTANTS,
+  ...BUCKET_MUTANTS,
   ...CLIENT_MUTANTS,
   ...PARSEABLE_MUTANTS,
   ...GATEWAY_MUTANTS,

@@ -26,6 +26,8 @@ export interface Mutant {
   readonly inRecoveries?: true;
   /** All worlds of the search are stories about held and late keep-alives (`relay/world.ts`). Absent: none of them is. */
   readonly inRelayWorlds?: true;
+  /** All worlds of the search are stories about members on different buckets (`buckets/world.ts`). Absent: none of them is. */
+  readonly inBucketWorlds?: true;
 }
 
 export interface Edit {

@@ -214,8 +214,8 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (this.#slots.size < 0) this.#stopAll();',
       },
     ],
-    withinSeeds: 200,
-    inGuardedWorlds: true,
+    withinSeeds: 20,
+    inBucketWorlds: true,
   },
   {
     name: 'purge-of-a-lost-incarnation',

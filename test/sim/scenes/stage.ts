@@ -43,6 +43,8 @@ export interface StageOptions extends RunOptions, Pick<MachineDeps, 'backupPlace
   /** Default: 1. */
   readonly members?: number;
   readonly sweepAfterMs?: number;
+  /** Changes what each member's machine is built from. */
+  readonly adapt?: (deps: MachineDeps) => MachineDeps;
   /** Called for each committed entry. No member may be rolled back then. */
   readonly onCommitted?: (made: Committed) => void;
 }
@@ -68,7 +70,13 @@ export class Stage {
   readonly #looks = new Set<() => void>();
 
   constructor(seed: number, options: StageOptions) {
-    const { members = 1, sweepAfterMs = SWEEP_AFTER_MS, onCommitted, backupPlace } = options;
+    const {
+      members = 1,
+      sweepAfterMs = SWEEP_AFTER_MS,
+      onCommitted,
+      backupPlace,
+      adapt = (deps) => deps,
+    } = options;
     const plan = { ...planOf(seed, false), tickMs: 500, electionTicks: 10 };
     const random = new Prng(seed).fork('scene');
     const scheduler = new Scheduler(() => this.#turns.next());
@@ -107,30 +115,32 @@ export class Stage {
     this.#newMembers = (clusterId, takeOverBucketFrom, source) =>
       voters.map(
         (member) =>
-          new Machine({
-            member,
-            settings: { ...nodeSettingsOf(plan, member, voters), clusterId },
-            takeOverBucketFrom,
-            backupPlace,
-            purge: PURGE_OPTIONS,
-            sweepAfterMs: [sweepAfterMs],
-            scheduler,
-            network,
-            machineAt: (host) => this.#memberAt(host),
-            disk: new SimulatedDisk({
+          new Machine(
+            adapt({
+              member,
+              settings: { ...nodeSettingsOf(plan, member, voters), clusterId },
+              takeOverBucketFrom,
+              backupPlace,
+              purge: PURGE_OPTIONS,
+              sweepAfterMs: [sweepAfterMs],
               scheduler,
-              random: source.fork(`disk ${member}`),
-              faults: healthyDisk(),
+              network,
+              machineAt: (host) => this.#memberAt(host),
+              disk: new SimulatedDisk({
+                scheduler,
+                random: source.fork(`disk ${member}`),
+                faults: healthyDisk(),
+              }),
+              bucket,
+              clock: new MachineClock(scheduler),
+              random: source.fork(`member ${member}`),
+              trace,
+              checks: watch?.checks ?? checks,
+              spoke: () => undefined,
+              died: () => undefined,
+              violated,
             }),
-            bucket,
-            clock: new MachineClock(scheduler),
-            random: source.fork(`member ${member}`),
-            trace,
-            checks: watch?.checks ?? checks,
-            spoke: () => undefined,
-            died: () => undefined,
-            violated,
-          }),
+          ),
       );
     this.members = this.#newMembers('simulated', undefined, random);
     this.clock = new SimulatedClock(scheduler, new ProcessScope('people'));

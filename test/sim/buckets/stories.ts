@@ -1,0 +1,92 @@
+/** How members come to have different buckets. */
+import type { Machine } from '../machine.js';
+import type { BucketWorld } from './world.js';
+
+type Story = (world: BucketWorld, leader: Machine, followers: readonly Machine[]) => Promise<void>;
+
+export const STORIES: Readonly<Record<string, Story>> = {
+  'a member is left on the old bucket': async (world) => {
+    const { members, random, bucket } = world.stage;
+    const left = random.pick(members);
+    const moved = members.filter((each) => each !== left);
+    const copy = world.copy();
+    if (random.chance(0.5)) world.full.add(random.pick([bucket, copy]));
+    await world.move(moved, copy);
+    await world.tempt(left);
+    await world.elect(random.pick(moved));
+    await world.purgeOne();
+  },
+  'a member starts on a full copy with all tokens': async (world, leader) => {
+    const copy = world.copy();
+    world.full.add(copy);
+    await world.move([leader], copy);
+    await world.tempt(leader);
+  },
+  'a member starts on a mirror': async (world, leader) => {
+    await world.move([leader], world.copy('mirror'));
+    await world.tempt(leader);
+  },
+  'the majority moves to a mirror': async (world, leader, followers) => {
+    await world.move(followers, world.copy('mirror'));
+    await world.tempt(leader);
+  },
+  'the majority moves during a purge': async (world, _, followers) => {
+    await beginLongPurge(world);
+    await world.move(followers, world.copy());
+    await world.stage.wait(12_000);
+  },
+  'the majority moves while reports are lost': async (world, leader, followers) => {
+    world.areReportsLost = true;
+    await world.move(followers, world.copy());
+    await world.tempt(leader);
+  },
+  'the majority cannot reach its new bucket': async (world, leader, followers) => {
+    const copy = world.copy();
+    copy.faults.isDown = true;
+    await world.move(followers, copy);
+    await world.tempt(leader);
+    copy.faults.isDown = false;
+  },
+  'one of two full buckets gets room': async (world, leader, followers) => {
+    const { stage } = world;
+    const copy = world.copy();
+    world.full.add(stage.bucket).add(copy);
+    await world.move(followers, copy);
+    await world.elect(leader);
+    await stage.wait(4_000);
+    // Nothing can show the difference until both followers have written a token, and have reported it.
+    world.full.delete(copy);
+    await stage.when(() => followers.every(({ host }) => copy.uploadLog.some(({ label }) => label === host)));
+    await stage.wait(2_500);
+    await world.tempt(leader);
+  },
+  'all members restart on one full bucket': async (world) => {
+    const { members, bucket } = world.stage;
+    world.full.add(bucket);
+    await world.move(members, bucket);
+  },
+  'all members move during a pause, as the manual says': async (world) => {
+    const { stage } = world;
+    await beginLongPurge(world);
+    await stage.client.pausePurges('cluster');
+    const sent = (): number =>
+      stage.bucket.deletes.filter(({ targets }) => targets[0]?.key.startsWith('large')).length;
+    const before = sent();
+    await stage.wait(3_000);
+    stage.demand(
+      sent() === before,
+      'a pause stops a running purge',
+      `${sent() - before} deletes followed it`,
+    );
+    await world.move(stage.members, world.copy());
+    await stage.client.resumePurges('cluster');
+  },
+};
+
+async function beginLongPurge(world: BucketWorld): Promise<void> {
+  const { faults } = world.stage.bucket;
+  await world.create('large', 300);
+  faults.latencyMs = 150;
+  await world.deleteOne();
+  await world.stage.until(() => world.stage.bucket.keys('large').length < 300, 'the first delete');
+}

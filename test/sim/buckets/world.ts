@@ -1,0 +1,164 @@
+/**
+ * Three members that compare their buckets, and one story in which some restart on a copy. Streams are deleted throughout. At the end
+ * all members get one bucket, and must purge every stream. Consecutive seeds take the stories in turn.
+ */
+import { ObjectStoreError, type ObjectStore } from '../../../src/objectstore/object-store.js';
+import { SextonError } from '../../../src/shared/errors.js';
+import type { Machine, MachineDeps } from '../machine.js';
+import { healthyBucket, SimulatedBucket } from '../object-store.js';
+import { Stage } from '../scenes/stage.js';
+import type { RunOptions, RunResult } from '../world.js';
+import { BucketOracle, REPORT_DELAY_MS_MAX } from './oracle.js';
+import { STORIES } from './stories.js';
+
+const STREAMS = 8;
+const BODY = Uint8Array.of(1);
+
+export class BucketWorld {
+  readonly stage: Stage;
+  /** The buckets that refuse every write. */
+  readonly full = new Set<SimulatedBucket>();
+  areReportsLost = false;
+  readonly #seed: number;
+  readonly #oracle: BucketOracle;
+  readonly #lateShare: number;
+  readonly #active: { readonly name: string; readonly incarnation: number }[] = [];
+  readonly #deleted: number[] = [];
+
+  constructor(seed: number, options: RunOptions) {
+    this.#seed = seed;
+    this.stage = new Stage(seed, { ...options, members: 3, adapt: (deps) => this.#adapted(deps) });
+    this.#oracle = new BucketOracle(this.stage);
+    this.#lateShare = this.stage.random.pick([0, 0.3]);
+  }
+
+  run(): Promise<RunResult> {
+    const { stage } = this;
+    const stories = Object.entries(STORIES);
+    const [title, story] = stories[(this.#seed - 1) % stories.length]!;
+    const play = async (): Promise<void> => {
+      for (let at = 0; at < STREAMS; at++) await this.create(`web-${at}`, 2);
+      await this.purgeOne();
+      stage.note(title);
+      const leader = await stage.leader();
+      await story(
+        this,
+        leader,
+        stage.members.filter((each) => each !== leader),
+      );
+      await this.#agreeAgain();
+    };
+    return stage.play(play, { [`story: ${title}`]: 1 });
+  }
+
+  async create(name: string, objects: number): Promise<void> {
+    const { prefix, incarnation } = await this.stage.client.createStream({ name });
+    for (let at = 0; at < objects; at++) this.stage.bucket.seed(`${prefix}${at}.log`, BODY);
+    this.#active.push({ name, incarnation });
+  }
+
+  /** Deletes the newest stream. */
+  async deleteOne(): Promise<void> {
+    const { name, incarnation } = this.#active.pop()!;
+    this.#deleted.push(incarnation);
+    await this.stage.client.deleteStream({ name, gracePeriodMs: 0 });
+  }
+
+  /** Also waits for the streams that were deleted earlier. */
+  async purgeOne(): Promise<void> {
+    const { stage } = this;
+    await this.deleteOne();
+    const isPurged = (incarnation: number): boolean =>
+      stage.members.some((member) => member.appliedStream(incarnation)?.state === 'PURGED');
+    await stage.until(() => this.#deleted.every(isPurged), 'the purges of members that agree');
+  }
+
+  /** Lets the member lead, and gives it streams to purge before and after a token counts as missing. */
+  async tempt(member: Machine): Promise<void> {
+    for (let round = 0; round < 3; round++) {
+      await this.elect(member);
+      await this.deleteOne();
+      await this.stage.wait(this.stage.random.between(6_000, 8_000));
+    }
+  }
+
+  async elect(member: Machine): Promise<void> {
+    const { stage } = this;
+    await stage.until(async () => {
+      if ((await stage.leader()) === member) return true;
+      await stage.client.transferLeadership(member.member).catch((error: unknown) => {
+        // A member that has just started cannot take over yet.
+        if (!(error instanceof SextonError)) throw error;
+      });
+      return member.core?.role === 'leader';
+    }, `${member.host} to lead`);
+  }
+
+  /** The copy has the marker and all tokens. A mirror also gets what is written to the original later. */
+  copy(kind: 'copy' | 'mirror' = 'copy'): SimulatedBucket {
+    const { bucket, scheduler, random } = this.stage;
+    const copy = new SimulatedBucket({ scheduler, random: random.fork('copy'), faults: healthyBucket() });
+    const take = (key: string): void => copy.seed(key, bucket.contents.current(key)!.body);
+    bucket.keys().forEach(take);
+    if (kind === 'mirror') bucket.onUploadApplied = ({ key }) => take(key);
+    this.#oracle.watch(copy);
+    return copy;
+  }
+
+  /** Restarts one member after the other. */
+  async move(members: readonly Machine[], bucket: SimulatedBucket): Promise<void> {
+    for (const member of members) {
+      member.crash('process');
+      this.#oracle.restarts(member, bucket);
+      member.start();
+      await this.stage.wait(this.stage.random.between(300, 1_500));
+    }
+  }
+
+  async #agreeAgain(): Promise<void> {
+    const { stage } = this;
+    const { members, random } = stage;
+    stage.note('all members get one bucket');
+    this.areReportsLost = false;
+    const bucket = members
+      .map((each) => this.#oracle.bucketOf(each))
+      .find((each) => this.#oracle.hasMajority(each))!;
+    await this.move(
+      members.filter((each) => this.#oracle.bucketOf(each) !== bucket),
+      bucket,
+    );
+    if (random.chance(0.5)) random.pick(members).crash('process');
+    await this.purgeOne();
+    await stage.until(
+      () => members.every(({ node }) => (node?.engine?.agreement.alarms ?? []).length === 0),
+      'the end of SETTINGS_DIFFER',
+    );
+  }
+
+  #adapted(deps: MachineDeps): MachineDeps {
+    return {
+      ...deps,
+      settings: { ...deps.settings, tickMs: 100 },
+      comparesBuckets: true,
+      reportDelayMs: () => this.#reportDelayMs(),
+      checks: { ...deps.checks, proposedByPurger: (proposal) => this.#oracle.proposed(proposal) },
+      bucket: { store: (...caller) => this.#storeOf(this.#oracle.bucketOf(deps), caller) },
+    };
+  }
+
+  #storeOf(bucket: SimulatedBucket, caller: Parameters<SimulatedBucket['store']>): ObjectStore {
+    const store = bucket.store(...caller);
+    const put = store.putObject.bind(store);
+    store.putObject = (...request) =>
+      this.full.has(bucket)
+        ? Promise.reject(new ObjectStoreError('TRANSIENT', 'XMinioStorageFull', 'the store is full'))
+        : put(...request);
+    return store;
+  }
+
+  #reportDelayMs(): number {
+    const { random } = this.stage;
+    if (this.areReportsLost) return Infinity;
+    return random.chance(this.#lateShare) ? random.between(1, REPORT_DELAY_MS_MAX) : 0;
+  }
+}

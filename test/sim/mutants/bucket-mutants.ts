@@ -1,0 +1,89 @@
+import type { Mutant } from './mutant.js';
+
+const COMPARISON = 'src/node/monitoring/bucket-comparison.ts';
+const MAJORITY = 'src/node/monitoring/bucket-majority.ts';
+
+const IN_BUCKET_WORLDS = { withinSeeds: 50, inBucketWorlds: true } as const;
+
+export const BUCKET_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'doubt-about-the-bucket-ignored',
+    about: 'A leader purges whatever the other voters have found (P9).',
+    edits: [{ file: 'src/node/engine.ts', find: '() => agreement.bucketDoubt', replace: '() => undefined' }],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'purge-continues-in-another-bucket',
+    about: 'A running purge continues after the majority has moved (P9).',
+    edits: [
+      {
+        file: 'src/purge/pass/prefix-deletion.ts',
+        find: 'cluster.bucketDoubt() !== undefined',
+        replace: 'false',
+      },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'only-the-leader-looks-for-tokens',
+    about: 'A leader on a mirror takes it for the original (P9).',
+    edits: [
+      { file: COMPARISON, find: '[peer?.ownFinding, peer?.report?.finding]', replace: '[peer?.ownFinding]' },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'only-followers-look-for-tokens',
+    about: 'A leader purges the original after the majority has moved to its mirror (P9).',
+    edits: [
+      {
+        file: COMPARISON,
+        find: '[peer?.ownFinding, peer?.report?.finding]',
+        replace: '[peer?.report?.finding]',
+      },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'copied-token-counts',
+    about: 'A member that starts on a copy is shown a token from before the copy (P9).',
+    edits: [
+      {
+        file: COMPARISON,
+        find: '{ process: report.process, lookAtMs: -Infinity }',
+        replace: '{ process: report.process, lookAtMs: -Infinity, ownToken: known?.ownToken }',
+      },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'awaited-member-agrees',
+    about: 'A member that has not compared yet counts as agreeing (P9).',
+    edits: [{ file: COMPARISON, find: "return 'awaited';", replace: "return 'untestable';" }],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'silent-member-agrees',
+    about: 'A member whose reports have stopped still vouches for the bucket (P9).',
+    edits: [
+      {
+        file: MAJORITY,
+        find: '({ isSilent }) => !isSilent',
+        replace: "({ isSilent, relation }) => !isSilent || relation === 'same'",
+      },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'absent-token-counts-as-unwritten',
+    about: 'A member counts as untestable although its token is absent (P9).',
+    edits: [{ file: COMPARISON, find: "if (before === 'unwritten')", replace: 'if (false)' }],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
+    name: 'full-store-is-never-purged',
+    about: 'Members that cannot write a token wait for ever.',
+    edits: [{ file: COMPARISON, find: "peer.ownFinding ??= 'unwritten'", replace: 'void peer' }],
+    ...IN_BUCKET_WORLDS,
+  },
+];
