@@ -2,7 +2,7 @@
  * What the cluster is about to destroy, read from the purge queue. It is derived and not stored, so it needs no feature level and
  * also covers deletes that an older version applied.
  */
-import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
+import { NEW_DATA_REASON, withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
 import { type PrincipalCount, readGuards } from '../../catalog/guards/state.js';
 import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
@@ -25,6 +25,8 @@ const REST_MS_PER_STREAM = 0.25;
 export interface PendingPurges extends NextPurge {
   /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
   readonly shortGrace: readonly PrincipalCount[];
+  /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. Undefined: there are none. */
+  readonly undecided?: { readonly first: StreamRecord; readonly count: number } | undefined;
 }
 
 const NOTHING_PENDING: PendingPurges = { stream: undefined, streamCount: 0, shortGrace: [] };
@@ -91,6 +93,7 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
   const shortGrace = new Map<string, number>();
   let next: StreamRecord | undefined;
   let streamCount = 0;
+  let undecided: PendingPurges['undecided'];
   for await (const streams of queuePages(view)) {
     for (const stream of streams) {
       if (hasShortGrace(stream, defaultMs)) {
@@ -99,6 +102,8 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
           shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
         shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
       }
+      if (isUndecided(stream))
+        undecided = { first: undecided?.first ?? stream, count: (undecided?.count ?? 0) + 1 };
       if (purgeObstacleOf(withRecoveryPause(view, stream)) !== undefined) continue;
       streamCount++;
       // A long purge must not hide the stream that can still be saved.
@@ -108,8 +113,13 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
   return {
     stream: next,
     streamCount,
+    undecided,
     shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),
   };
+}
+
+function isUndecided({ purge, hold }: StreamRecord): boolean {
+  return purge.paused && purge.pause?.reason === NEW_DATA_REASON && hold === undefined;
 }
 
 /** A grace period that was raised to the minimum has an alarm of its own. */

@@ -27,7 +27,7 @@ import {
   type TimeView,
 } from './alarms.js';
 import type { PendingPurges } from './pending-purges.js';
-import { recoveryAlarms } from './recovery-alarms.js';
+import { recoveryAlarms, undecidedDeleteAlarms } from './recovery-alarms.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;
@@ -160,6 +160,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
           ]),
       ...(sessions?.nodes.alarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
+      ...undecidedDeleteAlarms(summary, pending?.undecided, nowMs),
       ...engine.agreement.alarms,
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),

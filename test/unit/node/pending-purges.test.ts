@@ -1,5 +1,7 @@
 /** What the leader says will be destroyed next, and its alarm about deletes that stay within the policy. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { Command } from '../../../src/catalog/types.js';
 import type { SextonNode } from '../../../src/node/node.js';
 import { NodeCluster } from '../../support/node-cluster.js';
@@ -75,6 +77,25 @@ it('the next purge is the first one that nothing stops and that can still be und
   await propose(setPolicy({ purgesPerHourMax: 0 }));
   await remove('unapproved', 1);
   expect(await next()).toEqual(['soon', 3]);
+});
+
+it('a due purge that a finished recovery has left paused raises an alarm until somebody decides', async () => {
+  const overdue = async () => (await leader.alarms()).find(({ kind }) => kind === 'PURGE_OVERDUE')?.message;
+  await expect.poll(async () => (await leader.cluster.leaderView())?.featureLevel).toBe(NEWEST_LEVEL);
+  await propose(markOutdated('a test'));
+  await propose(pause(undefined, false));
+  const inheritedUpTo = (await leader.cluster.leaderView())!.summary.revision;
+  await remove('a', 0);
+  await remove('b', 0);
+  await remove('not-due', 1);
+  expect(await overdue()).toBeUndefined();
+
+  await propose({ kind: 'finishRecovery', inheritedUpTo });
+  await expect.poll(overdue).toMatch(/^the purge of a is due, but paused .* 2 more/);
+  await propose(hold('a'));
+  expect(await overdue()).toMatch(/^the purge of b /);
+  await propose(pause('b', false));
+  expect(await overdue()).toBeUndefined();
 });
 
 it('a long queue is read whole, in the background', async () => {
