@@ -17,7 +17,7 @@ import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
-import { isEarlyForAlarms, unreportedText, verdictLine } from './verdict.js';
+import { isEarlyForAlarms, unfinishedText, unreportedText, verdictLine } from './verdict.js';
 
 /** `1, 2, and 3` */
 const LIST = new Intl.ListFormat('en');
@@ -37,7 +37,7 @@ export function leaderStatusText(
   status: LeaderStatus,
   nowMs: number,
   look: TableLook = {},
-  lacksBackups = false,
+  nodes: readonly NodeStatus[] = [],
 ): string {
   const paint = look.paint ?? plain;
   const { purges, objectStore, streamCounts } = status;
@@ -66,7 +66,8 @@ export function leaderStatusText(
     ['object store', storeText({ ...objectStore, problem: once(objectStore.problem) })],
   ];
   for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);
-  if (lacksBackups) fields.push(['backups', 'none are scheduled, because --backup-to is not set']);
+  if (nodes.length > 0 && nodes.every(({ backupTo }) => backupTo === 'off'))
+    fields.push(['backups', 'none are scheduled, because --backup-to is not set']);
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);
   if (purges.lateObjectsTotal > 0) {
     const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;
@@ -97,6 +98,7 @@ export function leaderStatusText(
     alarmsFollow: true,
     isEarly: isEarlyForAlarms(status, nowMs),
     unreported: unreportedText(status),
+    unfinished: unfinishedText(status, nodes),
   });
   return `${verdict}\n${renderFields(fields)}\n${renderTable(MEMBER_COLUMNS, members, look)}${matrix}${alarms === '' ? '' : `\n${alarms}`}`;
 }

@@ -15,7 +15,7 @@ import { jsonLine, printAnswer, tableLook } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { withNodeAlarms } from './alarm-advice.js';
 import { leaderStatusText, nodeStatusTable } from './render.js';
-import { isEarlyForAlarms, noLeaderLine, unreportedText, verdictLine } from './verdict.js';
+import { isEarlyForAlarms, noLeaderLine, unfinishedText, unreportedText, verdictLine } from './verdict.js';
 
 interface NodeAnswer {
   readonly endpoint: string;
@@ -23,7 +23,7 @@ interface NodeAnswer {
 }
 
 type Reading =
-  | { readonly leader: LeaderStatus; readonly lacksBackups: boolean }
+  | { readonly leader: LeaderStatus; readonly answered: readonly NodeStatus[] }
   | { readonly leader?: undefined; readonly nodes: readonly NodeAnswer[]; readonly error: SextonError };
 
 /** An election takes one or two seconds. If there is still no leader after this time, the nodes are shown instead. */
@@ -100,17 +100,8 @@ async function read(flags: ClientFlags, client: SextonClient): Promise<Reading> 
     const tooLate = setTimeout(NODE_ALARMS_WAIT_MS, [], { signal: waited.signal }).catch(() => []);
     const nodes = await Promise.race([nodeAnswers, tooLate]);
     waited.abort();
-    const locations = nodes.flatMap(({ status: node }) => (node instanceof Error ? [] : node.backupTo));
-    return {
-      lacksBackups: locations.length > 0 && locations.every((location) => location === 'off'),
-      leader: {
-        ...leader,
-        alarms: withNodeAlarms(
-          leader,
-          nodes.map(({ status: node }) => node),
-        ),
-      },
-    };
+    const answered = nodes.flatMap(({ status: node }) => (node instanceof Error ? [] : node));
+    return { answered, leader: { ...leader, alarms: withNodeAlarms(leader, answered) } };
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason === 'CANCELLED') throw error;
     return { nodes: await nodeAnswers, error };
@@ -136,6 +127,7 @@ function firstLine(io: CliIo, reading: Reading): string {
     : verdictLine(reading.leader.alarms, paintFor(io), reading.leader.purges, {
         isEarly: isEarlyForAlarms(reading.leader, Date.now()),
         unreported: unreportedText(reading.leader),
+        unfinished: unfinishedText(reading.leader, reading.answered),
       });
 }
 
@@ -143,7 +135,7 @@ function asText(io: CliIo, reading: Reading): string {
   const look = tableLook(io);
   return reading.leader === undefined
     ? `${firstLine(io, reading)}\n${nodeStatusTable(reading.nodes, look)}`
-    : leaderStatusText(reading.leader, Date.now(), look, reading.lacksBackups);
+    : leaderStatusText(reading.leader, Date.now(), look, reading.answered);
 }
 
 function asJson(reading: Reading): object {

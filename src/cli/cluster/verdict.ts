@@ -1,5 +1,5 @@
 /** The first line of `sexton status`: whether all is well, and if not, what to do first. */
-import type { Alarm, LeaderStatus, PurgeSummary } from '../../client/index.js';
+import type { Alarm, LeaderStatus, NodeStatus, PurgeSummary } from '../../client/index.js';
 import { worstFirst } from '../../shared/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
@@ -38,18 +38,37 @@ export function unreportedText({ members }: Pick<LeaderStatus, 'members'>): stri
   return `the leader does not know whether ${who} ${ids.length === 1 ? 'is' : 'are'} well (silent, or a version too old to report)`;
 }
 
+/** A change of the cluster that is half done. That is no alarm, because somebody may be working on it. Undefined: there is none. */
+export function unfinishedText(
+  { members }: Pick<LeaderStatus, 'members'>,
+  nodes: readonly Pick<NodeStatus, 'memberId' | 'version'>[],
+): string | undefined {
+  const absent = members.find(({ member, reachable }) => member.role === 'LEARNER' && !reachable);
+  if (absent !== undefined)
+    return `member ${absent.member.memberId} is a learner that does not answer: start it, or remove it`;
+  // An endpoint may lead to a node that was removed.
+  const running = members.flatMap(
+    ({ member }) => nodes.find(({ memberId }) => memberId === member.memberId) ?? [],
+  );
+  if (new Set(running.map(({ version }) => version)).size <= 1) return undefined;
+  const list = running.map(({ memberId, version }) => `member ${memberId} has ${version}`).join(', ');
+  return `the members run different versions (${list}): finish the upgrade`;
+}
+
 interface VerdictOptions {
   readonly alarmsFollow?: boolean;
   readonly isEarly?: boolean;
   /** From {@link unreportedText}. */
   readonly unreported?: string | undefined;
+  /** From {@link unfinishedText}. */
+  readonly unfinished?: string | undefined;
 }
 
 export function verdictLine(
   alarms: readonly Alarm[],
   paint: Paint = plain,
   purges?: Failing,
-  { alarmsFollow = false, isEarly = false, unreported }: VerdictOptions = {},
+  { alarmsFollow = false, isEarly = false, unreported, unfinished }: VerdictOptions = {},
 ): string {
   const [worst] = worstFirst(alarms);
   const retrying = purges && retryingText(purges);
@@ -57,6 +76,8 @@ export function verdictLine(
     return `${paint('WARNING')}  ${retrying}${purges?.retrying === 0 ? '' : "; see 'sexton purge list'"}\n`;
   if (worst === undefined && unreported !== undefined)
     return `${paint('OK')}  no alarm so far, but ${unreported}; see 'sexton doctor'\n`;
+  if (worst === undefined && unfinished !== undefined)
+    return `${paint('OK')}  no alarm, but ${printable(unfinished)}\n`;
   if (worst === undefined && isEarly)
     return `${paint('OK')}  no alarm so far, but the leader is new, and counts the waits of purges from zero; see 'sexton purge list'\n`;
   if (worst === undefined) return `${paint('OK')}  all is well\n`;

@@ -135,7 +135,7 @@ describe('status', () => {
     const { stdout } = await ask([node], ['status']);
     expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
-      OK  all is well
+      OK  no alarm, but member 3 is a learner that does not answer: start it, or remove it
 
       cluster         logs-eu-1
       leader          member 2 at b:7401, term 5
@@ -230,7 +230,11 @@ describe('status', () => {
 
   it('says first that all is well, or what to do about the worst alarm, also about one that only a node knows', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
-    node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, alarms: [] }));
+    node.on('GetLeaderStatus', () => ({
+      ...LEADER_STATUS,
+      members: LEADER_STATUS.members.slice(0, 2),
+      alarms: [],
+    }));
     const firstLine = async (): Promise<string> =>
       (await ask([node], ['status'])).stdout.split('\n')[0] ?? '';
     expect(await firstLine()).toBe('OK  all is well');
@@ -245,6 +249,21 @@ describe('status', () => {
     expect(await firstLine()).toMatch(
       /^ALARM {2}DISK_NEARLY_FULL \(2 more below\): free space or inodes on the disk of member 1/,
     );
+  });
+
+  it.each([
+    [
+      2,
+      'OK  no alarm, but the members run different versions (member 1 has 1.2.0, member 2 has 1.1.0): finish the upgrade',
+    ],
+    [9, 'OK  all is well'],
+  ])('with an old version on node %d begins with "%s"', async (memberId, line) => {
+    const nodes = (await cluster(2)) as [ScriptedNode, ScriptedNode];
+    const members = LEADER_STATUS.members.slice(0, 2);
+    for (const node of nodes) node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, members, alarms: [] }));
+    nodes[0].on('GetNodeStatus', () => ({ memberId: 1, version: '1.2.0' }));
+    nodes[1].on('GetNodeStatus', () => ({ memberId, version: '1.1.0' }));
+    expect((await ask(nodes, ['status'])).stdout.split('\n')[0]).toBe(line);
   });
 
   it('--watch redraws in place and restores the terminal; elsewhere it prints the first line when it changes', async () => {
@@ -270,7 +289,7 @@ describe('status', () => {
         expect(stdout.endsWith('\u001b[?25h\u001b[?1049l')).toBe(true);
       } else {
         expect(stdout.replaceAll(/^\S+Z {2}/gm, '')).toMatch(
-          /^OK {2}all is well\nALARM {2}\[PERMISSION_DENIED\].*\nALARM {2}MEMBER_UNREACHABLE: .*\n$/,
+          /^OK {2}no alarm, but member 3 is a learner.*\nALARM {2}\[PERMISSION_DENIED\].*\nALARM {2}MEMBER_UNREACHABLE: .*\n$/,
         );
       }
     }
