@@ -38,6 +38,8 @@ export const TEST_CREDENTIALS: Credentials = {
 export class S3Endpoint {
   /** Replaced where a test rotates them. */
   credentials: Credentials;
+  /** Also valid, while a test rotates them without an interruption. */
+  previousCredentials: Credentials | undefined;
   readonly buckets = new Map<string, Bucket>();
   /** In order of arrival. */
   readonly deletes: DeleteRecord[] = [];
@@ -247,8 +249,11 @@ export class S3Endpoint {
   }
 
   #verify(signed: Parameters<typeof verifySignature>[0], body: Buffer): number | undefined {
+    const previous = this.previousCredentials;
+    const claim = signed.query.get('X-Amz-Credential') ?? signed.headers.authorization ?? '';
+    const isPrevious = previous !== undefined && claim.includes(`${previous.accessKeyId}/`);
     try {
-      return verifySignature(signed, this.credentials);
+      return verifySignature(signed, isPrevious ? previous : this.credentials);
     } catch (error) {
       if (error instanceof Error && /expired/i.test(error.message)) this.expired.push(body.toString('utf8'));
       throw error;
