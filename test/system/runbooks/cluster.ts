@@ -1,6 +1,8 @@
 /** The cluster of the production guide, and what its operator knows about it. */
 import assert from 'node:assert/strict';
 import type { Stream } from '../../../src/client/index.js';
+import { assertDefined } from '../../../src/shared/assert.js';
+import type { Bucket } from '../../support/s3-endpoint/bucket.js';
 import { eventually } from './eventually.js';
 import type { Machine } from './machine.js';
 import { adapt, blocks, lines, section } from './page.js';
@@ -35,6 +37,8 @@ export class Cluster {
   readonly desk: Machine;
   readonly members: Three;
   version: Version;
+  /** Where the writers upload. */
+  bucketName = 'logs';
 
   private constructor(site: Site, desk: Machine, members: Three, version: Version) {
     this.site = site;
@@ -64,6 +68,10 @@ export class Cluster {
 
   get machines(): Machine[] {
     return this.members.map(({ machine }) => machine);
+  }
+
+  get bucket(): Bucket {
+    return assertDefined(this.site.store.buckets.get(this.bucketName), this.bucketName);
   }
 
   get endpoints(): string {

@@ -4,11 +4,14 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProcess, startProcess } from '../../support/run-process.js';
 
+/** Where scripts begin. */
+export const HOME = '/root';
 const SCRIPT_TIMEOUT_MS = 120_000;
 /** Nothing is inherited, so that no command finds the credentials or the endpoints of the person who runs the test. */
 const ENVIRONMENT = {
   PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-  HOME: '/root',
+  HOME,
+  NODE_COMPILE_CACHE: '/tmp/compile-cache',
   AWS_EC2_METADATA_DISABLED: 'true',
 };
 

@@ -1,5 +1,5 @@
 /**
- * `npm run test:runbooks -- [--seed N] [--only NAME,...] [--previous DIRECTORY]`: see "Runbooks" in docs/internals/testing.md.
+ * `npm run test:runbooks -- [--seed N] [--slips N] [--only NAME,...] [--previous DIRECTORY]`: see "Runbooks" in docs/internals/testing.md.
  * This file prepares the run, and starts it in namespaces of its own, which end all its processes and mounts with it.
  */
 import { spawnSync } from 'node:child_process';
@@ -25,11 +25,14 @@ const RELEASE = assertDefined(
 const { values: flags } = parseArgs({
   options: {
     seed: { type: 'string', default: String(SEED) },
+    slips: { type: 'string' },
     only: { type: 'string' },
     previous: { type: 'string' },
   },
 });
 if (!/^\d{1,9}$/.test(flags.seed)) throw new Error('--seed must be a whole number of at most nine digits');
+if (!/^[1-9]\d{0,2}$/.test(flags.slips ?? '1'))
+  throw new Error('--slips must be a whole number from 1 to 999');
 
 function whatIsMissing(): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'root on Linux';
@@ -47,6 +50,7 @@ async function runInNamespaces(): Promise<boolean> {
   const previous = realpathSync(flags.previous ?? (await buildRelease(RELEASE)));
   const options: RunOptions = {
     seed: Number(flags.seed),
+    slipCount: flags.slips === undefined ? undefined : Number(flags.slips),
     only: flags.only?.split(','),
     directory,
     programs: { current, previous },

@@ -2,8 +2,11 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../sim/prng.js';
 import { caseSeeds } from '../../support/suite/random-cases.js';
+import type { Three } from './cluster.js';
+import { Operator } from './operator.js';
 import { changesVersion, PROCEDURES, seededOrder } from './order.js';
 import { adapt, steps } from './page.js';
+import { nameOf, seededSlips, slipNamed, SLIPS } from './slips.js';
 import './workload.js';
 
 it('each seed has all procedures in an order of its own, and alternates the versions', () => {
@@ -18,6 +21,34 @@ it('each seed has all procedures in an order of its own, and alternates the vers
         .join(),
     ).toBe('upgrade,goBack,upgrade,goBack,upgradeForGood');
   }
+});
+
+it('a seed chooses among the slips of the named procedures, and begins with the upgrade', () => {
+  expect(SLIPS.map((slip) => slipNamed(nameOf(slip)))).toEqual(SLIPS);
+  for (const seed of caseSeeds(3, { atLeast: 2 })) {
+    const slips = seededSlips(new Prng(seed), 99, ['withdrawToken', 'upgradeForGood']);
+    expect(slips.map(({ procedure }) => procedure.name).join()).toBe(
+      'upgradeForGood,withdrawToken,withdrawToken',
+    );
+  }
+});
+
+it.each([
+  ['copy@one', '1,2,check,judged,3'],
+  ['copy', 'judged after check,1,2,3,check'],
+])('an operator who forgets %s does it after the judgement', async (omitted, expected) => {
+  const done: (string | number)[] = [];
+  const operator = new Operator([omitted], (failedStep) => {
+    done.push(failedStep === undefined ? 'judged' : `judged after ${failedStep}`);
+    return Promise.resolve();
+  });
+  await operator.onEach('copy', [{ id: 1 }, { id: 2 }, { id: 3 }] as Three, ({ id }) => done.push(id));
+  await operator.step('check', () => {
+    if (!done.includes(1)) throw new Error('no member has the file');
+    done.push('check');
+  });
+  await operator.finish();
+  expect(done.join()).toBe(expected);
 });
 
 it('notices a step that nobody runs, and an example that has gone', () => {

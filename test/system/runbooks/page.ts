@@ -37,9 +37,10 @@ export function steps<Name extends string>(text: string, ...names: Name[]): Reco
   return named(text, /^\d\. .*(?:\n {3}.*)*/gm, names, inlineScript);
 }
 
-/** The commands and settings between backticks. A single word without a value is only a name. */
+/** The commands and settings between backticks. A single word without a value is only a name, and so is a command that "prints". */
 export function inlineScript(text: string): string {
-  return [...text.replaceAll(/^```[^]*?^```/gm, '').matchAll(/`([^`]+)`/g)]
+  return [...text.replaceAll(/^```[^]*?^```/gm, '').matchAll(/`([^`]+)`( prints)?/g)]
+    .filter(([, , prints]) => prints === undefined)
     .map(([, code = '']) => (/^SEXTON_\w+=/.test(code) ? settingScript(code) : code))
     .filter((code) => code.includes(' '))
     .join('\n');

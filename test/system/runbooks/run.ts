@@ -3,13 +3,20 @@ import assert from 'node:assert/strict';
 import { Prng } from '../../sim/prng.js';
 import { Cluster, listed, type Three } from './cluster.js';
 import { eventually } from './eventually.js';
-import { changesVersion, type Procedure, PROCEDURES, seededOrder } from './order.js';
+import { findFaults } from './faults.js';
+import { judge } from './judge.js';
+import { Operator } from './operator.js';
+import { changesVersion, seededOrder } from './order.js';
+import type { Stage } from './procedures/stage.js';
 import { type Programs, Site } from './site.js';
+import { exactly, nameOf, seededSlips, slipNamed } from './slips.js';
 import { Workload } from './workload.js';
 
 export interface RunOptions {
   readonly seed: number;
-  /** Names of procedures, which replace the seeded order. */
+  /** So many seeded slips replace the seeded order. */
+  readonly slipCount: number | undefined;
+  /** Names of procedures or slips, which replace the seeded order. With `slipCount`, the procedures to choose from. */
   readonly only: readonly string[] | undefined;
   readonly directory: string;
   readonly programs: Programs;
@@ -23,14 +30,9 @@ function say(text: string): void {
   process.stdout.write(`${process.uptime().toFixed(0).padStart(4)} s  ${text}\n`);
 }
 
-function procedureNamed(name: string): Procedure {
-  const procedure = PROCEDURES.find((each) => each.name === name);
-  assert(procedure !== undefined, `--only takes: ${PROCEDURES.map((each) => each.name).join(', ')}`);
-  return procedure;
-}
-
 async function expectHealthy(cluster: Cluster): Promise<void> {
   await cluster.ready(...cluster.machines);
+  await eventually(async () => assert.deepEqual(await findFaults(cluster), []));
   const findings = await eventually(() => cluster.desk.run('sexton doctor'));
   const voters = listed(...cluster.members.toSorted((a, b) => a.id - b.id)).replaceAll(',', ', ');
   assert(
@@ -39,12 +41,18 @@ async function expectHealthy(cluster: Cluster): Promise<void> {
   );
 }
 
-async function run({ seed, only, directory, programs }: RunOptions): Promise<void> {
+async function run({ seed, slipCount, only, directory, programs }: RunOptions): Promise<void> {
   const prng = new Prng(seed).fork('runbooks');
-  const order = only?.map(procedureNamed) ?? seededOrder(prng);
-  say(`seed ${seed} in ${directory}: ${order.map(({ name }) => name).join(',')}`);
+  const order =
+    slipCount === undefined
+      ? (only?.map(slipNamed) ?? seededOrder(prng).map(exactly))
+      : seededSlips(prng, slipCount, only);
+  say(`seed ${seed} in ${directory}: ${order.map(nameOf).join(',')}`);
   const site = await Site.create(directory, programs);
-  const cluster = await Cluster.deploy(site, order.some(changesVersion) ? 'previous' : 'current');
+  const cluster = await Cluster.deploy(
+    site,
+    order.some(({ procedure }) => changesVersion(procedure)) ? 'previous' : 'current',
+  );
   await cluster.desk.run(SHORT_POLICY);
   const workload = new Workload(cluster);
   await workload.connect();
@@ -55,13 +63,24 @@ async function run({ seed, only, directory, programs }: RunOptions): Promise<voi
     say(`${label.padEnd(24)} ${written} objects written, ${found} found`);
   };
   await check('production guide');
-  for (const procedure of order) {
+  const unnoticed: string[] = [];
+  for (const slip of order) {
     await workload.deleteForGood(await workload.create('idle'));
-    await procedure({ cluster, workload, cast: prng.shuffle(cluster.members) as Three });
-    await check(procedure.name);
+    const operator = new Operator(slip.omits, async (failedStep) => {
+      const { faults, firstLine, isUnnoticed } = await judge(stage, slip, failedStep);
+      const wrong = faults.map(({ text }) => text).join(', ') || 'nothing is wrong';
+      const failure = failedStep === undefined ? '' : `; the step "${failedStep}" fails`;
+      say(`${isUnnoticed ? 'UNNOTICED' : 'slip'} ${nameOf(slip)} | ${wrong}${failure} | ${firstLine}`);
+      if (isUnnoticed) unnoticed.push(nameOf(slip));
+    });
+    const stage: Stage = { cluster, workload, operator, cast: prng.shuffle(cluster.members) as Three };
+    await slip.procedure(stage);
+    await operator.finish();
+    await check(slip.procedure.name);
   }
   await workload.awaitPurges([...workload.deleted]);
   await check(`${workload.deleted.size} streams purged`);
+  assert.deepEqual(unnoticed, [], 'status has not said what is wrong');
   say('PASSED');
 }
 

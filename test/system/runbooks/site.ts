@@ -1,7 +1,7 @@
 /** The machines and the object store, on a network that has no route to anywhere else. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { appendFileSync, existsSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { eventually } from './eventually.js';
@@ -63,9 +63,18 @@ export class Site {
     const machine = new Machine(child.pid, root, join(this.#directory, 'transcript'));
     // Until this file exists, a command would run in the real root directory.
     await eventually(() => assert(existsSync(machine.path('/run/booted')), `${host} has not booted`));
+    await this.#markPrevious(machine);
     ip(`link add name port${child.pid} master switch up type veth peer name eth0 netns ${child.pid}`);
     await this.move(machine, host);
     return machine;
+  }
+
+  /** Between releases, both programs have the same version number. The mount exists only on this machine. */
+  async #markPrevious(machine: Machine): Promise<void> {
+    const path = join(this.programs.previous, 'package.json');
+    const marked = readFileSync(path, 'utf8').replace(/(?<="version": ")[^"]+/, '$&+previous');
+    writeFileSync(machine.path('/opt/previous.json'), marked);
+    await machine.run(`mount --no-mtab --bind /opt/previous.json '${path}'`);
   }
 
   /** Gives the machine a new name and a new IP address. Nothing answers at the old ones. */

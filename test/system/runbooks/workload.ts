@@ -1,7 +1,6 @@
 /** Feeds numbered files to the example ingest node, and counts them in the bucket. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import type { Bucket } from '../../support/s3-endpoint/bucket.js';
 import { type Cluster, EXAMPLE_ENDPOINTS } from './cluster.js';
 import { eventually } from './eventually.js';
 import type { Machine } from './machine.js';
@@ -19,7 +18,6 @@ const FIRST_OBJECTS = 5;
 
 export class Workload {
   readonly #cluster: Cluster;
-  readonly #bucket: Bucket;
   /** The number of files of each stream that must keep its data. */
   readonly #written = new Map<string, number>();
   /** The streams that keep getting files. */
@@ -30,10 +28,7 @@ export class Workload {
   #example: ReturnType<Machine['start']> | undefined;
 
   constructor(cluster: Cluster) {
-    const bucket = cluster.site.store.buckets.get('logs');
-    assert(bucket !== undefined);
     this.#cluster = cluster;
-    this.#bucket = bucket;
     let turn = 0;
     setInterval(() => {
       const name = this.#busy[turn++ % this.#busy.length];
@@ -43,20 +38,26 @@ export class Workload {
 
   /** "Update the endpoints of your clients." Nothing else restarts the example. */
   async connect(): Promise<void> {
-    const { desk, site, endpoints } = this.#cluster;
+    const { desk, site, endpoints, bucketName } = this.#cluster;
     this.#cluster.updateEndpoints();
+    await this.stop();
+    const script = adapt(EXAMPLE.production, {
+      ...site.storeReplacements,
+      [EXAMPLE_ENDPOINTS]: endpoints,
+      's3://logs': `s3://${bucketName}`,
+      '_FILE=': '_FILE=$HOME/',
+      'node --import': 'exec node --import',
+    });
+    this.#example = desk.start(`cd '${site.programs.current}'\n${script} >>/var/log/example 2>&1`);
+  }
+
+  async stop(): Promise<void> {
     const old = this.#example?.child;
     if (old !== undefined) {
       assert(old.kill('SIGTERM'), 'the example has exited by itself');
       await eventually(() => assert.equal(old.exitCode, 0, 'the example has not stopped in order'));
     }
-    const script = adapt(EXAMPLE.production, {
-      ...site.storeReplacements,
-      [EXAMPLE_ENDPOINTS]: endpoints,
-      '_FILE=': '_FILE=$HOME/',
-      'node --import': 'exec node --import',
-    });
-    this.#example = desk.start(`cd '${site.programs.current}'\n${script} >>/var/log/example 2>&1`);
+    this.#example = undefined;
   }
 
   /** Returns the name of a new stream when its first objects are in the bucket. */
@@ -94,16 +95,16 @@ export class Workload {
   async awaitPurges(names: readonly string[]): Promise<void> {
     await eventually(() =>
       assert.deepEqual(
-        names.flatMap((name) => this.#bucket.keys(`${name}/`)),
+        names.flatMap((name) => this.#cluster.bucket.keys(`${name}/`)),
         [],
       ),
     );
   }
 
   #find(prefix: string, count: number): number {
-    const numbers = this.#bucket
+    const numbers = this.#cluster.bucket
       .keys(prefix)
-      .map((key) => Number(new TextDecoder().decode(this.#bucket.current(key)?.body)))
+      .map((key) => Number(new TextDecoder().decode(this.#cluster.bucket.current(key)?.body)))
       .filter((number) => number <= count);
     const distinct = new Set(numbers).size;
     assert(

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
 import { EXAMPLE_MEMBERS, listed } from '../cluster.js';
 import { eventually } from '../eventually.js';
-import { adapt, section, steps } from '../page.js';
+import { adapt, section, settingScript, steps } from '../page.js';
 import { LOSE_DISK, onEach, REVERT_TO_SNAPSHOT, type Stage, takeSnapshots } from './stage.js';
 
 const PAGE = 'docs/operating/members.md';
@@ -18,21 +18,25 @@ function printedId(output: string): number {
   return Number(id);
 }
 
-export async function addAndRemove({ cluster, workload, cast }: Stage): Promise<void> {
+export async function addAndRemove({ cluster, workload, cast, operator }: Stage): Promise<void> {
   const { desk } = cluster;
   const retired = cast[2];
   const machine = await cluster.addMachine();
   const id = printedId(await desk.run(adapt(ADD.add, { 'sexton-4': machine.host })));
-  await machine.run(
-    adapt(ADD.start, {
-      'ID=4': `ID=${id}`,
-      [EXAMPLE_MEMBERS]: listed(...cast),
-      '4=sexton-4:7401': listed({ id, machine }),
-    }),
-  );
-  await desk.run(adapt(ADD.promote, { 4: String(id) }));
-  await desk.run(adapt(ADD.remove, { 3: String(retired.id) }));
-  await retired.machine.run(ADD.stop);
+  // The node starts without this setting, so it is easily forgotten.
+  const setBackups = settingScript(`SEXTON_BACKUP_TO=${cluster.setting('SEXTON_BACKUP_TO')}`);
+  await machine.run("sed -i '/^SEXTON_BACKUP_TO=/d' /etc/sexton/sexton.env");
+  await operator.step('settings', () => machine.run(`${setBackups}; systemctl try-restart sexton`));
+  const start = adapt(ADD.start, {
+    'ID=4': `ID=${id}`,
+    [EXAMPLE_MEMBERS]: listed(...cast),
+    '4=sexton-4:7401': listed({ id, machine }),
+  });
+  const old = { ...retired };
+  await operator.step('start', () => machine.run(start));
+  await operator.step('promote', () => desk.run(adapt(ADD.promote, { 4: String(id), '10m': '40s' })));
+  await operator.step('remove', () => desk.run(adapt(ADD.remove, { 3: String(old.id) })));
+  await operator.step('stop', () => old.machine.run(ADD.stop));
   Object.assign(retired, { id, machine });
   await workload.connect();
 }
@@ -52,7 +56,10 @@ export async function replaceRevertedDisk(stage: Stage): Promise<void> {
   await replace(stage, EXIT_STATUS.DISK_SET_BACK);
 }
 
-async function replace({ cluster: { desk }, cast: [one, two, lost] }: Stage, refusal: number): Promise<void> {
+async function replace(
+  { cluster: { desk }, cast: [one, two, lost], operator }: Stage,
+  refusal: number,
+): Promise<void> {
   const { machine } = lost;
   await machine.run('systemctl start sexton');
   await eventually(() => assert.equal(Number(machine.read('/run/sexton.status')), refusal));
@@ -65,22 +72,27 @@ async function replace({ cluster: { desk }, cast: [one, two, lost] }: Stage, ref
       '4=sexton-3:7401': listed(lost),
     }),
   );
-  await desk.run(adapt(REPLACE.promote, { 4: String(lost.id) }));
+  await operator.step('promote', () => desk.run(adapt(REPLACE.promote, { 4: String(lost.id) })));
 }
 
-export async function moveOne({ cluster, workload, cast: [one, two, moved] }: Stage): Promise<void> {
+export async function moveOne({
+  cluster,
+  workload,
+  cast: [one, two, moved],
+  operator,
+}: Stage): Promise<void> {
   const host = cluster.site.newHost();
   const restart = adapt(MOVE.restart, { [FIRST_TWO]: listed(one, two), '3=sexton-4': `${moved.id}=${host}` });
   await cluster.desk.run(adapt(MOVE.transfer, { 1: String(one.id) }));
-  await two.machine.run(restart);
+  await operator.step('restart', () => two.machine.run(restart));
   await cluster.ready(two.machine);
   await moved.machine.run('systemctl stop sexton');
   // The page promises a majority throughout.
   await workload.create('idle');
   await cluster.site.move(moved.machine, host);
-  await cluster.certify(moved.machine);
+  await operator.step('certify', () => cluster.certify(moved.machine));
   await moved.machine.run(restart);
-  await one.machine.run(restart);
+  await operator.step('repeat', () => one.machine.run(restart));
   await cluster.ready(one.machine);
   await workload.connect();
 }

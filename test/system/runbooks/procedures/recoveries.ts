@@ -1,5 +1,6 @@
 /** Accidents that lose history, each followed by the runbook of docs/operating/backup.md. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.js';
 import { eventually } from '../eventually.js';
 import {
@@ -24,6 +25,8 @@ import { LOSE_DISK, onEach, revertTo, type Stage, takeSnapshots } from './stage.
 const SHORT_GRACE = '25s';
 /** Outlasts the wait for a scheduled backup. */
 const LONG_GRACE = '90s';
+/** After this time, neither a grace period nor the sessions from before a rollback delay a purge. */
+const UNHINDERED_AFTER_MS = 120_000;
 
 interface Change {
   readonly name: string;
@@ -58,10 +61,12 @@ async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<vo
 }
 
 async function stepsThreeToSix(stage: Stage, rescued: Change, hasGivenUp = false): Promise<void> {
-  await adoptLost(stage);
-  await admitWriters(stage.cluster);
+  const { cluster, workload, operator } = stage;
+  await operator.step('adopt', () => adoptLost(stage));
+  await admitWriters(cluster);
   await repeatLost(stage, rescued.name);
-  await finish(stage.cluster, hasGivenUp ? await givenUpBackups(stage.cluster) : []);
+  await workload.deleteForGood(await workload.create('idle'));
+  await operator.step('finish', async () => finish(stage, hasGivenUp ? await givenUpBackups(cluster) : []));
 }
 
 /** The chosen backup had the changes, so nothing needs to be repeated. */
@@ -166,10 +171,11 @@ export async function rollbackAndContinue(stage: Stage): Promise<void> {
   const { name } = await rollBackAllDisks(stage);
   assert.match(await adoptLost(stage), new RegExp(`Undelete.*"${name}"`));
   await admitWriters(cluster);
-  // Once a later delete is purged, only the unfinished recovery protects the rescued stream.
   const later = await workload.create('idle');
   await workload.deleteForGood(later);
-  await workload.awaitPurges([later]);
+  // Only the unfinished recovery then protects this stream and the rescued one.
+  await sleep(UNHINDERED_AFTER_MS);
+  assert.notDeepEqual(cluster.bucket.keys(`${later}/`), [], `${later} was purged during the recovery`);
   await repeatLost(stage, name);
-  await finish(cluster, await refusedFinish(cluster));
+  await finish(stage, await refusedFinish(cluster));
 }

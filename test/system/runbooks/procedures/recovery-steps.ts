@@ -4,7 +4,7 @@ import { type Cluster, EXAMPLE_HOSTS, EXAMPLE_MEMBERS, listed } from '../cluster
 import { eventually } from '../eventually.js';
 import type { Machine } from '../machine.js';
 import { adapt, blocks, lines, section } from '../page.js';
-import type { Stage } from './stage.js';
+import { onEach, type Stage } from './stage.js';
 
 const step = (number: number): string => section('docs/operating/backup.md', `${number}. `);
 const CHOOSE = blocks(step(1), 'stop', 'fetch', 'distribute');
@@ -64,17 +64,27 @@ export async function fetchFromMember({ desk }: Cluster, { host }: Machine): Pro
 
 /** The end of step 1, and step 2. */
 export async function restoreChosen(
-  { cluster, cast }: Stage,
-  oldName: string = cluster.setting('SEXTON_CLUSTER_ID'),
+  stage: Stage,
+  oldName: string = stage.cluster.setting('SEXTON_CLUSTER_ID'),
 ): Promise<void> {
-  await cluster.desk.run(onHosts(CHOOSE.distribute, cluster));
+  const { cluster, cast, operator } = stage;
+  await operator.onEach('distribute', cast, ({ machine }) =>
+    cluster.desk.run(adapt(CHOOSE.distribute, { [EXAMPLE_HOSTS]: machine.host })),
+  );
   for (const [at, member] of cast.entries()) member.id = at + 1;
   const script = adapt(RESTORE, {
     [EXAMPLE_MEMBERS]: listed(...cast),
     'logs-eu-1': oldName,
     'logs-eu-2': oldName.replace(/\d+$/, (number) => String(Number(number) + 1)),
   });
-  await Promise.all(cast.map(({ id, machine }) => machine.run(adapt(script, { 'id=1': `id=${id}` }))));
+  await operator.onEach('restore', cast, ({ id, machine }) =>
+    machine.run(adapt(script, { 'id=1': `id=${id}` })),
+  );
+  if ((await operator.review()).includes('distribute@one')) {
+    // That member has restored the file that an earlier recovery left there. The cluster has not begun, so it has nothing to save.
+    await onEach(cluster.machines, 'systemctl stop sexton; rm -r /var/lib/sexton');
+    await restoreChosen(stage, oldName);
+  }
   await cluster.ready(...cluster.machines);
 }
 
@@ -106,11 +116,16 @@ export async function repeatLost({ cluster }: Stage, rescued: string): Promise<v
 }
 
 /** Step 6. The operator then confirms the deletes that were repeated. */
-export async function finish({ desk }: Cluster, ignored: readonly string[] = []): Promise<void> {
+export async function finish(
+  { cluster: { desk }, operator }: Stage,
+  ignored: readonly string[] = [],
+): Promise<void> {
   const flags = ignored.map((name) => ` --ignore ${name}`).join('');
   const output = await desk.run(`${FINISH.preview}${flags}\n${FINISH.confirm}${flags}`);
-  for (const name of new Set(output.match(/\S+(?= +\S+, paused: it was deleted during a recovery)/g)))
-    await desk.run(`sexton purge resume ${name}`);
+  await operator.step('confirm', async () => {
+    for (const name of new Set(output.match(/\S+(?= +\S+, paused: it was deleted during a recovery)/g)))
+      await desk.run(`sexton purge resume ${name}`);
+  });
 }
 
 /** Step 6 while a newer backup exists: it must refuse. Returns the quoted names of the backups to which it objects. */

@@ -1,11 +1,13 @@
 /** What a procedure works with, and the accidents that make one necessary. */
 import type { Cluster, Three } from '../cluster.js';
 import type { Machine } from '../machine.js';
+import type { Operator } from '../operator.js';
 import type { Workload } from '../workload.js';
 
 export interface Stage {
   readonly cluster: Cluster;
   readonly workload: Workload;
+  readonly operator: Operator;
   /** The members that play the page's members 1, 2 and 3 this time. */
   readonly cast: Three;
 }

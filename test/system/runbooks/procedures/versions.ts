@@ -29,7 +29,7 @@ export async function upgradeForGood(stage: Stage): Promise<void> {
   await onEach(machines, "sed -i '/^SEXTON_ROLLBACK_WINDOW=/d' /etc/sexton/sexton.env");
 }
 
-async function changeTo(version: Version, { cluster, cast }: Stage): Promise<void> {
+async function changeTo(version: Version, { cluster, cast, operator }: Stage): Promise<void> {
   const { desk } = cluster;
   await eventually(() => desk.run(CHECK.cluster));
   cluster.version = version;
@@ -37,9 +37,10 @@ async function changeTo(version: Version, { cluster, cast }: Stage): Promise<voi
   if (version === 'current')
     await desk.run(adapt(CHECK.store, { URL: `'${cluster.setting('SEXTON_OBJECT_STORE')}'` }));
   await desk.run(ROLL.save);
-  for (const { machine } of cast) {
+  await operator.onEach('restart', cast, async ({ machine }) => {
     await cluster.replaceProgram(machine);
     await machine.run(ROLL.restart);
     await eventually(() => desk.run(adapt(ROLL.health, { 'sexton-1': machine.host })));
-  }
+  });
+  await operator.review();
 }
