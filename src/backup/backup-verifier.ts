@@ -29,7 +29,7 @@ export interface BackupSummary {
   readonly createTimeMs: number;
   /** The committed time. A copy of a member that was away is much older than its `createTimeMs`. Undefined: unknown. */
   readonly lastChangeTimeMs: number | undefined;
-  /** The catalog had itself lost history, and its recovery was not finished. */
+  /** The catalog was itself outdated, and its recovery was not finished. */
   readonly isOutdated: boolean;
   readonly memberAddresses: readonly string[];
   readonly recordCount: number;

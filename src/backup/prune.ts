@@ -13,7 +13,7 @@ import { decodeBackup } from './backup-file.js';
 import type { BackupPlace } from './backup-place.js';
 import { BackupVerifier } from './backup-verifier.js';
 
-/** In one round. A place that retains its objects refuses every removal, and each costs a read. */
+/** In one round. A backup location that retains its objects refuses every removal, and each costs a read. */
 const REFUSALS_MAX = 4;
 
 export interface PruneDeps {
@@ -75,7 +75,7 @@ export class BackupPruner {
     this.#report(names);
   }
 
-  /** False: the place has refused. The new backup is complete all the same. */
+  /** False: the backup location has refused. The new backup is complete all the same. */
   async #remove(clearance: Clearance<'prune'>, signal: AbortSignal): Promise<boolean> {
     const { place, logger } = this.#deps;
     try {

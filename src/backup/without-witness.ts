@@ -1,5 +1,5 @@
 /**
- * Below the level of generations, and until the first witness, a new leader reads the latest backup instead. This misses a second
+ * Below the level of generations, and until the first generation file, a new leader reads the latest backup instead. This misses a second
  * rollback, and a catalog that has passed the revision of the backup again.
  */
 import { readClusterUid } from '../catalog/cluster/identity.js';

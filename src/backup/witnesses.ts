@@ -1,11 +1,11 @@
 /**
- * P10: after each backup, the leader raises the catalog's generation, and leaves a witness beside the backup:
+ * P10: after each backup, the leader raises the catalog's generation, and leaves a generation file (`Witness`) beside the backup:
  *
  *   .BACKUP.UID.GENERATION.REVISION.witness
  *
- * A witness with our uid that is ahead of the catalog proves that history was lost, and a listing is enough to see it. The generation
+ * A generation file with our uid that is ahead of the catalog proves a rollback, and a listing is enough to see it. The generation
  * rises only after a listing, so a catalog that was rolled back cannot overtake the evidence. The revision counts too, because the last
- * backup before a stop may find no majority. Only a leader looks, because a follower may simply lag.
+ * backup before a stop may find no majority. Only a leader checks, because a follower may simply lag.
  *
  * A running clone of the disks leaves the same evidence. The leader cannot tell that from being a resumed VM snapshot itself.
  */
@@ -39,14 +39,14 @@ const KEEP_TEXT =
   'The backup with this name has changes that its cluster has lost. Sexton never removes it. When you no longer need it, remove the backup first, and then this file.\n';
 const LOOK_AGAIN_MS = 1_000;
 const RAISE_MS_MAX = 1_000;
-/** After each backup. A place that retains its objects refuses every removal. */
+/** After each backup. A backup location that retains its objects refuses every removal. */
 const REMOVALS_MAX = 4;
 
 export interface WitnessDeps {
   readonly place: BackupPlace;
   readonly clusterId: string;
   readonly catalog: () => CatalogReader;
-  /** Rejects if this node no longer leads. A deposed leader therefore cannot report its successor's witness. */
+  /** Rejects if this node no longer leads. A deposed leader therefore cannot report its successor's generation file. */
   readonly propose: (command: Command) => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -73,7 +73,7 @@ export class Witnesses {
     this.#revision = readMeta(deps.catalog()).revision;
   }
 
-  /** The witness of another cluster with our name. It has appeared during this term, and is still there. */
+  /** The generation file of another cluster with our name. It has appeared during this term, and is still there. */
   get namesake(): Witness | undefined {
     return this.#namesake;
   }
@@ -83,12 +83,12 @@ export class Witnesses {
     return this.#newest;
   }
 
-  /** Lists the place, and commits what that proves. The listing begins after the call. A write that fails does not fail the look. */
+  /** Lists the backup location, and commits what that proves. The listing begins after the call. A failed write does not fail the check. */
   look(): Promise<readonly string[]> {
     return this.#looks.answer();
   }
 
-  /** A look for those that change the place or rely on its marks. It also rejects while a newer backup is not protected. */
+  /** A rollback check for those that change the backup location or rely on its marks. It also rejects while a newer backup is not protected. */
   async list(): Promise<readonly string[]> {
     const { clock, leading } = this.#deps;
     const names = await this.look().catch((error: unknown) => {
@@ -101,7 +101,7 @@ export class Witnesses {
     return names;
   }
 
-  /** Leaves the witness of a saved backup. `revision`: of the catalog before the backup began. */
+  /** Leaves the generation file of a saved backup. `revision`: of the catalog before the backup began. */
   async add(backup: string, revision: number, signal: AbortSignal): Promise<void> {
     const { place, catalog, clock, logger } = this.#deps;
     this.#saved = backup;
@@ -114,7 +114,7 @@ export class Witnesses {
       const limit = { clock, limitMs: RAISE_MS_MAX, error: () => new Error('no majority has answered') };
       await withTimeLimit(limit, () => this.#raise(before + 1)).catch((error: unknown) => {
         if (isUnrecoverable(error)) throw error;
-        logger.debug({ err: error }, 'the witness repeats the generation');
+        logger.debug({ err: error }, 'the generation file repeats the generation');
       });
     }
     this.#revision = Math.max(this.#revision, revision);
@@ -128,7 +128,7 @@ export class Witnesses {
     const names = await place.list(clusterId);
     if (this.#saved !== undefined && names.includes(this.#saved))
       this.#newest = { name: this.#saved, listedMs: clock.monotonicMs() };
-    // The catalog is read after the listing, so it knows every witness that this leader has written.
+    // The catalog is read after the listing, so it knows every generation file that this leader has written.
     const [uid, generation] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined) return names;
     const latest = this.#latest(names, uid);
@@ -144,13 +144,13 @@ export class Witnesses {
       .flatMap((suffix) => witnessesOf(clusterId, names, suffix))
       .find((each) => each.uid !== uid && !first.has(witnessName(each)));
     const marks = await this.#protect();
-    // This puts the witnesses behind the catalog. Another rollback takes it back, and they count again.
+    // This puts the generation files behind the catalog. Another rollback takes it back, and they count again.
     if (this.#unprotected.size === 0 && (newer.length > 0 || generation === undefined))
       await this.#raise(Math.max(0, ...latest.map((each) => each.generation)) + 2);
     return [...names, ...marks];
   }
 
-  /** Our latest witness of each kind of backups, the one with more changes first. */
+  /** Our latest generation file of each kind of backups, the one with more changes first. */
   #latest(names: readonly string[], uid: string): readonly Witness[] {
     return [SUFFIX, RECENT_SUFFIX]
       .flatMap(
@@ -195,7 +195,7 @@ export class Witnesses {
     if (hasFeature(catalog(), 'raiseGeneration')) await propose({ kind: 'raiseGeneration', generation });
   }
 
-  /** Each kind of backups keeps one witness. */
+  /** Each kind of backups keeps one generation file. */
   async #removeEarlier(witness: Witness, names: readonly string[]): Promise<void> {
     const { place, clusterId, logger } = this.#deps;
     const suffix = witness.backup.endsWith(RECENT_SUFFIX) ? RECENT_SUFFIX : SUFFIX;
@@ -210,13 +210,13 @@ export class Witnesses {
       await place.remove(clearance).catch((error: unknown) => {
         if (isUnrecoverable(error)) throw error;
         const fields = { place: place.description, name, cause: errorText(error) };
-        logger.warn({ event: 'backup.kept', ...fields }, 'an old witness cannot be removed');
+        logger.warn({ event: 'backup.kept', ...fields }, 'an old generation file cannot be removed');
       });
     }
   }
 }
 
-/** For a catalog without a generation, which is older than every witness. An older version may already have dealt with that rollback. */
+/** For a catalog without a generation, which is older than every generation file. An older version may already have dealt with that rollback. */
 function isUnreported({ backup }: Witness, names: readonly string[]): boolean {
   return names.includes(backup) && !names.includes(backup + KEEP_SUFFIX);
 }

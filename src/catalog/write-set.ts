@@ -1,7 +1,7 @@
 /**
  * The latest write to each key, in the order in which the keys first appeared.
  *
- * A Map compares byte arrays by identity, and turning each key into a text took a seventh of the time of apply. This is a hash table
+ * A Map compares byte arrays by identity, and turning each key into a text would take a seventh of the time of apply. This is a hash table
  * with linear probing over the bytes themselves. Its users bound its size, and thereby the cost of keys that are made to collide.
  */
 import { hashBytes } from '../shared/binary.js';

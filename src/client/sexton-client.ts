@@ -361,7 +361,7 @@ export class SextonClient {
   }
 
   /**
-   * Ends the recovery of an outdated catalog, and releases the deletes that it has inherited. If the answer has objections, nothing
+   * Ends the recovery of an outdated catalog, and releases the deletes that it has inherited. If the answer has blockers (`objections`), nothing
    * was changed. Only for admins. PURGE_PENDING: call `resumePurges('cluster')` first.
    */
   finishRecovery(options: FinishRecoveryOptions = {}): Promise<RecoveryAnswer> {

@@ -63,7 +63,7 @@ export interface NodeDeps {
   readonly processAlarms?: () => readonly ProcessAlarm[];
   /** For status: the alarms of what `startService` runs beside the purger. */
   readonly serviceAlarms?: () => readonly AlarmView[];
-  /** Why this leader cannot rule out lost history. Default: it can. */
+  /** Why this leader cannot rule out a rollback. Default: it can. */
   readonly historyObstacle?: () => string | undefined;
   /** For the alarm of a recovery: what the scheduled backups show. */
   readonly recoveryNote?: () => string | undefined;

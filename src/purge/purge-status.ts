@@ -66,7 +66,7 @@ export interface RecreatedStream {
 
 /**
  * Why no stream is purged: an operator's pause, a restore (P10), differing members (S7), the store, the marker of another
- * cluster (P9), or a leader that has just started or cannot rule out lost history.
+ * cluster (P9), or a leader that has just started or cannot rule out a rollback.
  */
 export type PurgeStopKind = 'paused' | 'restored' | 'stateInDoubt' | 'storage' | 'foreignMarker' | 'starting';
 

@@ -313,7 +313,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'Scheduled backups do not complete.',
     advice: () =>
-      'check the place in --backup-to, its free space and its permissions. Until a backup succeeds, a rollback would lose new holds and undeletes unnoticed',
+      'check the backup location in --backup-to, its free space and its permissions. Until a backup succeeds, a rollback would lose new holds and undeletes unnoticed',
     next: 'sexton status',
     mayNameStreams: true,
   },

@@ -1,21 +1,21 @@
 /**
- * P10: what a member knows about lost history, and what that allows. A *look* of the leader lists the place of the backups and reads
+ * P10: what a member knows about a rollback, and what that allows. The leader's rollback check lists the backup location and reads
  * the bucket's marker. It commits any evidence before it ends, and the rules of a recovery then apply beside this table. Pure.
  */
 export type Knowledge =
-  /** The catalog is empty and has not seen its bucket, or a new leader with backups has waited less than five seconds for its look. */
+  /** The catalog is empty and has not seen its bucket, or a new leader with backups has waited less than five seconds for its check. */
   | 'awaited'
-  /** This member does not lead, no look of its term has succeeded, or its clock has jumped since the last one began. */
+  /** This member does not lead, no check of its term has succeeded, or its clock has jumped since the last one began. */
   | 'none'
-  /** A look has succeeded, but the later ones have failed for ten seconds. */
+  /** A rollback check has succeeded, but the later ones have failed for ten seconds. */
   | 'lapsed'
   | 'earlier'
-  /** A look has succeeded within the last second. */
+  /** A rollback check has succeeded within the last second. */
   | 'recent';
 
 interface Allowed {
   readonly upload: boolean;
-  /** An answer that makes a writer discard data. A recent look is tried first, but an outage must not keep new streams from beginning. */
+  /** An answer that makes a writer discard data. A recent check is tried first, but an outage must not keep new streams from beginning. */
   readonly discard: boolean;
   /** False: the purger stops its work, and the status says why. */
   readonly schedule: boolean;

@@ -1,4 +1,4 @@
-/** P10: the number that orders the catalog against the witnesses of its backups (`backup/witnesses.ts`). */
+/** P10: the number that orders the catalog against the generation files of its backups (`backup/witnesses.ts`). */
 import { GENERATION_KEY } from '../keys.js';
 import { Layout, varint } from '../layout.js';
 import { type ExecutionContext, type Outcome, unchanged } from '../outcome.js';

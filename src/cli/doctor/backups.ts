@@ -4,7 +4,7 @@ import { type Finding, notice, ok } from './finding.js';
 
 const CHECK_AGAIN = 'sexton doctor';
 
-/** Nodes of earlier versions do not report their place, and are left out. `alarms`: the leader's; undefined = there is no leader. */
+/** Nodes of earlier versions do not report their backup location, and are left out. `alarms`: the leader's; undefined = there is no leader. */
 export function judgeBackups(
   nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo'>[],
   alarms: readonly Pick<Alarm, 'kind'>[] | undefined,
@@ -30,5 +30,5 @@ export function judgeBackups(
   }
   // The alarm, or the missing leader, has its own finding.
   if (alarms === undefined || alarms.some(({ kind }) => kind === 'BACKUP_OVERDUE')) return [];
-  return [ok(`the place for backups is ${place}; a backup that fails raises an alarm`)];
+  return [ok(`the backup location is ${place}; a backup that fails raises an alarm`)];
 }

@@ -12,7 +12,7 @@ import { renderFields } from '../terminal/table.js';
 const HELP = `
 After a restore or a rollback, earlier deletes stay paused until this command. First repeat the undeletes, holds, pauses and
 changes of the policy that the catalog has lost: Sexton cannot find those. To keep a doubtful stream, hold it.
-The command audits the bucket, for up to an hour. It exits with 4 if it has an objection.
+The command audits the bucket, for up to an hour. It exits with 4 if it finds a blocker.
 
 Examples:
   sexton purge finish-recovery       # changes nothing
@@ -26,7 +26,7 @@ export const finishRecoveryCommand = clientCommand({
       '-y, --yes',
       'finish the recovery; without this flag, the command only shows what it would release',
     ),
-    flag('--ignore <name>', 'override the objection with this name; repeat it for each', {
+    flag('--ignore <name>', 'override the blocker with this name; repeat it for each', {
       parse: (name, before: readonly string[]): readonly string[] => [...before, name],
       default: [],
       defaultText: 'none',
@@ -98,7 +98,7 @@ function outcomeText({ finished, objections, objectionCount }: RecoveryAnswer): 
   const lines = objections.map(({ name, message }) => `  ${printable(`${quoted(name)}: ${message}`)}\n`);
   const more = objectionCount - objections.length;
   return (
-    `Nothing was changed, because of ${counted(objectionCount, 'objection', 'objections')}:\n${lines.join('')}` +
+    `Nothing was changed, because of ${counted(objectionCount, 'blocker', 'blockers')}:\n${lines.join('')}` +
     (more > 0 ? `  and ${count(more)} more\n` : '') +
     'Resolve each (docs/operating/backup.md), or override it with --ignore and the name at the start of its line.\n'
   );

@@ -2,7 +2,7 @@
 import type { PurgeSummary } from '../../client/index.js';
 
 /**
- * Whether there is a pause that a resume would end. A leader that cannot rule out lost history also reports `clusterPaused`, so
+ * Whether there is a pause that a resume would end. A leader that cannot rule out a rollback also reports `clusterPaused`, so
  * that the helpers of every release wait, but it gives no `pauseReason`.
  */
 export function hasStoredPause({ clusterPaused, pauseReason }: PurgeSummary): boolean {

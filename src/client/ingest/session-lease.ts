@@ -110,7 +110,7 @@ export interface NodeProblems {
   readonly nodeFault?: 'AWAY' | 'REFUSES_HELPER' | 'OTHER_STORE' | undefined;
   /** Why the holder cannot use its node. The sentence names the node, and the cluster shows it in an alarm. */
   readonly nodeProblem?: string | undefined;
-  /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no objection. */
+  /** Why no deleted stream may begin to drain. The streams stay DELETED until a report has no veto. */
   readonly objection?: string | undefined;
   /** The node is a query node without a hot tier. If it is released, receipts do not mention it. Undefined: not known. */
   readonly keepsNoData?: boolean | undefined;

@@ -12,7 +12,7 @@ const TIMEOUT_MS = 60 * MINUTE_MS;
 
 /** The options of `finishRecovery`. The default of `timeoutMs` is an hour. */
 export interface FinishRecoveryOptions extends ValidatedWriteOptions {
-  /** The names of the objections to override. */
+  /** The names of the blockers to override. */
   readonly ignore?: readonly string[];
 }
 

@@ -120,7 +120,7 @@ export interface LeaderSessions {
    * PERMISSION_DENIED, INVALID_ARGUMENT for the revision; NOT_LEADER or NO_LEADER when it is not confirmed.
    *
    * `heldMs`: how long ago a member received the report. UNREACHABLE if a newer one has overtaken it. A report from before this
-   * leader's election only renews the lease, or gets UNREACHABLE if it has an objection.
+   * leader's election only renews the lease, or gets UNREACHABLE if it has a veto.
    */
   keepAlive(report: SessionReport, heldMs?: number): Promise<SessionLease>;
   /** Grants a TTL without a report, and returns the session's record. Rejects as {@link keepAlive} does. */

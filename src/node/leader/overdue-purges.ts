@@ -15,7 +15,7 @@ import type { SessionLeases } from './session-leases.js';
 
 /** A drain or a confirmation takes up to one upload deadline. It is overdue after two deadlines and this much more. */
 const OVERDUE_SLACK_MS = 60_000;
-/** A wait with a known cause is shown after this time: an objection, a failed delete, or a session that nobody holds any more. */
+/** A wait with a known cause is shown after this time: a veto, a failed delete, or a session that nobody holds any more. */
 const SHOWN_AFTER_MS = 60_000;
 const UNREPORTED = 'its session has not reported that it is done with the stream; see the log of its program';
 

@@ -205,14 +205,14 @@ export class SessionService implements LeaderSessions {
     };
   }
 
-  /** Each report replaces the last. An older one would withdraw an objection, or a stream that the node has taken up since. */
+  /** Each report replaces the last. An older one would withdraw a veto, or a stream that the node has taken up since. */
   #hear(record: SessionRecord, report: SessionReport, receivedMs: number): void {
     const latest = this.#latest.get(record.id) ?? { report, receivedMs };
     const isOvertaken = receivedMs < latest.receivedMs && !isDeepStrictEqual(report, latest.report);
     if (isOvertaken) throw tooLate(record.id);
     // The previous leader may have acknowledged a newer frame. This one only renews the lease, and purges wait for the next.
     if (receivedMs < this.#sinceMs) {
-      // No purge waits for an objection that the leader does not know, so the holder must repeat it at once.
+      // No purge waits for a veto that the leader does not know, so the holder must repeat it at once.
       if (report.objection !== undefined) throw tooLate(record.id);
       return;
     }

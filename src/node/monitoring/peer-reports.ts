@@ -165,7 +165,7 @@ export class PeerReports implements ClockReadings {
       const received = report?.report.heard.find((heard) => heard.member === member)?.clock;
       const measured = this.#bestOf(witness);
       if (report === undefined || received === undefined || measured === undefined) continue;
-      // The error of the witness's clock cancels out only if the clock was not set between our measurement and its report.
+      // The error of the reporter's clock cancels out only if the clock was not set between our measurement and its report.
       const movedMs = Math.abs(report.report.wallMs - report.atMs - measured.aheadMs);
       if (movedMs > CLOCK_SET_MS + 2 * measured.errorMs) continue;
       if (received.errorMs + measured.errorMs <= TIME_ERROR_MS_MAX)

@@ -237,7 +237,7 @@ export class NodeWorker {
     return this.#fault === 'OTHER_STORE';
   }
 
-  /** Whether the node has answered since `sinceMs` (monotonic). A node with another store counts, or a release would end its objection. */
+  /** Whether the node has answered since `sinceMs` (monotonic). A node with another store counts, or a release would end its veto. */
   hasAnsweredSince(sinceMs: number): boolean {
     if (this.usesOtherStore) return !this.#mayBeForeign;
     return this.#state === 'UP' && this.#identifiedMs > sinceMs;

@@ -1,4 +1,4 @@
-/** P10: the leader looks for lost history before every destruction. `shared/history-knowledge.ts` says what its knowledge allows. */
+/** P10: the leader runs a rollback check (`look`) before every destruction. `shared/history-knowledge.ts` says what its knowledge allows. */
 import type { CatalogSummary } from '../../catalog/types.js';
 import { readOwnerMarker } from '../../objectstore/owner-marker.js';
 import type { CheckedCluster, PurgeCluster } from '../../purge/purge-cluster.js';
@@ -12,9 +12,9 @@ import { ALLOWED, type Knowledge } from '../../shared/history-knowledge.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import { catalogIdentity, lookAtMarker, type MarkerDeps } from './marker-evidence.js';
 
-/** A look serves the decisions of this time after its end. */
+/** A rollback check serves the decisions of this time after its end. */
 const RECENT_MS = 1_000;
-/** The wall clock jumps when a snapshot with memory continues. The monotonic clock does not. */
+/** The wall clock jumps when a VM snapshot is resumed. The monotonic clock does not. */
 const CLOCK_JUMP_MS = 5_000;
 const CLOCK_POLL_MS = 1_000;
 /** Keeps the status of an idle cluster current. */
@@ -23,7 +23,7 @@ const LOOK_MS_MAX = 30_000;
 const RETRY_MS = { min: 200, max: 5_000 };
 /** Shorter outages only delay the purges. */
 const LAPSED_AFTER_MS = 10_000;
-/** A place for backups that does not answer must not stop the uploads. */
+/** A backup location that does not answer must not stop the uploads. */
 const UPLOADS_WAIT_MS_MAX = 5_000;
 const CREATE_WAIT_MS_MAX = 5_000;
 
@@ -43,9 +43,9 @@ interface Term {
   /** The purger's listeners for a change of the pause. */
   readonly listeners: Set<(stream: undefined) => void>;
   isLookWanted?: boolean;
-  /** The latest look that succeeded. `aheadMs`: the wall clock minus the monotonic one when it began. */
+  /** The latest check that succeeded. `aheadMs`: the wall clock minus the monotonic one when it began. */
   success?: { readonly endMs: number; readonly aheadMs: number };
-  /** The looks since then. `forMs`: from the beginning of the first to the end of the latest. */
+  /** The checks since then. `forMs`: from the beginning of the first to the end of the latest. */
   failure?: { readonly sinceMs: number; readonly forMs: number; readonly cause: string } | undefined;
 }
 
@@ -103,7 +103,7 @@ export class HistoryCheck {
     }
   }
 
-  /** On the leader, waits up to `maxMs` for a recent look, unless the looks keep failing. Never rejects. */
+  /** On the leader, waits up to `maxMs` for a recent check, unless the checks keep failing. Never rejects. */
   async refresh(maxMs: number, signal: AbortSignal): Promise<Knowledge> {
     const { clock, isLeader } = this.#deps;
     let settled: Knowledge | undefined;
@@ -136,7 +136,8 @@ export class HistoryCheck {
     const marker = { ...this.#deps, cluster };
     const look: Look = (signal) =>
       Promise.all([
-        lookAtBackups && this.#within(LOOK_MS_MAX, signal, lookAtBackups, 'the place in --backup-to'),
+        lookAtBackups &&
+          this.#within(LOOK_MS_MAX, signal, lookAtBackups, 'the backup location in --backup-to'),
         this.#within(LOOK_MS_MAX, signal, (limited) => lookAtMarker(marker, limited)),
       ]);
     const ownsBucket = (): void => {
@@ -170,7 +171,7 @@ export class HistoryCheck {
   async #run(cluster: PurgeCluster, term: Term, look: Look): Promise<void> {
     const { clock } = this.#deps;
     const { leading: signal } = term;
-    // A look has work to do after a resume, and at a new feature level.
+    // A rollback check has work to do after a resume, and at a new feature level.
     let hasClusterChanged = false;
     const unsubscribe = cluster.onStreamChanged((stream) => {
       if (stream !== undefined) return;

@@ -25,7 +25,7 @@ export interface MarkerDeps {
   readonly logger: Logger;
 }
 
-/** The marker's part of a look. During a recovery, the marker may still be the predecessor's. */
+/** The marker's part of a rollback check. During a recovery, the marker may still be the predecessor's. */
 export async function lookAtMarker(deps: MarkerDeps, signal: AbortSignal): Promise<void> {
   const { cluster, clusterUid, store } = deps;
   const summary = cluster.summary();

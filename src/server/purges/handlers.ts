@@ -147,8 +147,7 @@ export async function listPurges(
 }
 
 function withoutRecentLook(purge: PurgeStatus): PurgeStatus {
-  const notReadyReason =
-    purge.notReadyReason ?? 'the leader waits for the bucket or the place of the backups';
+  const notReadyReason = purge.notReadyReason ?? 'the leader waits for the bucket or the backup location';
   return { ...purge, notReadyReason, lacksRecentLook: true };
 }
 

@@ -21,9 +21,9 @@ import { toStream } from '../streams/messages.js';
 import { propose } from '../streams/write.js';
 import type { WriterDeps } from './writers.js';
 
-/** An answer lists so many objections, and so many streams. */
+/** An answer lists so many blockers, and so many streams. */
 const LISTED_MAX = 100;
-/** Names of objections. Those of folders end in `/`, those of backups end in `.backup`, and those of members are `member-ID`. */
+/** Names of blockers. Those of folders end in `/`, those of backups end in `.backup`, and those of members are `member-ID`. */
 const INCOMPLETE_AUDIT = 'incomplete-audit';
 const UNREAD_BACKUPS = 'unread-backups';
 

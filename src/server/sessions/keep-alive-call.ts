@@ -97,12 +97,14 @@ export class KeepAliveCall {
   }
 
   /**
-   * A new leader waits for everything that a session reports, except for an objection: it cannot know that there is one. The end of
+   * A new leader waits for everything that a session reports, except for a veto: it cannot know that there is one. The end of
    * the call makes the holder repeat it at once.
    */
   #endWithLeader(): () => void {
     return this.#deps.cluster.onLeaderChanged(() =>
-      this.#ended.reject(new SextonError('NO_LEADER', 'the leader has changed; send the objection again')),
+      this.#ended.reject(
+        new SextonError('NO_LEADER', 'the leader has changed; send the veto (`objection`) again'),
+      ),
     );
   }
 

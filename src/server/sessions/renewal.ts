@@ -67,7 +67,7 @@ export function neverExisted(sessionId: string): SextonError {
   });
 }
 
-/** A gateway's refusal of events is a discard too. A leader that has not looked for lost history cannot vouch for any tombstone. */
+/** A gateway's refusal of events is a discard too. A leader without a rollback check cannot vouch for any tombstone. */
 function doubtedUpTo({ history, sessions }: RenewalDeps): number {
   return ALLOWED[history.knowledge].discard ? (sessions.recovery()?.inheritedUpTo ?? 0) : Infinity;
 }

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { judgeBackups } from '../../../../src/cli/doctor/backups.js';
 
 it.each([
-  [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'the place for backups is s3://b/'],
-  [['/srv/backups'], 'ok', 'the place for backups is /srv/backups'],
-  [['s3://b/', '', ''], 'ok', 'the place for backups is s3://b/'],
+  [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'the backup location is s3://b/'],
+  [['/srv/backups'], 'ok', 'the backup location is /srv/backups'],
+  [['s3://b/', '', ''], 'ok', 'the backup location is s3://b/'],
   [['/srv/backups', '/srv/backups'], 'notice', 'its own directory'],
   [['off', 'off'], 'notice', 'no scheduled backups'],
 ])('members with the places %j get the severity %s', (places, severity, text) => {
