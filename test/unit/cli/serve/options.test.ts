@@ -32,7 +32,7 @@ describe('settings on which members must agree', () => {
       '--access-log=/a',
       '--backup-to=s3://b/p?proxy=http://u:hunter2@proxy',
     );
-    const two = node('--log-level=debug', '--access-log=-', '--backup-to=/mnt/b');
+    const two = node('--log-level=debug', '--access-log=-', '--backup-to=/srv/b');
     expect(one.sharedSettings).toEqual(two.sharedSettings);
     expect(JSON.stringify(one)).not.toContain('hunter2');
     expect(one.joinArguments).toContain('s3://b/p/?PARAMETERS');
