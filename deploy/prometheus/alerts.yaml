@@ -191,7 +191,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Member {{ $labels.member }} of {{ $labels.job }} does not hear another member'
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} does not hear another member, or cannot reach its peer port'
           description: >-
             The leader hears both, but without this leader an election may fail. `sexton status` shows who hears whom. Look
             at the network between the two members.

@@ -192,6 +192,14 @@ export class SextonNode implements NodeApi {
     return this.#handshakes.info(to);
   }
 
+  /** The addresses of the other running members that have this member's value of the flag. */
+  addressesSharing(flag: string): readonly string[] {
+    const { engine } = this;
+    return (
+      engine?.agreement.membersSharing(flag).flatMap((id) => engine.membership.addressOf(id) ?? []) ?? []
+    );
+  }
+
   gauges(): NodeGauges {
     const { engine } = this;
     const leadership = engine?.leadership;

@@ -178,7 +178,7 @@ export const ALARMS = {
   },
   MEMBERS_DISCONNECTED: {
     severity: 'warning',
-    title: 'Two members have lost their connection.',
+    title: 'The network between two members fails.',
     advice: () => 'check the network between the two members',
     next: MEMBERS,
     mayNameStreams: false,

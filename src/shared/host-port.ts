@@ -16,6 +16,15 @@ export function withPort(address: string, port: number): string {
   return address.replace(/:\d+$/, `:${port}`);
 }
 
+export function portOf(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1));
+}
+
+/** `offset`: the value of `--peer-port-offset`. */
+export function peerAddressOf(address: string, offset: number): string {
+  return withPort(address, portOf(address) + offset);
+}
+
 /** Where others reach a listener. One that is bound to all addresses gets the host of `advertised`. */
 export function reachableAt(listener: string, advertised: string): string {
   const port = /^(?:0\.0\.0\.0|\[::\])?(:\d+)$/.exec(listener)?.[1];

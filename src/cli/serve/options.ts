@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import type { SecuritySettings } from '../../server/admission/security.js';
 import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
+import { peerAddressOf } from '../../shared/host-port.js';
 import { variableFor } from '../flags/environment.js';
 import type { FlagValues } from '../flags/flag.js';
 import { joinArguments, sharedSettings } from './agreement.js';
@@ -60,6 +61,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       `is ${address}, but --members has ${own.address} for this node; make them equal`,
     );
   }
+  refuseTakenPeerPort([address, ...members.map((member) => member.address)], flags.peerPortOffset);
   // With a third, one lost heartbeat starts no election.
   const heartbeatTicks = flags.unset.has('heartbeatTicks')
     ? Math.max(1, Math.min(flags.heartbeatTicks, Math.floor(flags.electionTicks / 3)))
@@ -111,6 +113,16 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
     logLevel: flags.logLevel,
     logFormat: flags.logFormat,
   };
+}
+
+/** A member would dial one member and reach another. */
+function refuseTakenPeerPort(addresses: readonly string[], offset: number): void {
+  const clashing = addresses.find((each) => offset > 0 && addresses.includes(peerAddressOf(each, offset)));
+  if (clashing === undefined) return;
+  throw invalid(
+    'peer-port-offset',
+    `leads from ${clashing} to ${peerAddressOf(clashing, offset)}, which is another member; choose a number that leads to free ports`,
+  );
 }
 
 function securitySettings(flags: ServeFlags): SecuritySettings {

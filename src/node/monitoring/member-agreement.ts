@@ -86,6 +86,12 @@ export class MemberAgreement {
     return [...alarms.values()];
   }
 
+  /** The other running members that have this member's value of the setting. */
+  membersSharing(name: string): readonly MemberId[] {
+    const [sharing = []] = this.#holders().get(name)?.values() ?? [];
+    return sharing.filter((id) => id !== this.#deps.memberId);
+  }
+
   reportFor(member: MemberId): Compared {
     const { ownBackup: newestBackup, problem: backupProblem } = this.#backups ?? {};
     return {

@@ -23,6 +23,12 @@ function settings(...args: string[]): ServeSettings {
   return parsed;
 }
 
+it('refuses a peer port that is the address of another member', () => {
+  const onOneHost = [...REQUIRED, '--members=1=a:7401,2=a:7402'];
+  expect(() => settings(...onOneHost, '--peer-port-offset=1')).toThrow('leads from a:7401 to a:7402');
+  expect(settings(...onOneHost, '--peer-port-offset=20').peerPortOffset).toBe(20);
+});
+
 describe('settings on which members must agree', () => {
   const node = (...args: string[]) => settings(...REQUIRED, ...args).node;
 

@@ -8,6 +8,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { openPorts } from '../../../../src/server/grpc/grpc-ports.js';
 import { createGrpcServer } from '../../../../src/server/grpc/grpc-server.js';
 import { createMetrics } from '../../../../src/server/metrics.js';
+import { PeerPortWatch } from '../../../../src/server/process/peer-port-watch.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
@@ -61,6 +62,18 @@ it.each(['closed', 'silent'])('a member uses the gRPC port if the peer port is %
   if (state === 'silent') await silentListener(peerPort);
   expect(Object.keys(await open(address))).toEqual(['shared']);
   await expect(connectAsMember(address, offset)).resolves.toBeUndefined();
+});
+
+it('has an alarm from the fourth failed probe of a peer port until it answers', async () => {
+  const { address, offset, peerPort } = await twoPorts();
+  const watch = new PeerPortWatch({ clock: systemClock, offset, addresses: () => [address] });
+  for (let probes = 0; probes < 3; probes++) await watch.probe();
+  expect(watch.alarms()).toEqual([]);
+  await watch.probe();
+  expect(watch.alarms()[0]?.message).toContain(`cannot reach the peer port ${HOST}:${peerPort}`);
+  await silentListener(peerPort);
+  await watch.probe();
+  expect(watch.alarms()).toEqual([]);
 });
 
 it('names the flag if the peer port is taken or does not exist', async () => {
