@@ -33,6 +33,7 @@ export interface ServicesDeps
   readonly calls: Calls;
   readonly leader: LeaderRouter;
   readonly backupTo?: string | undefined;
+  readonly backupsShareDisk?: (() => boolean) | undefined;
   /** Absent: this server has no object store, and answers the calls that need one with UNIMPLEMENTED. */
   readonly audits?: AuditRunner | undefined;
   /** Absent: the same for the calls about scans. */

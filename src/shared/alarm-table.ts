@@ -83,7 +83,7 @@ export const ALARMS = {
     severity: 'critical',
     title: 'Nothing is purged, because the object store is not ready.',
     advice: () =>
-      "remove the cause that the alarm names; if only the leader is affected, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
+      "remove the cause that the alarm names; if only the leader cannot reach the store, run 'sexton leader transfer'; 'sexton doctor' tests a store if you give it the members' --object-store",
     next: 'sexton status',
     mayNameStreams: false,
   },

@@ -68,6 +68,11 @@ export function leaderStatusText(
   for (const limit of objectStore.limits ?? []) fields.push(['store limit', limit]);
   if (nodes.length > 0 && nodes.every(({ backupTo }) => backupTo === 'off'))
     fields.push(['backups', 'none are scheduled, because --backup-to is not set']);
+  if (nodes.some(({ backupsShareDisk }) => backupsShareDisk === true))
+    fields.push([
+      'backups',
+      "on a member's own disk, so they cannot reveal its rollback; see 'sexton doctor'",
+    ]);
   if (status.featureLevel > 0) fields.push(['feature level', featureLevelText(status)]);
   if (purges.lateObjectsTotal > 0) {
     const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;

@@ -6,7 +6,7 @@ const CHECK_AGAIN = 'sexton doctor';
 
 /** Nodes of earlier versions do not report their backup location, and are left out. `alarms`: the leader's; undefined = there is no leader. */
 export function judgeBackups(
-  nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo'>[],
+  nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo' | 'backupsShareDisk'>[],
   alarms: readonly Pick<Alarm, 'kind'>[] | undefined,
 ): readonly Finding[] {
   const places = new Map(
@@ -24,11 +24,16 @@ export function judgeBackups(
         CHECK_AGAIN,
       ),
     ];
-  if (places.size > 1 && !place.includes('://')) {
-    const message = `each member saves backups to its own directory ${place}, and only while it leads`;
-    return [notice(message, `unless that directory is shared, ${advice}`, CHECK_AGAIN)];
+  const exposed = nodes.find(({ backupsShareDisk }) => backupsShareDisk === true);
+  if (exposed !== undefined) {
+    const message = `the backups in ${exposed.backupTo} are on the disk of member ${exposed.memberId}: they are lost with it, and cannot reveal its rollback`;
+    return [notice(message, advice, CHECK_AGAIN)];
   }
   // The alarm, or the missing leader, has its own finding.
-  if (alarms === undefined || alarms.some(({ kind }) => kind === 'BACKUP_OVERDUE')) return [];
+  if (
+    alarms === undefined ||
+    alarms.some(({ kind }) => kind === 'BACKUP_OVERDUE' || kind === 'SETTINGS_DIFFER')
+  )
+    return [];
   return [ok(`the backup location is ${place}; a backup that fails raises an alarm`)];
 }

@@ -1,7 +1,7 @@
 /**
  * P9: whether a leader may purge its bucket, by what the other voters have found. Pure.
  *
- * A leader in doubt does not hand over by itself. The majority may be the side that an operator has forgotten to move.
+ * One voter with another bucket stops every leader, because the majority may be the side that an operator has forgotten to move.
  */
 import type { BucketDoubt } from '../../purge/purge-cluster.js';
 import { quorumSize } from '../../raft/quorum.js';
@@ -25,15 +25,15 @@ export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefi
     having(...relations).filter(({ isSilent }) => !isSilent);
   const makeMajority = (voters: readonly OtherVoter[]): boolean =>
     voters.length + 1 >= quorumSize(others.length + 1);
-  if (makeMajority(heard('same'))) return undefined;
   if (having('other').length > 0)
     return {
       isShown: true,
       message:
-        `the leader has another bucket than ${membersText(having('other').map(({ id }) => id))}, and no majority confirms its own. ` +
-        'Give every member the --object-store that the writers use, before you let another member lead',
+        `the leader has another bucket than ${membersText(having('other').map(({ id }) => id))}, and either side may be wrong. ` +
+        'Give every member the --object-store that the writers use. Another leader does not help',
     };
-  // Members that cannot be tested count only when every running member has answered, and none has contradicted.
+  if (makeMajority(heard('same'))) return undefined;
+  // Members that cannot be tested count only when every running member has answered.
   if (heard('awaited').length === 0 && makeMajority(heard('same', 'untestable'))) return undefined;
   const awaited = others.filter(({ relation, isSilent }) => isSilent || relation === 'awaited');
   return {

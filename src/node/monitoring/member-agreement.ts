@@ -92,6 +92,10 @@ export class MemberAgreement {
     return sharing.filter((id) => id !== this.#deps.memberId);
   }
 
+  differsIn(name: string): boolean {
+    return (this.#holders().get(name)?.size ?? 0) > 1;
+  }
+
   reportFor(member: MemberId): Compared {
     const { ownBackup: newestBackup, problem: backupProblem } = this.#backups ?? {};
     return {

@@ -19,6 +19,7 @@ export interface ClusterHandlersDeps {
   readonly clock: Clock;
   /** Where this node saves scheduled backups, or "off". Only for its status. */
   readonly backupTo?: string | undefined;
+  readonly backupsShareDisk?: (() => boolean) | undefined;
 }
 
 export function clusterHandlers({
@@ -26,6 +27,7 @@ export function clusterHandlers({
   leader,
   clock,
   backupTo,
+  backupsShareDisk,
 }: ClusterHandlersDeps): HandlersOf<
   | 'GetLeaderStatus'
   | 'GetNodeStatus'
@@ -47,6 +49,7 @@ export function clusterHandlers({
         cluster.leaderHint()?.address ?? '',
         backupTo,
         cluster.unlinkedMembers(),
+        backupsShareDisk?.(),
       ),
     TransferLeadership: async ({ targetMemberId }, call) => {
       if (!leader.isLeader) return undefined;

@@ -205,11 +205,13 @@ export function toNodeStatus(
   leaderAddress: string,
   backupTo = '',
   unlinkedMemberIds: readonly number[] = [],
+  backupsShareDisk = false,
 ): GetNodeStatusResponse__Output {
   const { core } = view;
   return {
     ...view,
     backupTo,
+    backupsShareDisk,
     unlinkedMemberIds: [...unlinkedMemberIds],
     role: roleOf(view),
     term: core.term,

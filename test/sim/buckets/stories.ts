@@ -1,4 +1,5 @@
 /** How members come to have different buckets. */
+import { SCRATCH_PREFIX } from '../../../src/objectstore/reserved-keys.js';
 import type { Machine } from '../machine.js';
 import type { BucketWorld } from './world.js';
 
@@ -14,7 +15,16 @@ export const STORIES: Readonly<Record<string, Story>> = {
     await world.move(moved, copy);
     await world.tempt(left);
     await world.elect(random.pick(moved));
-    await world.purgeOne();
+    const before = copy.deletes.length;
+    await world.deleteOne();
+    await world.stage.wait(8_000);
+    const keys = copy.deletes.slice(before).flatMap(({ targets }) => targets.map(({ key }) => key));
+    const data = keys.filter((key) => !key.startsWith(SCRATCH_PREFIX));
+    world.stage.demand(
+      data.length === 0,
+      'even the majority waits while a voter has another bucket',
+      `${data[0]} was deleted`,
+    );
   },
   'a member starts on a full copy with all tokens': async (world, leader) => {
     const copy = world.copy();

@@ -13,6 +13,12 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     ...IN_BUCKET_WORLDS,
   },
   {
+    name: 'majority-overrules-another-bucket',
+    about: 'Two members that were left on the old bucket purge it (P9).',
+    edits: [{ file: MAJORITY, find: "having('other').length > 0", replace: "having('other').length > 1" }],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
     name: 'purge-continues-in-another-bucket',
     about: 'A running purge continues after the majority has moved (P9).',
     edits: [

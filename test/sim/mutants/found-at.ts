@@ -246,4 +246,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'silent-member-agrees': 6,
   'absent-token-counts-as-unwritten': 8,
   'full-store-is-never-purged': 9,
+  'majority-overrules-another-bucket': 1,
 };
