@@ -35,7 +35,9 @@ export class HeldBackStreams {
     const lastError = cutText(message);
     const isNew = this.#streams.get(incarnation)?.blockedReason !== blockedReason;
     const failedTimeMs = Math.ceil(clock.wallMs());
-    const waitMs = outcome === 'blocked' ? options.blockedBackoffMaxMs : options.transientBackoffMaxMs;
+    // A denial costs one request to repeat, and ends by itself when a renewed key arrives.
+    const isLasting = outcome === 'blocked' && blockedReason !== 'ACCESS_DENIED';
+    const waitMs = isLasting ? options.blockedBackoffMaxMs : options.transientBackoffMaxMs;
     const nextTryTimeMs = failedTimeMs + waitMs;
     this.#streams.set(incarnation, { tenant, name, blockedReason, lastError, failedTimeMs, nextTryTimeMs });
     const [oldest] = this.#streams.keys();

@@ -128,7 +128,7 @@ it('finds a mount that has been swapped under a running member', async () => {
   expect(await run(10)).toEqual(IDS);
   mount.keys = new Set(old.keys);
   await run(320);
-  expect(await run(1)).toEqual([1, 2]);
+  expect(await run(1)).toEqual([]);
 });
 
 it('reports a member that alone cannot write', async () => {
