@@ -50,6 +50,8 @@ interface Peer {
   foundToken?: string;
   absentSinceMs?: number | undefined;
   lookAtMs: number;
+  /** Its previous process had another bucket. A restart alone does not disprove that. */
+  wasOther?: boolean;
 }
 
 export class BucketComparison {
@@ -87,6 +89,8 @@ export class BucketComparison {
     const peer = this.#peers.get(member);
     const findings = [peer?.ownFinding, peer?.report?.finding];
     if (findings.includes('missing')) return 'other';
+    if (findings.includes(undefined) && peer?.wasOther === true) return 'other';
+    if (peer?.ownFinding === undefined && peer?.absentSinceMs !== undefined) return 'doubted';
     if (findings.includes(undefined)) return 'awaited';
     return findings.includes('found') ? 'same' : 'untestable';
   }
@@ -109,7 +113,9 @@ export class BucketComparison {
     }
     this.#unable.delete(from);
     const known = this.#peers.get(from);
-    const peer = known?.process === report.process ? known : { process: report.process, lookAtMs: -Infinity };
+    const peer: Peer =
+      known?.process === report.process ? known : { process: report.process, lookAtMs: -Infinity };
+    if (peer !== known) peer.wasOther = this.relationTo(from) === 'other';
     this.#peers.set(from, peer);
     if (report.receiverProcess !== this.#process) return;
     // A write of our own shows whether the store is full, or refuses only that member.

@@ -7,8 +7,11 @@ import type { BucketDoubt } from '../../purge/purge-cluster.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { MemberId } from '../../raft/types.js';
 
-/** `untestable`: the member's version does not compare, or the store takes a write from neither of the two. */
-export type BucketRelation = 'same' | 'other' | 'awaited' | 'untestable';
+/**
+ * `doubted`: the member's first token is absent, but a cache may still be the cause.
+ * `untestable`: the member's version does not compare, or the store takes a write from neither of the two.
+ */
+export type BucketRelation = 'same' | 'other' | 'doubted' | 'awaited' | 'untestable';
 
 export interface OtherVoter {
   readonly id: MemberId;
@@ -32,10 +35,13 @@ export function bucketDoubt(others: readonly OtherVoter[]): BucketDoubt | undefi
         `the leader has another bucket than ${membersText(having('other').map(({ id }) => id))}, and either side may be wrong. ` +
         'Give every member the --object-store that the writers use. Another leader does not help',
     };
-  if (makeMajority(heard('same'))) return undefined;
+  // A follower that cannot reach the store stays awaited, and must not stop the others.
+  if (heard('doubted').length === 0 && makeMajority(heard('same'))) return undefined;
   // Members that cannot be tested count only when every running member has answered.
-  if (heard('awaited').length === 0 && makeMajority(heard('same', 'untestable'))) return undefined;
-  const awaited = others.filter(({ relation, isSilent }) => isSilent || relation === 'awaited');
+  if (heard('awaited', 'doubted').length === 0 && makeMajority(heard('same', 'untestable'))) return undefined;
+  const awaited = others.filter(
+    ({ relation, isSilent }) => isSilent || relation === 'awaited' || relation === 'doubted',
+  );
   return {
     isShown: false,
     message: `the leader is still comparing its bucket with ${membersText(awaited.map(({ id }) => id))}`,

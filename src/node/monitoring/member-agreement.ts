@@ -92,8 +92,9 @@ export class MemberAgreement {
     return sharing.filter((id) => id !== this.#deps.memberId);
   }
 
+  /** A member that is down counts with the last value that it has reported to this process. */
   differsIn(name: string): boolean {
-    return (this.#holders().get(name)?.size ?? 0) > 1;
+    return (this.#holders([...this.#reported.keys()]).get(name)?.size ?? 0) > 1;
   }
 
   reportFor(member: MemberId): Compared {
@@ -136,14 +137,14 @@ export class MemberAgreement {
   }
 
   /** For each of our settings, the members by their value. Our own value comes first. */
-  #holders(): ReadonlyMap<string, ReadonlyMap<string, readonly MemberId[]>> {
+  #holders(others = this.#heardMembers()): ReadonlyMap<string, ReadonlyMap<string, readonly MemberId[]>> {
     const holders = new Map(
       valuesOf(this.#own()).map(({ name, value }) => [
         name,
         new Map([[shortened(value), [this.#deps.memberId]]]),
       ]),
     );
-    for (const id of this.#heardMembers())
+    for (const id of others)
       for (const { name, value } of valuesOf(this.#reported.get(id) ?? {})) {
         const byValue = holders.get(name);
         byValue?.set(value, [...(byValue.get(value) ?? []), id]);

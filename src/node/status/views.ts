@@ -325,7 +325,9 @@ function alarms(facts: AlarmFacts): AlarmView[] {
 function missingVoterText({ voters, learners: [learner] }: AlarmFacts): string {
   if (learner !== undefined)
     return `. Member ${learner.id} is a learner, and does not vote until you run 'sexton member promote ${learner.id}'`;
-  return voters.length === 2 ? ". The cluster has only two voters: add a third with 'sexton member add'" : '';
+  return voters.length === 2
+    ? ". The cluster has only two voters: add a third with 'sexton member add --address HOST:PORT'"
+    : '';
 }
 
 function recreatedText({

@@ -19,7 +19,11 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const hangingResolver = () => vi.spyOn(dns.promises, 'lookup').mockReturnValue(new Promise(() => undefined));
+/** The lookups end with the test, because each holds one of the process's few threads for names. */
+const hangingResolver = () =>
+  vi
+    .spyOn(dns.promises, 'lookup')
+    .mockReturnValue(new Promise((resolve) => onTestFinished(() => resolve([] as never))));
 
 function clientOf(endpoint: string): SextonClient {
   const client = new SextonClient({ endpoints: [endpoint] });

@@ -122,6 +122,29 @@ it('finds a member that starts on a copy with all tokens, and lets the majority 
   expect(alarmsAt(3)).toMatch(/member 3 has another bucket in --object-store than members 1, 2/);
 });
 
+it('lets no majority purge from the first absent token on, nor while the moved member restarts', async () => {
+  const moved = old.copy();
+  start(3, moved);
+  await run(4);
+  expect(await run(20)).toEqual([]);
+  start(3, moved);
+  expect(await run(20)).toEqual([]);
+  start(3, old);
+  expect(await run(10)).toHaveLength(3);
+});
+
+it('remembers the differing value of a member that is down', async () => {
+  for (const id of [1, 2, 3])
+    start(id, old, { settings: [{ name: '--backup-keep', value: id === 3 ? '28' : '1' }] });
+  await run(1);
+  running.delete(3);
+  await run(10);
+  expect(['--backup-keep', '--scan-every'].map((name) => running.get(1)?.differsIn(name))).toEqual([
+    true,
+    false,
+  ]);
+});
+
 it('finds a mount that has been swapped under a running member', async () => {
   const mount = Object.assign(new Bucket(), { keys: old.keys });
   start(3, mount);
