@@ -23,6 +23,7 @@ interface Cast {
 const NAME = 'twinned';
 /** A writer that is admitted has uploaded its file after this time. */
 const UPLOAD_WITHIN_MS = 15_000;
+const DELIVERY_WITHIN_MS = 1_000;
 const OCCUPIED_FOLDERS = 8;
 
 export async function playTwin(twin: Twin, cast: Cast): Promise<void> {
@@ -35,6 +36,8 @@ export async function playTwin(twin: Twin, cast: Cast): Promise<void> {
   await stage.client.createStream({ name: NAME });
   await incidents.backedUp();
   for (const each of stage.members) each.crash('power');
+  // Both copies have the same addresses. A message that was still on its way would rightly halt its receiver as a rolled-back disk.
+  await stage.wait(DELIVERY_WITHIN_MS);
   await wakeUp();
   await operator.noticeAlarm();
   incidents.setClocks();
