@@ -75,7 +75,7 @@ export class Stage {
       sweepAfterMs = SWEEP_AFTER_MS,
       onCommitted,
       backupPlace,
-      adapt = (deps) => deps,
+      adapt = (deps: MachineDeps) => deps,
     } = options;
     const plan = { ...planOf(seed, false), tickMs: 500, electionTicks: 10 };
     const random = new Prng(seed).fork('scene');

@@ -23,7 +23,7 @@ export async function judge(stage: Stage, slip: Slip, failedStep: string | undef
   if (slip.leaves !== undefined) faults.push(slip.leaves);
   if (faults.length === 0) await expectWorking(stage);
   const endMs = performance.now() + PATIENCE_MS;
-  for (let looks = 0; ; await sleep(PAUSE_MS)) {
+  for (let looks = 0; ;) {
     const status = await stage.cluster.desk.run('sexton status || test $? = 2');
     const [firstLine = ''] = status.split('\n');
     if (faults.length === 0) return { faults, firstLine, isUnnoticed: false };
@@ -32,6 +32,7 @@ export async function judge(stage: Stage, slip: Slip, failedStep: string | undef
     looks = isShown ? looks + 1 : 0;
     if (looks === LOOKS_IN_A_ROW || (!isShown && performance.now() > endMs))
       return { faults, firstLine, isUnnoticed: !isShown };
+    await sleep(PAUSE_MS);
   }
 }
 
