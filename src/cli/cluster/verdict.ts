@@ -38,7 +38,7 @@ export function unreportedText({ members }: Pick<LeaderStatus, 'members'>): stri
   return `the leader does not know whether ${who} ${ids.length === 1 ? 'is' : 'are'} well (silent, or a version too old to report)`;
 }
 
-/** A change of the cluster that is half done. That is no alarm, because somebody may be working on it. Undefined: there is none. */
+/** Describes a half-done change of the cluster, if there is one. That is no alarm, because somebody may be working on it. */
 export function unfinishedText(
   { members }: Pick<LeaderStatus, 'members'>,
   nodes: readonly Pick<NodeStatus, 'memberId' | 'version'>[],

@@ -25,7 +25,7 @@ const REST_MS_PER_STREAM = 0.25;
 export interface PendingPurges extends NextPurge {
   /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
   readonly shortGrace: readonly PrincipalCount[];
-  /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. Undefined: there are none. */
+  /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. It is absent without such deletes. */
   readonly undecided?: { readonly first: StreamRecord; readonly count: number } | undefined;
 }
 

@@ -24,7 +24,7 @@ const REVIEW_EVERY_MS = 500;
 
 export interface PortSettings {
   readonly address: string;
-  /** The peer port is higher by this number. Undefined: there is none. */
+  /** The peer port is higher by this number. Without it, no peer port is opened. */
   readonly peerPortOffset: number | undefined;
   /** Undefined: plain text. */
   readonly credentials: ServerCredentials | undefined;
