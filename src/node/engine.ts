@@ -470,7 +470,7 @@ function buildTicker({ clock, options, logger, metrics, storage }: EngineDeps, p
     clock,
     tickMs: options.tickMs,
     restTicks: restTicksOf(options),
-    stallMs: electionTimeoutMs(options),
+    electionTimeoutMs: electionTimeoutMs(options),
     logger,
     diskLagMs: () => laggingLeader.measureMs(),
     isSettled: () => core.leader !== undefined && writer.inFlightMs === 0,

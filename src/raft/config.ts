@@ -9,8 +9,8 @@ import { SextonError, type FieldViolation } from '../shared/errors.js';
 export interface RaftConfig {
   /**
    * Ticks without a leader before a follower asks for votes. For each wait, each node draws a new timeout from
-   * [electionTicks, 2 * electionTicks). This is also how long a leader counts as alive after its last message (R6),
-   * and how long a leader continues without answers from a majority (R9). Default 20.
+   * [electionTicks, 2 * electionTicks). This is also how long a leader counts as alive after its last message (R6).
+   * Default 20.
    */
   readonly electionTicks: number;
   /**
@@ -111,3 +111,9 @@ export function validateRaftConfig(config: RaftConfig): readonly FieldViolation[
   }
   return violations;
 }
+
+/**
+ * A leader that is out of touch for this many election timeouts steps down (R9). That is the longest that a follower waits for it.
+ * With one timeout, a garbage collection on a busy machine would cost an election that no follower has asked for.
+ */
+export const STEP_DOWN_ELECTION_TIMEOUTS = 2;

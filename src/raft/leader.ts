@@ -3,11 +3,12 @@
  * each follower receives, `transfer.ts` the hand-over, `leader-membership.ts` the changes of members.
  *
  * Kept here:
- * - R9: a leader that a majority has not answered for an election timeout steps down (thesis §6.2).
+ * - R9: a leader that a majority has not answered for two election timeouts steps down (thesis §6.2).
  * - R11: a leader never overwrites its own log, it only appends (§5.3).
  * - R17: only entries of the leader's own term are committed by counting; earlier ones with them (§5.4.2).
  */
 import { ByteWindow } from './byte-window.js';
+import { STEP_DOWN_ELECTION_TIMEOUTS } from './config.js';
 import { payloadSizeBytes } from './log.js';
 import { Progress } from './progress.js';
 import { quorumSize } from './quorum.js';
@@ -15,7 +16,7 @@ import { LeaderReads } from './read-index.js';
 import { broadcastHeartbeat, confirmReads, peerOf, replicatedIndex } from './replication.js';
 import type { LeaderRole, RaftState } from './state.js';
 import { sendTimeoutNow, successor } from './transfer.js';
-import type { Entry, EntryPayload, LogIndex, MemberId, StepOutcome } from './types.js';
+import type { Entry, EntryPayload, LogIndex, StepOutcome } from './types.js';
 
 const NOOP: EntryPayload = Object.freeze({ kind: 'noop' });
 
@@ -61,7 +62,7 @@ function followConfiguration(state: RaftState, role: LeaderRole): void {
 /** One tick: check-quorum (R9), then the time limits of transfers and snapshots, then heartbeats. */
 export function tickLeader(state: RaftState, role: LeaderRole): void {
   const { config } = state;
-  if (activeVoters(state, role, state.membership.voterIds) < quorumSize(state.membership.voterIds.length)) {
+  if (!hasMajority(state, role)) {
     state.becomeFollower(state.term, undefined);
     return;
   }
@@ -78,13 +79,16 @@ export function tickLeader(state: RaftState, role: LeaderRole): void {
   if (role.heartbeatElapsedTicks >= config.heartbeatTicks) broadcastHeartbeat(state, role);
 }
 
-/** The number of these voters that answered within an election timeout. The leader counts itself. */
-function activeVoters(state: RaftState, role: LeaderRole, voterIds: readonly MemberId[]): number {
+/** R9. The leader counts itself. */
+function hasMajority(state: RaftState, role: LeaderRole): boolean {
+  const { voterIds } = state.membership;
+  const silentTicksMax = STEP_DOWN_ELECTION_TIMEOUTS * state.config.electionTicks;
   let active = 0;
   for (const id of voterIds) {
-    if (id === state.id || peerOf(role, id)?.isRecentlyActive(state.nowTick, state.config) === true) active++;
+    if (id === state.id || (peerOf(role, id)?.silentTicks(state.nowTick) ?? Infinity) < silentTicksMax)
+      active++;
   }
-  return active;
+  return active >= quorumSize(voterIds.length);
 }
 
 /** Appends the payloads, or refuses them all. */

@@ -84,9 +84,14 @@ export class Progress {
     this.#hasAnswered = true;
   }
 
-  /** For check-quorum: a follower that has not answered yet counts as active for the first election timeout. */
+  /** Since its last answer, or since this leader began to track it. */
+  silentTicks(nowTick: number): number {
+    return nowTick - this.#lastContactTick;
+  }
+
+  /** A follower that has not answered yet counts as active for the first election timeout. */
   isRecentlyActive(nowTick: number, config: RaftConfig): boolean {
-    return nowTick - this.#lastContactTick < config.electionTicks;
+    return this.silentTicks(nowTick) < config.electionTicks;
   }
 
   /** As {@link isRecentlyActive}, but only if the follower has answered this leader at least once (R28). */

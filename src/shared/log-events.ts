@@ -12,7 +12,7 @@ export const LOG_EVENTS = {
   'node.failed':
     'the process ends with an error; `kind` and `status` say which, see the table of exit statuses',
   'node.halted': 'the node serves no more calls: it was removed, or its disk was restored from an older copy',
-  'node.stalled': 'the process or its disk stood still for longer than an election timeout',
+  'node.stalled': 'a leader stepped down, because its process or its disk stood still',
   'leadership.taken': 'this node leads, and starts to purge',
   'leadership.lost': 'this node no longer leads',
   'members.changed': 'a change of the members is committed',

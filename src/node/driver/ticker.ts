@@ -8,6 +8,7 @@
  * A tick may then be late, but it is never early. A follower whose heartbeats have stopped does not rest: two followers that
  * wake up together would often time out together, and split the vote.
  */
+import { STEP_DOWN_ELECTION_TIMEOUTS } from '../../raft/config.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 
@@ -16,8 +17,7 @@ export interface TickerDeps {
   readonly tickMs: number;
   /** Ticks for each wake-up at rest. 1: the ticker never rests. */
   readonly restTicks: number;
-  /** An election timeout. A leader that was blocked for this long steps down. */
-  readonly stallMs: number;
+  readonly electionTimeoutMs: number;
   readonly logger: Logger;
   /** How long a leader has waited for its own disk, if the other disks are much faster (`lagging-leader.ts`). Otherwise 0. */
   readonly diskLagMs: () => number;
@@ -99,7 +99,7 @@ export class Ticker {
 
   /** Never runs more ticks than were planned, however late it is. They would time out peers to which nothing was sent. */
   #run(ticks: number, nextRestTicks: number): void {
-    const { clock, tickMs, stallMs, restTicks } = this.#deps;
+    const { clock, tickMs, electionTimeoutMs, restTicks } = this.#deps;
     const nowMs = clock.monotonicMs();
     const lagMs = Math.max(0, nowMs - this.#expiresAtMs);
     this.#deps.observeLag(lagMs);
@@ -113,22 +113,22 @@ export class Ticker {
       if (this.#timer === undefined) return;
     }
     this.#dueAtMs = Math.max(this.#dueAtMs + ticks * tickMs, nowMs);
-    const isIdle = this.#idleTicks * tickMs >= stallMs && this.#deps.isSettled();
+    const isIdle = this.#idleTicks * tickMs >= electionTimeoutMs && this.#deps.isSettled();
     const isLed = this.#deps.isLeader() || nowMs - this.#heartbeatAtMs < restTicks * tickMs;
     this.#arm(isIdle && isLed ? nextRestTicks : 1);
   }
 
   #watch(lagMs: number): void {
-    const { stallMs, logger } = this.#deps;
+    const { electionTimeoutMs, logger } = this.#deps;
     if (!this.#deps.isLeader()) return;
     const diskMs = this.#deps.diskLagMs();
-    if (lagMs > stallMs) {
+    if (lagMs > STEP_DOWN_ELECTION_TIMEOUTS * electionTimeoutMs) {
       logger.warn(
         { event: 'node.stalled', lagMs },
-        'the event loop stood still for longer than an election timeout; stepping down',
+        'the event loop stood still for longer than two election timeouts; stepping down',
       );
       this.#deps.stepDown(`event loop stalled for ${Math.round(lagMs)} ms`);
-    } else if (diskMs > stallMs) {
+    } else if (diskMs > electionTimeoutMs) {
       logger.warn(
         { event: 'node.stalled', diskMs },
         'a log write takes longer than an election timeout; stepping down',

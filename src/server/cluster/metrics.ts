@@ -7,7 +7,7 @@ import type { NodeGauges, NodeMetrics } from '../../node/api/node-metrics.js';
 
 /** A synced write takes 0.2 ms on a good disk, 10 ms on a poor one, and seconds on one that stalls. */
 const DISK_SECONDS = [0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
-/** If a tick is late by more than an election timeout, a leader steps down. */
+/** If a tick is late by more than two election timeouts, a leader steps down. */
 const LAG_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 
 /** The node at one scrape. */

@@ -16,9 +16,9 @@ import {
 import { seededRandom } from './random-cluster.js';
 
 describe('R9: thesis §6.2 check-quorum', () => {
-  it('a leader steps down in its term when no majority has answered for an election timeout', () => {
+  it('a leader steps down in its term when no majority has answered for two election timeouts', () => {
     const node = settledLeader({ configuration: configurationOf([1, 2, 3, 4, 5]) });
-    node.tick(node.config.electionTicks - 1);
+    node.tick(2 * node.config.electionTicks - 1);
     node.receive(heartbeatResponse({ from: 2 }));
     node.tick();
     expect([node.core.role, node.core.leader, node.core.term]).toEqual(['follower', undefined, 1]);
@@ -27,11 +27,11 @@ describe('R9: thesis §6.2 check-quorum', () => {
   it('it continues as long as a majority answers, without counting learners', () => {
     const node = settledLeader({ configuration: configurationOf([1, 2, 3], [4]) });
     for (let i = 0; i < 5; i++) {
-      node.tick(node.config.electionTicks - 1);
+      node.tick(2 * node.config.electionTicks - 1);
       node.receive(heartbeatResponse({ from: 2 }));
     }
     expect(node.core.role).toBe('leader');
-    for (let i = 0; i < 2; i++) {
+    for (let i = 0; i < 3; i++) {
       node.tick(node.config.electionTicks - 1);
       node.receive(heartbeatResponse({ from: 4 }));
     }
@@ -150,7 +150,7 @@ describe('R9: thesis §6.2 check-quorum under one-way faults', () => {
     const cluster = TestCluster.of(3);
     const lead = cluster.elect(1);
     for (const id of [2, 3]) cluster.cuts.add(`${id}->1`);
-    for (let i = 0; i < lead.config.electionTicks; i++) {
+    for (let i = 0; i < 2 * lead.config.electionTicks; i++) {
       for (const node of cluster.nodes) node.tick();
       cluster.stabilize();
     }

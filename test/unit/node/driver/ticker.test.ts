@@ -4,7 +4,7 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
 const TICK_MS = 50;
-const STALL_MS = 1_000;
+const ELECTION_TIMEOUT_MS = 1_000;
 
 let clock: VirtualClock;
 let ticks: number;
@@ -30,7 +30,7 @@ beforeEach(() => {
     clock,
     tickMs: TICK_MS,
     restTicks: 4,
-    stallMs: STALL_MS,
+    electionTimeoutMs: ELECTION_TIMEOUT_MS,
     isSettled: () => isSettled,
     logger: silentLogger,
     diskLagMs: () => diskMs,
@@ -78,22 +78,22 @@ describe('Ticker', () => {
     expect(ticker.lagMs).toBe(10);
   });
 
-  it('makes a leader step down whose event loop stood still for an election timeout (etcd #13527)', () => {
+  it('makes a leader step down whose event loop stood still for two election timeouts (etcd #13527)', () => {
     clock.advanceSync(TICK_MS);
-    clock.lateMs = STALL_MS + 1;
+    clock.lateMs = 2 * ELECTION_TIMEOUT_MS + 1;
     clock.advanceSync(TICK_MS);
     clock.lateMs = 0;
-    clock.advanceSync(2 * STALL_MS);
-    expect(stepDowns).toEqual([`event loop stalled for ${STALL_MS + 1} ms`]);
-    expect(ticker.lagMs).toBe(STALL_MS + 1);
+    clock.advanceSync(3 * ELECTION_TIMEOUT_MS);
+    expect(stepDowns).toEqual([`event loop stalled for ${2 * ELECTION_TIMEOUT_MS + 1} ms`]);
+    expect(ticker.lagMs).toBe(2 * ELECTION_TIMEOUT_MS + 1);
   });
 
   it('lets a shorter pause pass', () => {
     clock.advanceSync(TICK_MS);
-    clock.lateMs = STALL_MS - TICK_MS;
+    clock.lateMs = 2 * ELECTION_TIMEOUT_MS - TICK_MS;
     clock.advanceSync(TICK_MS);
     clock.lateMs = 0;
-    clock.advanceSync(2 * STALL_MS);
+    clock.advanceSync(3 * ELECTION_TIMEOUT_MS);
     expect(stepDowns).toEqual([]);
   });
 
@@ -109,20 +109,20 @@ describe('Ticker', () => {
   });
 
   it('makes a leader step down whose disk does not finish a write, at each tick that it lasts', () => {
-    diskMs = STALL_MS;
+    diskMs = ELECTION_TIMEOUT_MS;
     clock.advanceSync(TICK_MS);
     expect(stepDowns).toEqual([]);
-    diskMs = STALL_MS + 1;
+    diskMs = ELECTION_TIMEOUT_MS + 1;
     clock.advanceSync(TICK_MS);
-    expect(stepDowns).toEqual([`disk stalled for ${STALL_MS + 1} ms`]);
+    expect(stepDowns).toEqual([`disk stalled for ${ELECTION_TIMEOUT_MS + 1} ms`]);
   });
 
   it('reports nothing to a follower, and continues to tick', () => {
     isLeader = false;
-    diskMs = 10 * STALL_MS;
+    diskMs = 10 * ELECTION_TIMEOUT_MS;
     clock.advanceSync(TICK_MS);
-    clock.lateMs = 5 * STALL_MS;
-    clock.advanceSync(12 * STALL_MS);
+    clock.lateMs = 5 * ELECTION_TIMEOUT_MS;
+    clock.advanceSync(12 * ELECTION_TIMEOUT_MS);
     expect(stepDowns).toEqual([]);
     expect(ticks).toBeGreaterThan(1);
   });
@@ -138,7 +138,7 @@ describe('Ticker', () => {
 describe('a ticker at rest', () => {
   beforeEach(() => {
     isSettled = true;
-    clock.advanceSync(STALL_MS);
+    clock.advanceSync(ELECTION_TIMEOUT_MS);
     ticks = 0;
     lags = [];
   });
@@ -184,7 +184,7 @@ describe('a ticker at rest', () => {
   });
 
   it('still notices a stall, and runs only the ticks that it had planned', () => {
-    clock.lateMs = 5 * STALL_MS;
+    clock.lateMs = 5 * ELECTION_TIMEOUT_MS;
     clock.advanceSync(8 * TICK_MS + clock.lateMs);
     expect(ticks).toBe(8);
     expect(stepDowns).toEqual(['event loop stalled for 5000 ms']);
@@ -195,7 +195,7 @@ describe('a ticker at rest', () => {
     clock.advanceSync(2 * TICK_MS);
     ticker.beforeHeartbeat();
     ticker.wake();
-    clock.advanceSync(STALL_MS);
+    clock.advanceSync(ELECTION_TIMEOUT_MS);
     expect(ticks).toBe(0);
   });
 });
