@@ -31,7 +31,10 @@ describe('the mutant', () => {
     HUNTED.map((mutant) => ({ name: mutant.name, mutant, from: FOUND_AT[mutant.name] ?? 1 })),
   )('$name is found from seed $from on', async ({ mutant, from }) => {
     const shared = switches.mutants.has(mutant) ? simulator : undefined;
-    expect(await hunt(mutant, { from, threads: 1, shared })).toBeDefined();
+    const found = await hunt(mutant, { from, threads: 1, shared });
+    expect(found).toBeDefined();
+    if (found?.seed !== from)
+      process.stdout.write(`A faster start for found-at.ts: '${mutant.name}': ${found?.seed},\n`);
   });
 
   // Otherwise a faulty switch, or what a failed world left in its thread, could pass for a mutant.
