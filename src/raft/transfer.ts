@@ -39,7 +39,7 @@ export function transferLeadership(
     return {
       kind: 'refused',
       reason: 'TRANSFER_FAILED',
-      cause: `member ${peer.id} is behind, or its disk is stalled`,
+      cause: `member ${peer.id} is down or behind, or its disk is stalled`,
     };
   if (role.transfer?.target === peer.id) return DONE;
   role.transfer = { target: peer.id, elapsedTicks: 0 };
