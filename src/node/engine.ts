@@ -634,7 +634,11 @@ function stopServing({ proposals, reads, watches }: EngineParts): void {
 /** Sources of work stop before the parts that process it: leadership before calls, the driver before applier and writer. */
 async function stop(parts: EngineParts): Promise<void> {
   parts.membership.stop();
-  await parts.leadership.stop();
+  const servicesEnded = parts.leadership.stop();
+  // The services may be waiting for a majority that is gone, and without ticks nothing times out.
+  parts.proposals.stop();
+  parts.reads.stop();
+  await servicesEnded;
   stopServing(parts);
   await parts.snapshotSender.stop();
   await parts.snapshotReceiver.stop();
