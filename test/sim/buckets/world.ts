@@ -12,6 +12,7 @@ import { BucketOracle, REPORT_DELAY_MS_MAX } from './oracle.js';
 import { STORIES } from './stories.js';
 
 const STREAMS = 8;
+const COMPARISON_MS = 8_000;
 const BODY = Uint8Array.of(1);
 
 export class BucketWorld {
@@ -123,11 +124,14 @@ export class BucketWorld {
     const bucket = members
       .map((each) => this.#oracle.bucketOf(each))
       .find((each) => this.#oracle.hasMajority(each))!;
-    await this.move(
-      members.filter((each) => this.#oracle.bucketOf(each) !== bucket),
-      bucket,
-    );
-    if (random.chance(0.5)) random.pick(members).crash('process');
+    const strays = members.filter((each) => this.#oracle.bucketOf(each) !== bucket);
+    await this.move(strays, bucket);
+    if (random.chance(0.5)) {
+      const lost = random.pick(members);
+      // A member that dies before it has shown its new bucket still counts as having the old one.
+      if (strays.includes(lost)) await stage.wait(COMPARISON_MS);
+      lost.crash('process');
+    }
     await this.purgeOne();
     await stage.until(
       () => members.every(({ node }) => (node?.engine?.agreement.alarms ?? []).length === 0),
