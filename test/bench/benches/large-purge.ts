@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 import type { Bench, Contestant, Context, Figures } from '../suite/bench.js';
 import { cpuSecondsOf } from '../suite/processes.js';
+import { earlierBuild, THIS_BUILD, type Build } from '../systems/builds.js';
 import type { Fill } from '../systems/large-bucket.js';
 import { bareDeletes } from '../systems/purge-peers.js';
 import { purge } from '../systems/purge-stage.js';
@@ -19,6 +20,14 @@ const DELAY_MS = 100;
 const FIRST_OBJECT_MS = Date.UTC(2024, 0, 1);
 
 async function open(context: Context): Promise<readonly Contestant[]> {
+  const own = await openBuild(context, THIS_BUILD);
+  if (context.against === undefined) return own;
+  const [earlier] = await openBuild(context, await earlierBuild(context.against));
+  return [...own, earlier];
+}
+
+/** Each build gets its own store, because a bucket belongs to one cluster. */
+async function openBuild(context: Context, build: Build): Promise<readonly [Contestant, ...Contestant[]]> {
   const child = fork(new URL('../systems/large-bucket.ts', import.meta.url), [BUCKET, String(DELAY_MS)]);
   context.cleanup.add(() => child.kill());
   const ended = new AbortController();
@@ -33,7 +42,7 @@ async function open(context: Context): Promise<readonly Contestant[]> {
   const endpoint = encodeURIComponent(`http://127.0.0.1:${await answer()}`);
   const url = `s3://${BUCKET}?endpoint=${endpoint}&region=${REGION}&path-style=true`;
   const env = { ...process.env, ...CREDENTIALS, AWS_SESSION_TOKEN: undefined };
-  const system = await SextonSystem.start(context, { objectStore: url, env });
+  const system = await SextonSystem.start(context, { objectStore: url, env, build });
   const limit = await bareDeletes(context, { url });
 
   let streams = 0;
@@ -66,7 +75,7 @@ async function open(context: Context): Promise<readonly Contestant[]> {
   // A new leader probes the bucket first. `purge-distant` measures that. Its code is not compiled yet either.
   await ofSexton(context.scaled(OBJECTS / 10));
   return [
-    { name: 'Sexton', round: () => ofSexton(context.scaled(OBJECTS)) },
+    { name: build.name, round: () => ofSexton(context.scaled(OBJECTS)) },
     { name: 'a tenth', round: () => ofSexton(context.scaled(OBJECTS / 10)) },
     { name: limit.name, round: () => ofLimit(context.scaled(OBJECTS)) },
   ];

@@ -22,6 +22,7 @@ import {
 } from '../suite/bench.js';
 import { Cleanup } from '../suite/cleanup.js';
 import { cpuSecondsOf } from '../suite/processes.js';
+import { comparedBuilds, THIS_BUILD } from '../systems/builds.js';
 import { roundTripsOf, type TimedRequest } from '../systems/delaying-proxy.js';
 import { isOnPath, openPurgePeers, type PurgePeer, type Targets } from '../systems/purge-peers.js';
 import { GRACE_PERIOD_MS } from '../systems/purge-stage.js';
@@ -65,9 +66,9 @@ class PurgeRounds {
     this.#store = store;
   }
 
-  startCluster(context: Context): Promise<SextonSystem> {
+  startCluster(context: Context, build = THIS_BUILD): Promise<SextonSystem> {
     const env = { ...process.env, ...CREDENTIALS, AWS_SESSION_TOKEN: undefined };
-    return SextonSystem.start(context, { objectStore: this.#store.url, env });
+    return SextonSystem.start(context, { objectStore: this.#store.url, env, build });
   }
 
   async ofSexton(system: SextonSystem, shape: Shape): Promise<Figures> {
@@ -77,7 +78,12 @@ class PurgeRounds {
   }
 
   /** The first purge of a new cluster. Its leader has to probe and mark the bucket first: `afterProbe` leaves that out of the time. */
-  async ofNewCluster(context: Context, shape: Shape, afterProbe: boolean): Promise<Figures> {
+  async ofNewCluster(
+    context: Context,
+    shape: Shape,
+    afterProbe: boolean,
+    build = THIS_BUILD,
+  ): Promise<Figures> {
     const streams = this.#newStreams(shape);
     const { keys } = this.#fill(
       streams.map(({ prefix }) => prefix),
@@ -87,7 +93,7 @@ class PurgeRounds {
     const cleanup = new Cleanup();
     context.cleanup.add(() => cleanup.run());
     const directory = await mkdtemp(join(context.directory, 'round-'));
-    const system = await this.startCluster({ ...context, directory, cleanup });
+    const system = await this.startCluster({ ...context, directory, cleanup }, build);
     await create(system.client, streams, shape);
     if (afterProbe)
       await until('the bucket is marked', () =>
@@ -258,7 +264,10 @@ async function open(context: Context, row: Row): Promise<readonly Contestant[]> 
   const ofSexton =
     row.isCold === true
       ? [
-          { name: 'Sexton', round: () => rounds.ofNewCluster(context, shape, false) },
+          ...(await comparedBuilds(context.against)).map((build) => ({
+            name: build.name,
+            round: () => rounds.ofNewCluster(context, shape, false, build),
+          })),
           { name: 'after its probe', round: () => rounds.ofNewCluster(context, shape, true) },
         ]
       : await openWarm(context, rounds, shape, row.streams > 1);

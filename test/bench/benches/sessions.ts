@@ -4,7 +4,7 @@ import { SceneContestant } from '../sessions/contestant.js';
 import { MEASURES } from '../sessions/measures.js';
 import { SCENES, type Scene } from '../sessions/scenes.js';
 import type { Bench, Context } from '../suite/bench.js';
-import { earlierBuild, THIS_BUILD } from '../systems/builds.js';
+import { comparedBuilds, earlierBuild } from '../systems/builds.js';
 
 function benchOf(scene: Scene): Bench {
   const nodesIn = ({ nodes, scaled }: Context): number => nodes ?? scaled(scene.nodes);
@@ -23,8 +23,7 @@ function benchOf(scene: Scene): Bench {
     open: async (context) => {
       const shared = { scene, nodes: nodesIn(context), goProgram: await buildGoProgram(context, '.') };
       const release = scene.beginsWithRelease ? await earlierBuild() : undefined;
-      const others = context.against === undefined ? [] : [await earlierBuild(context.against)];
-      return [THIS_BUILD, ...others].map(
+      return (await comparedBuilds(context.against)).map(
         (build) => new SceneContestant(context, { ...shared, build, firstBuild: release ?? build }),
       );
     },

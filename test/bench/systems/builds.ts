@@ -24,6 +24,11 @@ export async function earlierBuild(wanted?: string): Promise<Build> {
   return buildIn(await buildRelease({ commit }), name);
 }
 
+/** This checkout, followed by the commit of `--against` if there is one. */
+export async function comparedBuilds(against: string | undefined): Promise<Build[]> {
+  return against === undefined ? [THIS_BUILD] : [THIS_BUILD, await earlierBuild(against)];
+}
+
 function buildIn(checkout: string, name: string): Build {
   return {
     name,
