@@ -86,7 +86,7 @@ export class RaftHandlers {
   /** Ends the calls of peers, so that the server can close. */
   close(): void {
     for (const { call } of this.#calls.values()) {
-      call.emit('error', plainStatus(grpcStatus.UNAVAILABLE, 'this node is stopping'));
+      call.emit('error', plainStatus(grpcStatus.UNAVAILABLE, 'the peer is stopping'));
     }
     this.#calls.clear();
   }
