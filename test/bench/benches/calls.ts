@@ -5,8 +5,6 @@
 import { buildGoLoad, type GoLoad } from '../load/go-load.js';
 import type { Bench, Contestant, Context, Figures, Measure } from '../suite/bench.js';
 import { startHelper } from '../suite/helper-process.js';
-import { earlierBuild } from '../systems/builds.js';
-import { SextonSystem } from '../systems/sexton-system.js';
 import { pidsOf, type System } from '../systems/system.js';
 import { LOAD_MEASURES, measureLoad, newPrefix, startSystems } from './sides.js';
 
@@ -48,10 +46,7 @@ export function writeBench(inFlight: number): Bench {
     usesEtcd: true,
     open: async (context) => {
       const load = await buildGoLoad(context);
-      const systems = await startSystems(context);
-      if (context.against !== undefined)
-        systems.push(await SextonSystem.start(context, { build: await earlierBuild(context.against) }));
-      const servers = systems.flatMap((system): Server[] => {
+      const servers = (await startSystems(context)).flatMap((system): Server[] => {
         const server = serverOf(system);
         if (system.target.system !== 'etcd') return [server];
         return [server, { ...server, name: 'etcd transaction', apis: { 'etcd-transaction': WAYS } }];

@@ -1,6 +1,7 @@
 /** Sexton and etcd side by side, each with a load process of its own. */
 import type { Contestant, Context, Figures, Measure } from '../suite/bench.js';
 import { cpuSecondsDuring } from '../suite/processes.js';
+import { earlierBuild } from '../systems/builds.js';
 import { EtcdSystem } from '../systems/etcd-system.js';
 import { SextonSystem } from '../systems/sexton-system.js';
 import type { System } from '../systems/system.js';
@@ -30,6 +31,8 @@ export function starters({ etcd }: Context): Starter[] {
 export async function startSystems(context: Context, members = 3): Promise<System[]> {
   const systems: System[] = [];
   for (const { start } of starters(context)) systems.push(await start(context, members));
+  if (context.against !== undefined)
+    systems.push(await SextonSystem.start(context, { members, build: await earlierBuild(context.against) }));
   return systems;
 }
 
