@@ -36,7 +36,7 @@ import { LaggingLeader } from './driver/lagging-leader.js';
 import { LatencyWindow, compactionPoint, LogWriter } from './driver/log-writer.js';
 import { Proposals } from './driver/proposals.js';
 import { Reads } from './driver/reads.js';
-import { handshakeProblem } from './driver/refusals.js';
+import { failedHandshakes } from '../shared/handshake-problem.js';
 import { Ticker } from './driver/ticker.js';
 import { ClusterUidAssigner } from './leader/cluster-uid-assigner.js';
 import { type LeadershipDeps, LeadershipServices } from './leader/leadership.js';
@@ -226,7 +226,8 @@ function buildParts(deps: EngineDeps): EngineParts {
   // that saw it would skip them.
   const appliedIndex = (): LogIndex => applier.appliedIndex;
   const staleAddresses = new StaleAddresses(options, logger);
-  const whyNoLeader = (): string | undefined => staleAddresses.problem ?? handshakeProblem(transport);
+  const whyNoLeader = (): string | undefined =>
+    staleAddresses.problem ?? failedHandshakes(options.memberId, transport.refusals);
   const reads = new Reads({
     clock,
     roundTimeoutMs: electionTimeoutMs(options),

@@ -1,5 +1,6 @@
 /** The phases of a node, and what calls get when there is no running member to answer them. */
 import { SextonError } from '../shared/errors.js';
+import { failedHandshakes } from '../shared/handshake-problem.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { Transport } from '../transport/transport.js';
 import type { NodeOptions } from './api/options.js';
@@ -70,7 +71,7 @@ export class NodePhase {
   #whyNotYet(): string {
     const { options, storage, transport } = this.#deps;
     if (storage.membership.initialized) return 'this node is starting';
-    const [refusal] = transport.refusals?.values() ?? [];
+    const refusal = failedHandshakes(options.memberId, transport.refusals);
     if (refusal !== undefined) return `this node is in its first start: ${refusal}`;
     return options.join
       ? waitingToBeAdded(options)

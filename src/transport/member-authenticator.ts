@@ -20,7 +20,15 @@ import { certificateNames, matchesName } from '../rpc/certificate-names.js';
 import { openConnection } from '../rpc/connection.js';
 import type { ClientConstructor } from '../rpc/proto.js';
 import type { Clock } from '../shared/clock.js';
-import { isNonce, newNonce, PROOF_TIMEOUT_MS, proofOf, ProvenClient, provenSecret } from './member-proof.js';
+import {
+  isNonce,
+  MORE_PROOFS_MAX,
+  newNonce,
+  PROOF_TIMEOUT_MS,
+  proofOf,
+  ProvenClient,
+  provenSecret,
+} from './member-proof.js';
 import { newerProtocol, plainStatus } from './peer-error.js';
 import type { TolerantRaftServiceHandlers, RaftServiceHandlers } from './wire/raft-service.js';
 import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
@@ -134,7 +142,7 @@ export class MemberAuthenticator {
   #authenticate(call: ServerDuplexStream<AuthenticateRequest__Output, AuthenticateResponse>): void {
     const { clock } = this.#options;
     const secrets = this.#options.secrets?.() ?? [];
-    const [first] = secrets;
+    const [first, ...more] = secrets;
     const callee = newNonce();
     let caller: Uint8Array | undefined;
     const end = (code: grpcStatus, details: string): void => {
@@ -164,6 +172,9 @@ export class MemberAuthenticator {
         call.write({
           nonce: callee,
           proof: proofOf(first, 'callee', caller, callee),
+          moreProofs: more
+            .slice(0, MORE_PROOFS_MAX)
+            .map((secret) => proofOf(secret, 'callee', nonce, callee)),
           protocolVersion: PEER_PROTOCOL_VERSION,
         });
       } else if (provenSecret(secrets, 'caller', [caller, callee], proof) !== undefined) {

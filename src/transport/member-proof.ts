@@ -3,8 +3,8 @@
  * for loopback and private links without TLS. Whoever can change the traffic on such a link can still take over a proven
  * connection.
  *
- * While the secret is being replaced, members know two. The callee proves its first one. The caller accepts any that it knows, and
- * proves the same one.
+ * While the secret is being replaced, members know two. The callee proves each. The caller accepts any that it knows, and
+ * proves the same one. Two members therefore connect in both directions if they have a secret in common, and otherwise in neither.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import {
@@ -24,6 +24,7 @@ import { newerProtocol } from './peer-error.js';
 import { PEER_PROTOCOL_VERSION } from './wire/raft-wire.js';
 
 const NONCE_BYTES = 32;
+export const MORE_PROOFS_MAX = 7;
 export const PROOF_TIMEOUT_MS = 5_000;
 
 export type Side = 'caller' | 'callee';
@@ -111,10 +112,12 @@ export class ProvenClient {
       let answered = false;
       call.on('data', (response: AuthenticateResponse__Output) => {
         answered = true;
-        const secret = provenSecret(this.#secrets(), 'callee', [nonce, response.nonce], response.proof);
+        const secret = [response.proof, ...response.moreProofs.slice(0, MORE_PROOFS_MAX)]
+          .map((proof) => provenSecret(this.#secrets(), 'callee', [nonce, response.nonce], proof))
+          .find((proven) => proven !== undefined);
         const mismatch = newerProtocol(response);
         if (mismatch || secret === undefined) {
-          reject(mismatch ?? new Error('the peer does not know the secret in --cluster-secret-file'));
+          reject(mismatch ?? new Error('the two members have different secrets in --cluster-secret-file'));
           call.cancel();
           return;
         }

@@ -4,6 +4,7 @@ import { worstFirst } from '../../shared/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
+import { handshakeAdvice } from '../../shared/handshake-problem.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { adviceFor } from './alarm-advice.js';
 
@@ -90,6 +91,8 @@ export function verdictLine(
 
 /** `error`: why the leader's status could not be read. */
 export function noLeaderLine({ reason, message }: SextonError, paint: Paint = plain): string {
+  const advice = handshakeAdvice(message);
+  if (advice !== undefined) return `${paint('ALARM')}  the nodes that answer know no leader: ${advice}\n`;
   const text =
     reason === 'NO_LEADER'
       ? 'the cluster has no leader: start the nodes that do not answer, and check their load and the network between them'

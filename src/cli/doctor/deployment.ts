@@ -3,6 +3,7 @@ import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../c
 import type { AlarmKind } from '../../node/api/alarm.js';
 import { describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
+import { handshakeAdvice } from '../../shared/handshake-problem.js';
 import { adviceFor, withNodeAlarms } from '../cluster/alarm-advice.js';
 import { clockText } from '../cluster/render.js';
 import { unreportedText } from '../cluster/verdict.js';
@@ -84,7 +85,8 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
     return [
       error(
         `no leader answers: ${leader.message}`,
-        'start the nodes that do not answer, and check their load and the network between them',
+        handshakeAdvice(leader.message) ??
+          'start the nodes that do not answer, and check their load and the network between them',
         STATUS,
       ),
     ];
@@ -225,7 +227,8 @@ function judgeMembers(answered: readonly Answered[]): Finding[] {
         ),
       );
   }
-  return found.length > 0
+  // Nodes in their first start know no members yet.
+  return found.length > 0 || first.status.members.length === 0
     ? found
     : [ok(`the nodes agree about the members: ${listed(first.status.members)}`)];
 }
@@ -246,8 +249,9 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
   if (alarms.length === 0) return leader instanceof Error ? [] : [judgeReports(leader)];
   return worstFirst(alarms).map((alarm) => {
     const isError = describeAlarm(alarm.kind).severity === 'critical' || ALSO_ERRORS.has(alarm.kind);
-    // No alarm is a mere notice: scripts rely on an exit status other than 0.
-    return (isError ? error : warning)(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm));
+    // Scripts rely on an exit status other than 0 for every alarm that an operator can end.
+    const lesser = alarm.kind === 'STREAMS_UNCHECKED' ? notice : warning;
+    return (isError ? error : lesser)(`${alarm.kind}: ${alarm.message}`, ...adviceFor(alarm));
   });
 }
 

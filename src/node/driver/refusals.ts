@@ -2,19 +2,10 @@
 import type { Refusal } from '../../catalog/types.js';
 import type { MemberId } from '../../raft/types.js';
 import { SextonError } from '../../shared/errors.js';
-import type { Transport } from '../../transport/transport.js';
-
-const NEEDS_MAJORITY = 'a majority of the members must be up and connected';
-
-/** A cause for {@link noLeader}, so that a wrong secret or certificate does not look like an outage. Undefined: no handshake fails. */
-export function handshakeProblem({ refusals }: Pick<Transport, 'refusals'>): string | undefined {
-  const [first] = refusals?.values() ?? [];
-  return first && `${NEEDS_MAJORITY}; ${first}`;
-}
 
 /** `because`: the reason as a clause, if it is known. */
 export function noLeader(because?: string): SextonError {
-  const why = because ?? NEEDS_MAJORITY;
+  const why = because ?? 'a majority of the members must be up and connected';
   return new SextonError('NO_LEADER', `no leader is known: ${why}`);
 }
 

@@ -93,6 +93,8 @@ export class PeerReports implements ClockReadings {
   readonly #peers = new Map<MemberId, Peer>();
   readonly #departures = new Map<number, number>();
   readonly #startedMs: number;
+  /** The members that were unlinked when the first minute ended. One that starts later answers for its own links. */
+  #brokenLinks: readonly MemberId[] | undefined;
   #sequence: number;
   #ticks = 0;
 
@@ -148,6 +150,8 @@ export class PeerReports implements ClockReadings {
     const { members, memberId } = this.#deps;
     const others = members().filter((id) => id !== memberId);
     for (const id of this.#peers.keys()) if (!others.includes(id)) this.#peers.delete(id);
+    if (this.#deps.clock.monotonicMs() - this.#startedMs >= LINKING_MS_MAX)
+      this.#brokenLinks ??= this.unlinkedMembers();
     this.#sendAll(others);
   }
 
@@ -274,12 +278,14 @@ export class PeerReports implements ClockReadings {
   }
 
   /** See `ClusterApi.unlinkedMembers`. A member runs if anybody hears it, and may run until the first report says otherwise. */
-  unlinkedMembers(): readonly MemberId[] {
-    if (this.#deps.clock.monotonicMs() - this.#startedMs > LINKING_MS_MAX) return [];
+  unlinkedMembers(until?: 'firstMinute'): readonly MemberId[] {
+    const broken = this.#brokenLinks;
+    if (broken !== undefined && until === 'firstMinute') return [];
     const hasReport = [...this.#peers.values()].some(({ report }) => report !== undefined);
     const heard = new Set(this.links().flatMap(({ to, state }) => (state === 'heard' ? to : [])));
     return this.ownLinks()
       .filter(({ to, state }) => heard.has(to) || (state === 'unknown' && !hasReport))
+      .filter(({ to }) => broken?.includes(to) ?? true)
       .flatMap(({ to }) => (this.#peers.get(to)?.wasLinked === true ? [] : to));
   }
 

@@ -45,7 +45,8 @@ export class ReadProbe {
       await withTimeLimit({ clock, limitMs: timeoutMs, error }, (signal) =>
         cluster.linearizableRead({ signal, deadlineMs: timeoutMs }),
       );
-      const [unlinked] = cluster.unlinkedMembers();
+      // One broken link must not keep serving members out of a load balancer for good.
+      const [unlinked] = cluster.unlinkedMembers('firstMinute');
       return unlinked === undefined
         ? { ready: true }
         : { ready: false, cause: `this member is still connecting with member ${unlinked}` };

@@ -102,9 +102,16 @@ describe('a listener whose members know a secret', () => {
       expect.stringMatching(/for members of the cluster/),
     ]);
     expect(await callAll(connect(authenticator({ secrets: () => [Buffer.alloc(32, 8)] }), address))).toEqual([
-      expect.stringMatching(/does not know the secret/),
+      expect.stringMatching(/have different secrets/),
     ]);
     expect(listener.reached).toBe(METHODS.length);
+  });
+
+  it('connects in both directions with a member that was left out of a change of the secret', async () => {
+    const changed = authenticator({ secrets: () => [Buffer.alloc(32, 8), SECRET] });
+    const leftOut = authenticator({ secrets: () => [SECRET] });
+    expect(await call(connect(leftOut, await new Listener(changed).listen()), 'Handshake')).toBe('answered');
+    expect(await call(connect(changed, await new Listener(leftOut).listen()), 'Handshake')).toBe('answered');
   });
 
   it.each([

@@ -2,7 +2,7 @@
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { openCredentials } from '../../../src/client/transport/credentials.js';
-import { handshakeProblem } from '../../../src/node/driver/refusals.js';
+import { failedHandshakes, handshakeAdvice } from '../../../src/shared/handshake-problem.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
@@ -61,12 +61,16 @@ it('names a wrong secret until the member is down or connected', () => {
   const failures = new PeerFailures(silentLogger);
   const problemAfter = (cause: string): string | undefined => {
     failures.failed({ id: 2, address: 'b:1', directoryId: undefined }, cause, status.UNAVAILABLE);
-    return handshakeProblem(failures);
+    return failedHandshakes(3, failures.refusals);
   };
-  const wrong = 'the peer does not know the secret in --cluster-secret-file';
+  const wrong = 'the two members have different secrets in --cluster-secret-file';
   expect(problemAfter(wrong)).toContain(`member 2 at b:1 answers, but the handshake fails: ${wrong}`);
   expect(problemAfter('connect ECONNREFUSED')).toBeUndefined();
   expect(problemAfter(wrong)).toContain(wrong);
+  failures.failed({ id: 1, address: 'a:1', directoryId: undefined }, wrong, status.UNAVAILABLE);
+  expect(problemAfter(wrong)).toMatch(/^member 3 cannot complete its handshake with member 1 or member 2/);
+  expect(handshakeAdvice(problemAfter(wrong)!)).toContain('compare the cluster secrets');
+  failures.forget(1);
   failures.forget(2);
-  expect(handshakeProblem(failures)).toBeUndefined();
+  expect(failedHandshakes(3, failures.refusals)).toBeUndefined();
 });

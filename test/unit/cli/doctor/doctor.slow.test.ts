@@ -259,6 +259,7 @@ describe('a deployment', () => {
           alarms: [
             { kind: 'INSECURE', memberId: 1, message: 'open', raiseTimeMs: 1 },
             { kind: 'PURGE_BLOCKED', memberId: 0, message: 'stuck', raiseTimeMs: 1 },
+            { kind: 'STREAMS_UNCHECKED', memberId: 0, message: 'large', raiseTimeMs: 1 },
             { kind: 'UNKNOWN', memberId: 0, message: 'new', raiseTimeMs: 1 },
             { kind: 'GATEWAY_GONE', memberId: 0, message: 'silent', raiseTimeMs: 1 },
           ],
@@ -268,6 +269,7 @@ describe('a deployment', () => {
         'error: GATEWAY_GONE: silent',
         'error: UNKNOWN: new',
         'error: PURGE_BLOCKED: stuck',
+        'notice: STREAMS_UNCHECKED: large',
         'warning: INSECURE: open',
       ],
     ],

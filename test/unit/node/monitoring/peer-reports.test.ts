@@ -457,9 +457,9 @@ describe('a member that has just started', () => {
     cluster.delayMs = (from, to) => (isCut(from, to) ? undefined : 1);
     cluster.run(2 * INTERVAL_MS);
     cluster.start(1, 0, 8);
-    return (afterMs: number) => {
+    return (afterMs: number, until?: 'firstMinute') => {
       cluster.run(afterMs);
-      return cluster.members.get(1)?.unlinkedMembers();
+      return cluster.members.get(1)?.unlinkedMembers(until);
     };
   }
 
@@ -471,9 +471,10 @@ describe('a member that has just started', () => {
   it.each([
     [1, 3],
     [3, 1],
-  ])('waits for a minute while %i does not reach %i', (sender, receiver) => {
+  ])('stays unlinked, but is ready after a minute, while %i does not reach %i', (sender, receiver) => {
     const unlinked = restarted((from, to) => from === sender && to === receiver);
-    expect([unlinked(59_000), unlinked(2_000)]).toEqual([[3], []]);
+    expect([unlinked(59_000, 'firstMinute'), unlinked(2_000, 'firstMinute')]).toEqual([[3], []]);
+    expect(unlinked(60_000)).toEqual([3]);
   });
 
   it('does not wait for a member that nobody hears', () => {
