@@ -3,6 +3,7 @@ import type { DeleteStreamInput, SextonClient, Stream, StreamAnswer, Timed } fro
 import { assert } from '../shared/assert.js';
 import { clearStream, type Clearance, type Denial } from '../shared/destruction-gate.js';
 import { SextonError } from '../shared/errors.js';
+import { quoted, streamWord } from '../shared/text.js';
 import { prefixOf, type StreamKey } from './stream-key.js';
 
 export type NameReader = Pick<SextonClient, 'getStream' | 'listStreams'>;
@@ -36,6 +37,18 @@ export async function readName(
   }
   if (incarnation === undefined) return { inParseable: undefined, current };
   return { inParseable: await read(client, { tenant, name, incarnation }, signal), current };
+}
+
+/** For a stream that has the name of one of Parseable's, but another prefix. The incarnation keeps the commands away from its successor. */
+export function otherPrefixText(stream: Stream): string {
+  const word = quoted(streamWord(stream));
+  const target = `${word} --incarnation ${stream.incarnation}`;
+  const deleteStep = stream.state === 'ACTIVE' ? `\`sexton stream delete ${target}\`, ` : '';
+  return (
+    `stream ${word} of the catalog owns '${stream.prefix}' and not '${prefixOf(stream)}', where Parseable keeps it: ` +
+    `deleting it would remove nothing of Parseable's. If you need nothing below '${stream.prefix}', ` +
+    `run ${deleteStep}\`sexton purge now ${target} --wait\` and then \`sexton adopt ${word}\``
+  );
 }
 
 /** Undefined: the catalog does not have it. */

@@ -43,3 +43,13 @@ export function isWildcardUrl(url: string): boolean {
 export function isLoopbackUrl(url: string): boolean {
   return /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
 }
+
+/** The IP addresses of a host. It has none if the lookup fails. */
+export type LookUp = (host: string) => Promise<readonly string[]>;
+
+/** Two URLs lead to the same node if they have one of these texts in common. */
+export async function targetsOf(url: string, lookUp: LookUp): Promise<readonly string[]> {
+  const { protocol, hostname, port, pathname } = new URL(url);
+  const addresses = new Set(await lookUp(hostname.replace(/^\[|\]$/g, '')));
+  return [...addresses].map((address) => [protocol, address, port, pathname].join(' '));
+}

@@ -351,7 +351,7 @@ export class ParseableNode {
   async #list(what: string, path: string, headers: HttpHeaders, signal: AbortSignal): Promise<unknown[]> {
     const answer = await this.#call('GET', path, headers, LIST_BYTES_MAX, signal);
     if (answer.status !== 200)
-      throw new NodeProblem(`answered ${this.#said(answer)} to the request for its ${what}`);
+      throw new NodeProblem(`answered the request for its ${what} with ${this.#said(answer)}`);
     const rows = parseJson(answer.body);
     if (!Array.isArray(rows)) throw new NodeProblem(`returned a list of ${what} in an unknown format`);
     return rows as unknown[];

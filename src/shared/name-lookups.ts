@@ -115,3 +115,8 @@ export const nameLookups = new NameLookups(
   (host, options) => threadShares.nameLookups.run(() => dns.promises.lookup(host, { ...options, all: true })),
   systemClock,
 );
+
+/** A failed lookup gives no addresses. {@link nameLookups} logs its cause. */
+export async function ipAddressesOf(host: string): Promise<readonly string[]> {
+  return (await nameLookups.addressesOf(host).catch(() => [])).map(({ address }) => address);
+}

@@ -95,8 +95,13 @@ export class CatalogComparison {
     return this.#diff;
   }
 
-  /** A node that answers has twice in a row failed to list its streams. One failure may be a passing one. */
+  /** For the alarm. */
   get nodeProblem(): string | undefined {
+    return this.#listProblem ?? this.#diff.added.shadowProblem((prefix) => this.#diff.isOwned(prefix));
+  }
+
+  /** A node that answers has twice in a row failed to list its streams. One failure may be a passing one. */
+  get #listProblem(): string | undefined {
     return this.#listFailureBefore && this.#listFailure;
   }
 
@@ -120,7 +125,7 @@ export class CatalogComparison {
     try {
       while (!signal.aborted) {
         // The first comparison comes after the catalog has been listed and the nodes have answered.
-        const waitMsMax = this.nodeProblem === undefined ? Infinity : RELIST_MS_MAX;
+        const waitMsMax = this.#listProblem === undefined ? Infinity : RELIST_MS_MAX;
         await sleep(clock, Math.min(this.#settings.compareEveryMs, waitMsMax), signal);
         if (!signal.aborted) await this.#compare(signal);
       }
@@ -207,8 +212,8 @@ export class CatalogComparison {
       const facts = { tenant, stream: name, prefix };
       const outcome = await adopt(client, stream, signal);
       if (typeof outcome === 'object') {
-        const { refusal: problem } = outcome;
-        if (added.refused(stream, problem, clock.monotonicMs()))
+        const { refusal: problem, isShadowed } = outcome;
+        if (added.refused(stream, problem, clock.monotonicMs(), isShadowed))
           logger.warn({ ...facts, problem }, 'new stream not adopted');
         continue;
       }

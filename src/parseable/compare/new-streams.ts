@@ -39,6 +39,7 @@ interface Candidate {
   /** Monotonic. */
   atMs: number;
   problem: string | undefined;
+  isShadowed?: boolean;
 }
 
 const LISTINGS_MIN = 2;
@@ -89,15 +90,23 @@ export class NewStreams {
     this.#candidates.delete(prefix);
   }
 
-  /** `problem`: the reason, for people. Returns whether it is new. */
-  refused({ prefix }: NewStream, problem: string | undefined, nowMs: number): boolean {
+  /** `problem`: the reason, for people. Returns whether it is new. `isShadowed`: see `Adoption`. */
+  refused({ prefix }: NewStream, problem: string | undefined, nowMs: number, isShadowed = false): boolean {
     const candidate = this.#candidates.get(prefix);
     if (candidate === undefined) return false;
-    candidate.attempts += 1;
+    // An alarm lasts until the next attempt, so that wait does not grow.
+    candidate.attempts = isShadowed ? 1 : candidate.attempts + 1;
+    candidate.isShadowed = isShadowed;
     candidate.atMs = nowMs + backoffMs(this.#options.backoff, candidate.attempts, this.#random);
     const isNew = candidate.problem !== problem;
     candidate.problem = problem;
     return isNew;
+  }
+
+  /** The problem of the first stream whose name leads to another prefix in the catalog. */
+  shadowProblem(isOwned: (prefix: string) => boolean): string | undefined {
+    return this.#counted().find(({ isShadowed, stream }) => isShadowed === true && !isOwned(stream.prefix))
+      ?.problem;
   }
 
   /** The watch may have shown an owner since the last listing. */

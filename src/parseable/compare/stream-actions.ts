@@ -12,7 +12,7 @@ import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import { streamWord } from '../../shared/text.js';
-import { readName, clearOrder, orderDelete } from '../catalog-access.js';
+import { readName, clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
 import type { StreamKey } from '../stream-key.js';
 import type { MissingStream } from './missing-streams.js';
@@ -34,8 +34,8 @@ export class ClusterProblem extends Error {
   override readonly name = 'ClusterProblem';
 }
 
-/** `known`: the catalog already has this incarnation. */
-export type Adoption = 'adopted' | 'known' | { readonly refusal: string };
+/** `known`: the catalog already has this incarnation. `isShadowed`: a stream with the same name and another prefix is in the way. */
+export type Adoption = 'adopted' | 'known' | { readonly refusal: string; readonly isShadowed?: true };
 
 /**
  * The minimum age in the catalog before a stream is deleted because it has no metadata. Also the audit's minimum.
@@ -54,7 +54,8 @@ export async function adopt(
     signal,
     (refusal) => ({ refusal }),
     async () => {
-      const latest = await latestIncarnation(client, { tenant, name }, signal);
+      const { inParseable, current } = await readName(client, { tenant, name }, signal);
+      const latest = inParseable?.stream;
       if (isOwner(latest)) return 'known';
       if (latest?.state === 'PURGED') {
         const findings = await audited(client, prefix, AGE_MIN_MS, signal);
@@ -70,6 +71,9 @@ export async function adopt(
       } catch (error) {
         const isTaken = error instanceof SextonError && error.reason === 'STREAM_EXISTS';
         if (isTaken && isOwner(await latestIncarnation(client, { tenant, name }, signal))) return 'known';
+        const isInTheWay = isTaken || (error instanceof SextonError && error.reason === 'PREFIX_OVERLAP');
+        if (isInTheWay && current !== undefined && isOwner(current.stream))
+          return { refusal: otherPrefixText(current.stream), isShadowed: true };
         throw error;
       }
       return 'adopted';

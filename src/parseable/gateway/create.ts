@@ -26,10 +26,11 @@ import {
   sessionTimesOf,
   type GatewaySettings,
 } from './options.js';
-import { followReleases } from './released-nodes.js';
+import { readRoster } from '../sync/client-sessions.js';
+import { followReleases, type ReleasedNodesDeps } from './released-nodes.js';
 import { aborted } from '../../shared/abort.js';
 import { hostOf } from '../../shared/host-port.js';
-import { nameLookups } from '../../shared/name-lookups.js';
+import { ipAddressesOf, nameLookups } from '../../shared/name-lookups.js';
 
 export interface Gateway {
   /**
@@ -128,6 +129,14 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     clock,
     logger,
   });
+  const releases: ReleasedNodesDeps = {
+    hasReleases: async (signal) =>
+      (await client.sessions.listPage({ pageSize: 1 }, { signal })).releasedNodeIds?.[0] !== undefined,
+    entries: (signal) => readRoster(client, signal),
+    lookUp: ipAddressesOf,
+    clock,
+    logger,
+  };
   return {
     run: async (signal, onListening) => {
       // The session outlives the listener: purges must wait for the last requests.
@@ -139,7 +148,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       const following = Promise.all([
         link.run(ending.signal),
         checkNodes(pools, checks, ending.signal),
-        followReleases(pools, { sessions: client.sessions, clock, logger }, ending.signal),
+        followReleases(pools, releases, ending.signal),
       ]);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());
@@ -176,7 +185,11 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       uncheckedTotal: metrics.uncheckedTotal,
       nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map((upstream) => ({
         node: upstream.url,
-        state: upstream.isReleased || upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
+        state:
+          (upstream.release && upstream.standsInSinceMs === undefined) ||
+          upstream.sickness(clock.monotonicMs()) > 0
+            ? 'DOWN'
+            : 'UP',
       })),
     }),
   };

@@ -12,8 +12,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream } from '../../client/index.js';
 import type { Denial } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
-import { streamWord } from '../../shared/text.js';
-import { clearOrder, orderDelete } from '../catalog-access.js';
+import { clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
 import {
@@ -95,14 +94,12 @@ function notCleared(stream: StreamKey, { state }: Stream, denial: Denial): Refus
   return { status: 409, reason: 'CONFLICT', error, stream, state };
 }
 
-function otherPrefix(stream: StreamKey, { prefix, state, incarnation }: Stream): Refusal {
+function otherPrefix(stream: StreamKey, current: Stream): Refusal {
+  const { state, incarnation } = current;
   return {
     status: 409,
     reason: 'CONFLICT',
-    error:
-      `stream ${nameOf(stream)} of the catalog owns '${prefix}' and not '${prefixOf(stream)}', where Parseable keeps it: ` +
-      `deleting it would remove nothing of Parseable's. Delete it with 'sexton stream delete ${streamWord(stream)}', then adopt the ` +
-      `one of Parseable with 'sexton adopt ${streamWord(stream)}'`,
+    error: otherPrefixText(current),
     stream,
     state,
     facts: { incarnation: String(incarnation) },

@@ -78,7 +78,7 @@ export class Forwarder {
     body?.discard();
     options.onSettled?.('answered');
     if (res.destroyed) return { kind: 'aborted' };
-    const hasReleased = options.pool.upstreams.some(({ isReleased }) => isReleased);
+    const hasReleased = options.pool.upstreams.some(({ release }) => release === 'firm');
     return { kind: 'failed', refusal: late ?? (hasReleased ? ONLY_RELEASED : UNREACHABLE) };
   }
 

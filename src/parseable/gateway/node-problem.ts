@@ -2,6 +2,8 @@
 import type { Pools } from './options.js';
 
 const NAMED_MAX = 3;
+/** The helper can take a minute to notice that a released node is back. */
+const STAND_IN_MS_MAX = 90_000;
 
 /** Words that follow the name of the gateway. Undefined: its nodes serve events and queries. */
 export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | undefined {
@@ -12,6 +14,10 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
     .filter((each) => each.failedEvents.isFailing(nowMs) && each.outage(nowMs) === undefined)
     .slice(0, NAMED_MAX)
     .map(({ url }) => url);
+  const standIns = [...new Set([...ingest.upstreams, ...query.upstreams])]
+    .filter(({ standsInSinceMs = nowMs }) => nowMs - standsInSinceMs >= STAND_IN_MS_MAX)
+    .slice(0, NAMED_MAX)
+    .map(({ url }) => url);
   const problems = [
     ingestOutage && `reaches no ingest node, so its clients' events fail (${ingestOutage})`,
     queryOutage &&
@@ -19,6 +25,9 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
     failing.length > 0 &&
       `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Parseable's log there has the cause: a P_STAGING_DIR that is full or not writable, or events that it cannot store. ` +
         'After you have repaired that directory, stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
+    standIns.length > 0 &&
+      `uses the released ${standIns.join(', ')} because it reaches no other node, so events may be hidden from queries or reach another deployment. ` +
+        "Start the other nodes, restart the gateway with those that 'sexton session list' shows, or end the release as docs/parseable/alarms.md#a-node-that-is-gone describes",
   ].filter((problem) => typeof problem === 'string');
   return problems.length === 0 ? undefined : problems.join('. It also ');
 }

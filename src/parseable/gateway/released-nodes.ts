@@ -1,36 +1,53 @@
-/** Tells the pools which of their nodes an operator has released. Parseable accepts events for any stream, also in another deployment. */
-import type { SextonClient } from '../../client/index.js';
+/**
+ * Tells the pools which of their nodes an operator has released. Parseable accepts events for any stream, also in another deployment.
+ *
+ * The helper may know a node by another name than the gateway does. A node counts as released if it has the address of a released
+ * URL, and not the address of any URL for which the helper has a session.
+ *
+ * Only the helper can tell that a released node is back. While it cannot, or if a pool has no other node, a released node is therefore
+ * the last resort. Otherwise it gets no request.
+ */
 import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import { isSameNodeUrl } from '../node-address.js';
+import { type LookUp, targetsOf } from '../node-address.js';
+import type { RosterEntry, RosterPort } from '../sync/client-sessions.js';
 import type { Pools } from './options.js';
-import type { Upstream } from './upstreams.js';
+import type { Upstream, UpstreamPool } from './upstreams.js';
 
 const ASK_EVERY_MS = 5_000;
+const ADDRESSES_KEPT_MS = 30_000;
+const LOOKUP_MS_MAX = 1_000;
+/** Older releases are compared as they are written. Most of their names no longer exist, and each would cost a lookup. */
+const RESOLVED_RELEASES_MAX = 16;
 
 export interface ReleasedNodesDeps {
-  readonly sessions: Pick<SextonClient['sessions'], 'listPage'>;
+  readonly hasReleases: (signal: AbortSignal) => Promise<boolean>;
+  readonly entries: RosterPort['entries'];
+  readonly lookUp: LookUp;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Runs until `signal` aborts. While the catalog is unavailable, its last answer holds. */
+/** Runs until `signal` aborts. While the catalog is unavailable, the last known releases hold. */
 export async function followReleases(
   pools: Pools,
   deps: ReleasedNodesDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  const { sessions, clock, logger } = deps;
-  const withChoice = [...new Set([pools.ingest, pools.query])].filter(
-    ({ upstreams }) => upstreams.length > 1,
-  );
+  const { hasReleases, entries, clock, logger } = deps;
+  const lookUp = cachedLookUp(deps, signal);
+  const nodes = [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])];
+  let released: readonly Upstream[] = [];
   let problem: string | undefined;
-  while (withChoice.length > 0 && !signal.aborted) {
+  while (!signal.aborted) {
     const earlier = problem;
+    let helperReports = false;
     try {
-      const { releasedNodeIds = [] } = await sessions.listPage({ pageSize: 1 }, { signal });
-      for (const { upstreams } of withChoice) mark(upstreams, releasedNodeIds, logger);
+      const roster = (await hasReleases(signal)) ? await entries(signal) : [];
+      const answers = await Promise.all(nodes.map(({ url }) => isReleased(url, roster, lookUp)));
+      released = nodes.filter((_, at) => answers[at]);
+      helperReports = roster.some(({ abandonedForMs }) => abandonedForMs === 0);
       problem = undefined;
     } catch (error) {
       if (signal.aborted) return;
@@ -39,20 +56,67 @@ export async function followReleases(
     }
     if (problem !== undefined && earlier === undefined)
       logger.warn({ err: problem }, 'cannot ask which nodes are released');
+    // With discovery, the helper finds nodes only through a query node.
+    const canEndReleases =
+      helperReports && (pools.query === pools.ingest || hasOtherNode(pools.query, released));
+    for (const pool of new Set([pools.ingest, pools.query])) mark(pool, released, canEndReleases, deps);
     await sleep(clock, ASK_EVERY_MS, signal);
   }
 }
 
-/**
- * Releases never empty a pool. An operator who retires the helper, or gives it other addresses, releases all nodes although they run.
- * That must not stop ingestion.
- */
-function mark(nodes: readonly Upstream[], releasedNodeIds: readonly string[], logger: Logger): void {
-  const released = nodes.filter(({ url }) => releasedNodeIds.some((id) => isSameNodeUrl(id, url)));
-  for (const node of nodes) {
-    const isReleased = released.includes(node) && released.length < nodes.length;
-    if (isReleased === node.isReleased) continue;
-    node.isReleased = isReleased;
-    logger.info({ node: node.url }, isReleased ? 'node is released' : 'node is in use again');
+async function isReleased(url: string, roster: readonly RosterEntry[], lookUp: LookUp): Promise<boolean> {
+  const nodes = roster.filter(({ nodeId }) => URL.canParse(nodeId));
+  const followed = nodes.flatMap(({ nodeId, openIds }) => (openIds.length > 0 ? nodeId : []));
+  const released = nodes.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
+  // An operator who retires the helper releases all nodes, although they run.
+  if (followed.length === 0 || followed.includes(url)) return false;
+  const asWritten: LookUp = (host) => Promise.resolve([host]);
+  const own = [...(await targetsOf(url, asWritten)), ...(await targetsOf(url, lookUp))];
+  const isAmong = async (urls: readonly string[], resolve: LookUp): Promise<boolean> => {
+    const targets = await Promise.all(urls.map((each) => targetsOf(each, resolve)));
+    return targets.flat().some((target) => own.includes(target));
+  };
+  if (await isAmong(followed, lookUp)) return false;
+  return (await isAmong(released, asWritten)) || isAmong(released.slice(-RESOLVED_RELEASES_MAX), lookUp);
+}
+
+function hasOtherNode({ upstreams }: UpstreamPool, released: readonly Upstream[]): boolean {
+  return upstreams.some((node) => !released.includes(node) && !node.isDown);
+}
+
+function mark(
+  pool: UpstreamPool,
+  released: readonly Upstream[],
+  canEndReleases: boolean,
+  { clock, logger }: ReleasedNodesDeps,
+): void {
+  const isFirm = canEndReleases && pool.upstreams.some((node) => !released.includes(node));
+  const needsLastResort = !hasOtherNode(pool, released);
+  for (const node of pool.upstreams) {
+    const release = released.includes(node) ? (isFirm ? 'firm' : 'lastResort') : undefined;
+    if (release === 'lastResort' && needsLastResort && !node.isDown)
+      node.standsInSinceMs ??= clock.monotonicMs();
+    else node.standsInSinceMs = undefined;
+    if (release === node.release) continue;
+    node.release = release;
+    logger.info({ node: node.url, release }, release ? 'node is released' : 'node is in use again');
   }
+}
+
+/** A lookup that hangs counts as failed until it answers, so that it delays no release. */
+function cachedLookUp({ lookUp, clock }: ReleasedNodesDeps, signal: AbortSignal): LookUp {
+  const lookups = new Map<string, { answer: ReturnType<LookUp>; timeout: ReturnType<LookUp> }>();
+  let expiresMs = -Infinity;
+  return (host) => {
+    if (clock.monotonicMs() >= expiresMs) {
+      lookups.clear();
+      expiresMs = clock.monotonicMs() + ADDRESSES_KEPT_MS;
+    }
+    const lookup = lookups.get(host) ?? {
+      answer: lookUp(host),
+      timeout: sleep(clock, LOOKUP_MS_MAX, signal).then(() => []),
+    };
+    lookups.set(host, lookup);
+    return Promise.race([lookup.answer, lookup.timeout]);
+  };
 }

@@ -7,7 +7,7 @@
  *   refuses events.
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
- * - A released node gets no request and does not count for readiness, because its address may belong to another deployment by now.
+ * - A released node is avoided (released-nodes.ts), because its address may belong to another deployment by now.
  * - An error that the request itself may have caused never marks a node as down. For a while it counts as a request in flight.
  *   A node that fails quickly therefore looks busy instead of idle, and a client's bad events weigh on all nodes alike.
  */
@@ -50,7 +50,9 @@ export class Upstream {
   /** Requests that wait for this node's answer. */
   inFlight = 0;
   /** See released-nodes.ts. */
-  isReleased = false;
+  release: 'firm' | 'lastResort' | undefined;
+  /** Since when the node has been in use as the last resort. */
+  standsInSinceMs: number | undefined;
   readonly #logger: Logger | undefined;
   #isDown = false;
   readonly #outage = { sinceMs: Infinity, problem: '' };
@@ -97,7 +99,7 @@ export class Upstream {
 
   /** Why the node is out of use: it is released, or has been down for several checks. A slow node that still serves requests is in use. */
   outage(nowMs: number): string | undefined {
-    if (this.isReleased) return `${this.url}: it is released`;
+    if (this.release === 'firm') return `${this.url}: it is released until the helper finds it again`;
     const { sinceMs, problem } = this.#outage;
     const silentMs = nowMs - Math.max(sinceMs, this.#servedAtMs);
     return this.#isDown && silentMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
@@ -181,7 +183,7 @@ export class UpstreamPool {
     for (let step = 0; step < upstreams.length; step++) {
       const at = (first + step) % upstreams.length;
       const each = upstreams[at];
-      if (each === undefined || each.isReleased || tried.includes(each)) continue;
+      if (each === undefined || each.release === 'firm' || tried.includes(each)) continue;
       if (best !== undefined && !isBetter(each, best, nowMs)) continue;
       best = each;
       this.#turn = at + 1;
@@ -223,7 +225,8 @@ function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
 
 /** The lowest is the best. */
 function rankOf(upstream: Upstream, nowMs: number): number {
-  return upstream.outage(nowMs) === undefined ? upstream.sickness(nowMs) : 3;
+  if (upstream.outage(nowMs) !== undefined) return 6;
+  return upstream.sickness(nowMs) + (upstream.release === undefined ? 0 : 3);
 }
 
 function loadOf(upstream: Upstream, nowMs: number): number {

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import { isWildcardUrl } from '../node-address.js';
+import { isWildcardUrl, type LookUp, targetsOf } from '../node-address.js';
 import { NodeProblem, type ParseableNode } from '../parseable-node.js';
 import type { RosterEntry, RosterPort } from './client-sessions.js';
 import { LISTED_KINDS, type ListedKind, type NodeList } from './node-list.js';
@@ -22,8 +22,7 @@ export interface AliasSessionsDeps {
   /** `needed`: the address is named or discovered. `spare`: this helper may give up its session. Undefined: it has none. */
   readonly useOf: (url: string) => 'needed' | 'spare' | undefined;
   readonly drop: (url: string) => void;
-  /** The IP addresses of a host. None if the lookup fails. */
-  readonly lookUp: (host: string) => Promise<readonly string[]>;
+  readonly lookUp: LookUp;
   readonly uploadDeadlineMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -99,7 +98,7 @@ export class AliasSessions {
   }
 
   async #onlyTargetOf(url: string): Promise<string | undefined> {
-    const targets = await this.#targetsOf(url);
+    const targets = await targetsOf(url, this.#deps.lookUp);
     return targets.length === 1 ? targets[0] : undefined;
   }
 
@@ -126,23 +125,18 @@ export class AliasSessions {
   async #areAllNamed(list: NodeList, kind: ListedKind, signal: AbortSignal): Promise<boolean> {
     const urls = list.unlisted(kind).flatMap(({ url, isReleased }) => (isReleased ? [] : url));
     if (!list.isCountable(kind) || urls.length !== list.unnamed(kind).length) return false;
-    const targets = (await Promise.all(urls.map((url) => this.#targetsOf(url)))).flat();
+    const targets = (await Promise.all(urls.map((url) => targetsOf(url, this.#deps.lookUp)))).flat();
     return new Set(targets).size === targets.length && this.#allAnswer(urls, signal);
   }
 
   /** The listed nodes to which this URL leads too. */
   async #listedAt(url: string, { rows }: NodeList): Promise<readonly string[]> {
-    const targets = await this.#targetsOf(url);
+    const targets = await targetsOf(url, this.#deps.lookUp);
     const found: string[] = [];
     for (const row of targets.length === 0 ? [] : rows)
-      if ((await this.#targetsOf(row.url)).some((target) => targets.includes(target))) found.push(row.url);
+      if ((await targetsOf(row.url, this.#deps.lookUp)).some((target) => targets.includes(target)))
+        found.push(row.url);
     return found;
-  }
-
-  async #targetsOf(url: string): Promise<readonly string[]> {
-    const { protocol, hostname, port, pathname } = new URL(url);
-    const addresses = new Set(await this.#deps.lookUp(hostname.replace(/^\[|\]$/g, '')));
-    return [...addresses].map((address) => [protocol, address, port, pathname].join(' '));
   }
 
   /** False for no nodes. Rejects with NodeProblem if one has just failed. */

@@ -75,21 +75,8 @@ export class ClientSessions implements SessionPort, RosterPort {
     };
   }
 
-  async entries(signal: AbortSignal): Promise<readonly RosterEntry[]> {
-    const byNode = new Map<string, readonly Session[]>();
-    let pageToken = '';
-    do {
-      const page = await this.#client.sessions.listPage({ pageSize: 1_000, pageToken }, { signal });
-      for (const nodeId of page.releasedNodeIds ?? []) byNode.set(nodeId, byNode.get(nodeId) ?? []);
-      for (const session of page.sessions.filter(isOpenForHelper))
-        byNode.set(session.nodeId, [...(byNode.get(session.nodeId) ?? []), session]);
-      pageToken = page.nextPageToken;
-    } while (pageToken !== '');
-    return Array.from(byNode, ([nodeId, open]) => ({
-      nodeId,
-      openIds: open.map(({ sessionId }) => sessionId),
-      abandonedForMs: Math.min(...open.map(abandonedForMs)),
-    }));
+  entries(signal: AbortSignal): Promise<readonly RosterEntry[]> {
+    return readRoster(this.#client, signal);
   }
 
   async erase({ nodeId, openIds }: RosterEntry, signal: AbortSignal): Promise<void> {
@@ -109,6 +96,27 @@ export class ClientSessions implements SessionPort, RosterPort {
     session.leave();
     return session.sessionId;
   }
+}
+
+/** The released nodes come first, the most recent release last among them. */
+export async function readRoster(
+  { sessions }: SessionsClient,
+  signal: AbortSignal,
+): Promise<readonly RosterEntry[]> {
+  const byNode = new Map<string, readonly Session[]>();
+  let pageToken = '';
+  do {
+    const page = await sessions.listPage({ pageSize: 1_000, pageToken }, { signal });
+    for (const nodeId of page.releasedNodeIds ?? []) byNode.set(nodeId, byNode.get(nodeId) ?? []);
+    for (const session of page.sessions.filter(isOpenForHelper))
+      byNode.set(session.nodeId, [...(byNode.get(session.nodeId) ?? []), session]);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
+  return Array.from(byNode, ([nodeId, open]) => ({
+    nodeId,
+    openIds: open.map(({ sessionId }) => sessionId),
+    abandonedForMs: Math.min(...open.map(abandonedForMs)),
+  }));
 }
 
 /** A session can be older than the uid of its cluster. The cluster then lists it with a mark of the uid, which the holder's id lacks. */

@@ -3,7 +3,7 @@ import type { SextonClient } from '../../client/index.js';
 import { systemClock } from '../../shared/clock.js';
 import { systemRandom } from '../../shared/random.js';
 import { hostOf } from '../../shared/host-port.js';
-import { nameLookups } from '../../shared/name-lookups.js';
+import { ipAddressesOf, nameLookups } from '../../shared/name-lookups.js';
 import { ClientSessions } from './client-sessions.js';
 import { type Authorities, HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
@@ -31,9 +31,7 @@ export function createParseableSync(
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
     // Slow requests to a query node must leave a connection for its identification.
     openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),
-    // `nameLookups` logs the failure.
-    lookUp: async (host) =>
-      (await nameLookups.addressesOf(host).catch(() => [])).map(({ address }) => address),
+    lookUp: ipAddressesOf,
     clock: systemClock,
     random: systemRandom,
     logger,

@@ -161,7 +161,7 @@ export class Discovery {
     const nowMs = this.#deps.clock.monotonicMs();
     this.#failingSinceMs ??= nowMs;
     const isQuiet = nowMs < this.#failingSinceMs + ALARM_AFTER_MS && this.#doubt?.nodeProblem === undefined;
-    this.#setProblem(node, `${message}. ${failedListAdvice(this.#deps.unusableUrls())}`);
+    this.#setProblem(node, `${message}. ${failedListAdvice(message, this.#deps.unusableUrls())}`);
     if (isQuiet) this.#doubt = { objection: this.#doubt?.objection };
   }
 
@@ -206,7 +206,8 @@ export class Discovery {
   }
 }
 
-function failedListAdvice(suspects: readonly string[]): string {
+function failedListAdvice(problem: string, suspects: readonly string[]): string {
+  if (problem.includes('ObjectStorageError')) return "Check the object store, and that node's access to it";
   const guess = suspects.length === 0 ? '' : `; it may be ${suspects.slice(0, SUSPECTS_MAX).join(' or ')}`;
   return (
     `Another program, such as a proxy, may answer at the address of a former node${guess}. ` +

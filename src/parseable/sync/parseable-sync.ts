@@ -18,7 +18,7 @@ import { CatalogComparison } from '../compare/catalog-comparison.js';
 import type { ComparisonClient } from '../compare/stream-actions.js';
 import { HttpFailure, type HttpPort } from '../http-call.js';
 import { NodeProblem, ParseableNode, type NodeKind } from '../parseable-node.js';
-import { SessionKeeper, type SessionPort, type SessionState } from '../session-keeper.js';
+import { REPORT_EVERY_MS, SessionKeeper, type SessionPort, type SessionState } from '../session-keeper.js';
 import { StoreCheck } from '../store-check.js';
 import { AliasSessions, type AliasSessionsDeps, queryUrlsOf } from './alias-sessions.js';
 import { isSameSession, type RosterPort } from './client-sessions.js';
@@ -339,7 +339,8 @@ export class ParseableSync {
       clock,
       random,
       logger,
-      backoff: BACKOFF,
+      // After an outage, the sessions must return together. The leader takes a late one for that of a removed node.
+      backoff: { ...BACKOFF, maxMs: REPORT_EVERY_MS },
       report: (reported) =>
         this.#doubtOf(member) === undefined ? worker.report(reported, this.#confirmsUpTo()) : undefined,
       problems: () => this.#problemsOf(member),

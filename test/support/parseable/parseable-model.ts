@@ -51,6 +51,7 @@ export abstract class ParseableModel {
   readonly poisoned = new Set<string>();
   clusterInfo: unknown = [];
   clusterInfoStatus = 200;
+  clusterInfoError: string | undefined;
   hasHotTier = false;
   /** The streams that have a folder in the hot tier. It outlasts {@link streams}. */
   readonly inHotTier = new Set<string>();
@@ -125,7 +126,7 @@ export abstract class ParseableModel {
       }
       case 'GET /api/v1/cluster/info':
         return this.mode === 'Distributed (Query)'
-          ? { ...json(this.clusterInfo), status: this.clusterInfoStatus }
+          ? { ...json(this.clusterInfoError ?? this.clusterInfo), status: this.clusterInfoStatus }
           : NO_ROUTE;
       case 'GET /api/v1/logstream':
         return this.#isIngest ? NO_ROUTE : this.#list();

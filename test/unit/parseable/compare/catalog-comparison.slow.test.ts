@@ -94,9 +94,25 @@ describe('a stream that Parseable has created itself', () => {
     await clock.advance(MINUTE_MS + 1_000);
     expect(reported()).toBeUndefined();
     await clock.advance(MINUTE_MS);
-    expect(reported()).toContain(`${query.url}, the query node: answered 500: stray folder`);
+    expect(reported()).toContain(
+      `${query.url}, the query node: answered the request for its streams with 500: stray folder`,
+    );
     query.listFault = undefined;
     await clock.advance(MINUTE_MS);
+    expect(reported()).toBeUndefined();
+  });
+
+  it('is reported by the sessions while a stream with its name owns another prefix', async () => {
+    const { query, ingest, start } = await deployment('web');
+    const reported = () => sessions.holders.get(ingest.url)?.problems().nodeProblem;
+    catalog.change('CREATED', { name: 'app', prefix: 'app/5/', incarnation: 5 });
+    catalog.adoptionRefusals.set('app/', new SextonError('STREAM_EXISTS', 'taken'));
+    put(query, 'app');
+    start();
+    await clock.advance(20 * MINUTE_MS);
+    expect(reported()).toMatch(/owns 'app\/5\/' and not 'app\/'.*purge now 'app' --incarnation 5/);
+    catalog.adoptionRefusals.clear();
+    await clock.advance(MINUTE_MS + 1_000);
     expect(reported()).toBeUndefined();
   });
 

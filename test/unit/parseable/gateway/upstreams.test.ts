@@ -1,9 +1,6 @@
 /** The choice among the nodes, and the checks that inform it. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkNodes } from '../../../../src/parseable/gateway/node-checks.js';
-import { followReleases } from '../../../../src/parseable/gateway/released-nodes.js';
-import { SextonError } from '../../../../src/shared/errors.js';
-import { silentLogger } from '../../../../src/shared/logger.js';
 import { UpstreamPool, type Upstream } from '../../../../src/parseable/gateway/upstreams.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { memoryHttp, NONE, type Fault } from '../../../support/parseable/fake-parseable.js';
@@ -31,39 +28,11 @@ describe('the choice of a node', () => {
     expect(chosen(0)).toBe('bbbb');
   });
 
-  it('takes no released node unless all are released, and remembers a release while the catalog is unavailable', async () => {
-    const { pool, a, b, chosen } = poolOf('a:1', 'b:1');
-    const [clock, stop] = [new VirtualClock(), new AbortController()];
-    let released: string[] | undefined = ['http://a:1', 'gateway'];
-    const listPage = () =>
-      released === undefined
-        ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
-        : Promise.resolve({ sessions: [], nextPageToken: '', revision: 1, releasedNodeIds: released });
-    const deps = { sessions: { listPage }, clock, logger: silentLogger };
-    const following = followReleases({ ingest: pool, query: pool }, deps, stop.signal);
-    const chosenAfter = async (answer: string[] | undefined) => {
-      released = answer;
-      await clock.advance(5_000);
-      return chosen(0);
-    };
-    a.checkPassed(0);
-    b.checkFailed('refused', 0);
-    expect(await chosenAfter(released)).toBe('bbbb');
-    expect([pool.next(0, [b]), chosen(3_000)]).toEqual([undefined, 'bbbb']);
-    expect(pool.notReadyBecause(3_000)).toBe(NO_INGEST_NODE);
-    expect(pool.outage(3_000)).toBe('http://a:1: it is released, http://b:1: refused');
-    expect(await chosenAfter(undefined)).toBe('bbbb');
-    expect(await chosenAfter([])).toBe('aaaa');
-    expect(await chosenAfter(['http://a:1', 'http://b:1'])).toBe('aaaa');
-    stop.abort();
-    await following;
-  });
-
   it('answers 503 if only a released node can be reached', async () => {
     const [released, down] = [await fakeNode(), await fakeNode()];
     const world = await gateway({ ingest: [released.url, down.url], query: released.url });
     await untilReady(world);
-    world.pools.ingest.upstreams[0]!.isReleased = true;
+    world.pools.ingest.upstreams[0]!.release = 'firm';
     await down.stop();
     const answer = await call(world.port, 'POST', '/api/v1/logstream/web', { body: '[]' });
     expect([answer.status, reasonOf(answer)]).toEqual([503, 'NODE_UNREACHABLE']);

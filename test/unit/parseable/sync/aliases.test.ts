@@ -121,6 +121,15 @@ describe('with named nodes', () => {
     expect(problemsOf(query)?.nodeProblem).toContain(`it may be ${former.url}. `);
   });
 
+  it('blames no address for a list that fails at the object store', async () => {
+    const [query, ingest] = await pair();
+    query.clusterInfoStatus = 500;
+    query.clusterInfoError = 'ObjectStorageError: timed out';
+    run({ queryNodes: [query.url], ingestNodes: [ingest.url] });
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(query)?.nodeProblem).toMatch(/timed out.* Check the object store[^.]*$/);
+  });
+
   it('waits only for the surplus node once the list shows which one that is', async () => {
     const [query, ingest] = await pair();
     query.clusterInfo = [ingestor(ALIAS), ingestor(OTHER)];

@@ -1,0 +1,114 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
+import { NO_INGEST_NODE } from '../../../../src/parseable/gateway/refusal.js';
+import { followReleases } from '../../../../src/parseable/gateway/released-nodes.js';
+import { UpstreamPool } from '../../../../src/parseable/gateway/upstreams.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { VirtualClock } from '../../../support/clocks.js';
+
+const ADDRESSES: Record<string, string[]> = {
+  a: ['10.0.0.1'],
+  b: ['10.0.0.2'],
+  both: ['10.0.0.1', '10.0.0.2'],
+  gone: [],
+};
+const lookUp = (host: string) =>
+  host === 'hangs' ? new Promise<never>(() => undefined) : Promise.resolve(ADDRESSES[host] ?? [host]);
+
+function gatewayWith(hosts: string[], released: string[], followed: string[]) {
+  const pool = new UpstreamPool(hosts, '--ingest');
+  const pools = { ingest: pool, query: new UpstreamPool(['q'], '--query') };
+  const [clock, stop] = [new VirtualClock(), new AbortController()];
+  const catalog = { released, isAway: false, helperSilentMs: 0 };
+  const entry = (openIds: string[]) => (host: string) => ({
+    nodeId: `http://${host}`,
+    openIds,
+    abandonedForMs: openIds.length > 0 ? catalog.helperSilentMs : Infinity,
+  });
+  const hasReleases = () =>
+    catalog.isAway
+      ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
+      : Promise.resolve(catalog.released.length > 0);
+  const entries = () => Promise.resolve([...catalog.released.map(entry([])), ...followed.map(entry(['1']))]);
+  const following = followReleases(
+    pools,
+    { hasReleases, entries, lookUp, clock, logger: silentLogger },
+    stop.signal,
+  );
+  onTestFinished(() => {
+    stop.abort();
+    return following;
+  });
+  const usedAfter = async (waitMs: number) => {
+    await clock.advance(waitMs);
+    return [...new Set(hosts.map(() => String(pool.next(clock.monotonicMs())?.address.hostname)))].sort();
+  };
+  return {
+    pool,
+    queryNode: pools.query.upstreams[0]!,
+    catalog,
+    usedAfter,
+    problem: () => nodeProblem(pools, clock.monotonicMs()),
+  };
+}
+
+it.each([
+  { host: 'a', released: 'a', followed: ['b'], isUsed: false },
+  { host: 'a', released: '10.0.0.1', followed: ['b'], isUsed: false },
+  { host: '10.0.0.1', released: 'a', followed: ['b'], isUsed: false },
+  { host: 'gone', released: 'gone', followed: ['b'], isUsed: false },
+  { host: 'hangs', released: 'hangs', followed: ['b'], isUsed: false },
+  { host: 'a', released: 'a:81', followed: ['b'], isUsed: true },
+  { host: 'a', released: 'a', followed: ['10.0.0.1', 'b'], isUsed: true },
+  { host: 'both', released: 'a', followed: ['b'], isUsed: true },
+])(
+  '$host is used after the release of $released beside $followed: $isUsed',
+  async ({ host, released, followed, isUsed }) => {
+    const used = await gatewayWith([host, 'b'], [released], followed).usedAfter(5_000);
+    expect(used.includes(host)).toBe(isUsed);
+  },
+);
+
+it('does not fall back to a released node while the helper could end the release', async () => {
+  const { pool, catalog, usedAfter } = gatewayWith(['a', 'b'], ['a'], ['b']);
+  pool.upstreams[0]!.checkPassed(0);
+  pool.upstreams[1]!.checkFailed('refused', 0);
+  expect(await usedAfter(5_000)).toEqual(['b']);
+  expect(pool.notReadyBecause(3_000)).toBe(NO_INGEST_NODE);
+  expect(pool.outage(3_000)).toBe(
+    'http://a: it is released until the helper finds it again, http://b: refused',
+  );
+  catalog.released = [];
+  expect(await usedAfter(5_000)).toEqual(['a']);
+});
+
+it.each(['catalog', 'helper', 'query node'])(
+  'takes a released node as the last resort while the %s is away',
+  async (part) => {
+    const { pool, queryNode, catalog, usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
+    await usedAfter(1_000);
+    catalog.isAway = part === 'catalog';
+    if (part === 'helper') catalog.helperSilentMs = 30_000;
+    if (part === 'query node') queryNode.checkFailed('refused', 0);
+    expect(await usedAfter(5_000)).toEqual(['b']);
+    pool.upstreams[1]!.checkFailed('refused', 0);
+    expect([await usedAfter(100_000), problem()]).toEqual([
+      ['a'],
+      expect.stringContaining('released http://a'),
+    ]);
+  },
+);
+
+it('uses its only node despite a release, and reports that once the helper has had time to find the node', async () => {
+  const { catalog, usedAfter, problem } = gatewayWith(['a'], ['a'], ['b']);
+  expect([await usedAfter(60_000), problem()]).toEqual([['a'], undefined]);
+  expect([await usedAfter(35_000), problem()]).toEqual([['a'], expect.stringContaining('released http://a')]);
+  catalog.released = [];
+  expect([await usedAfter(5_000), problem()]).toEqual([['a'], undefined]);
+});
+
+it('uses all nodes, and reports nothing, after the helper was retired', async () => {
+  const { usedAfter, problem } = gatewayWith(['a', 'b'], ['a', 'b'], []);
+  expect([await usedAfter(100_000), problem()]).toEqual([['a', 'b'], undefined]);
+});
