@@ -105,8 +105,9 @@ export const ALARMS = {
   PURGES_AWAIT_APPROVAL: {
     severity: 'critical',
     title: 'Deletes wait for approval.',
-    advice: () => `${UNDELETE}, and have an admin run 'sexton purge approve NAME' for the others`,
-    next: 'sexton stream list --awaits-approval',
+    advice: () =>
+      `deletes within the budget do NOT wait, so ${UNDELETE}, and have an admin run 'sexton purge approve NAME' for the others`,
+    next: DELETED,
     mayNameStreams: true,
   },
   GRACE_PERIOD_SHORT: {

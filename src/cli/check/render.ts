@@ -127,6 +127,7 @@ export function checkSummaryText(
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
   const skipped = [
+    summary.complete ? '' : 'what could not be checked (see above)',
     leftOut.youngFiles > 0 ? `${young} that no snapshot refers to yet` : '',
     leftOut.days > 0 ? `${counted(leftOut.days, 'day')} that retention may be deleting` : '',
     onlyCounted > 0 ? `${counted(onlyCounted, 'stream')} without a snapshot to compare with` : '',

@@ -55,6 +55,8 @@ export interface Objection {
 export interface SessionCondition {
   /** For how long it has been able to work. 0: it is stalled, or not open. */
   readonly workingMs: number;
+  /** It may have worked for longer, under an earlier leader. */
+  readonly isInherited?: boolean;
   /** It is open but cannot work, and an alarm says so. */
   readonly isStalled: boolean;
   /** Its holder has gone without closing it. */

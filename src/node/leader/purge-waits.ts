@@ -140,13 +140,14 @@ export class PurgeWaits {
   #drainLeftMs(id: SessionId, stream: StreamRecord): number {
     const record = this.#leases.get(id);
     if (record === undefined) return 0;
-    const { isStalled, isAbandoned, workingMs } = this.#nodes.conditionOf(record, stream);
+    const { isStalled, isAbandoned, isInherited, workingMs } = this.#nodes.conditionOf(record, stream);
     if (record.state !== 'OPEN' || isAbandoned) return this.#leases.goneInMs(id, this.#clock.monotonicMs());
     if (isStalled) return Infinity;
     // Only a session that covers earlier drains stands for a node that knows nothing of sessions.
     if (record.openedRevision > 0) return 0;
     const drainingMs = this.#clock.wallMs() - (stream.purge.drainTimeMs ?? 0);
-    return record.uploadDeadlineMs - Math.min(workingMs, drainingMs);
+    // In doubt, this is the earliest end: an operator takes it as the time that is left for a hold.
+    return record.uploadDeadlineMs - (isInherited === true ? drainingMs : Math.min(workingMs, drainingMs));
   }
 
   /** True: the need is met. The barrier remembers a drain that is not, and the answers to keep-alives ask the sessions for it. */

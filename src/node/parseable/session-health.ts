@@ -62,6 +62,7 @@ export class SessionHealth {
   readonly #watched = new Map<SessionId, Health>();
   /** The last report of any gateway. Undefined: none is expected. */
   #gatewayHeardMs: number | undefined;
+  #inheritedMs = -Infinity;
 
   /** Records the applied state of a session. `record` undefined: the session is gone. */
   learn(id: SessionId, record: SessionRecord | undefined, nowMs: number): void {
@@ -76,6 +77,7 @@ export class SessionHealth {
 
   /** Call it once, when all sessions are known and before the first report. */
   inherit({ gateway, silent, troubled }: Absences, nowMs: number): void {
+    this.#inheritedMs = nowMs;
     const longAgoMs = nowMs - SILENT_AFTER_MS;
     if (gateway !== 'NONE') this.#gatewayHeardMs = gateway === 'GONE' ? longAgoMs : nowMs;
     for (const [id, health] of this.#open) {
@@ -148,6 +150,7 @@ export class SessionHealth {
     const isStalled = fault !== undefined || isInDoubt || isSilent(health, nowMs);
     return {
       workingMs: isStalled ? 0 : nowMs - recoveredMs,
+      isInherited: recoveredMs <= this.#inheritedMs,
       isStalled,
       // A gateway never resumes a session, so the session of a crashed one stays open until its lease ends.
       isAbandoned: nowMs - heardMs >= SILENT_AFTER_MS && holderOf(record) === 'gateway',

@@ -151,6 +151,7 @@ export function guardAlarms(
       'PURGES_AWAIT_APPROVAL',
       awaitingApproval,
       "over the policy's budget, and not purged until approved",
+      ". Earlier deletes were within the budget, and are purged without approval; 'sexton stream list --state deleted' shows all",
     ),
     ...alarmAbout(
       'GRACE_PERIOD_RAISED',
@@ -161,7 +162,12 @@ export function guardAlarms(
   ];
 }
 
-function alarmAbout(kind: AlarmKind, counts: readonly PrincipalCount[], what: string): AlarmView[] {
+function alarmAbout(
+  kind: AlarmKind,
+  counts: readonly PrincipalCount[],
+  what: string,
+  more = '',
+): AlarmView[] {
   if (counts.length === 0) return [];
   const total = counts.reduce((sum, { streams }) => sum + streams, 0);
   const principals = counts
@@ -171,6 +177,6 @@ function alarmAbout(kind: AlarmKind, counts: readonly PrincipalCount[], what: st
     );
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
-    "undelete what was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'";
+    `undelete what was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
   return [{ kind, memberId: undefined, message, raisedMs: undefined }];
 }

@@ -77,7 +77,11 @@ export class Occupants {
 
   sawLink(key: string): void {
     if (counts('symbolicLink', this.#rules.stream))
-      this.#sawForeign(key, 'a symbolic link, whose target Sexton never deletes');
+      this.#sawForeign(
+        key,
+        'a symbolic link, whose target Sexton never deletes',
+        'Remove the target if it belongs to the stream, remove the link',
+      );
   }
 
   sawStreamAbove(key: string): void {
@@ -85,8 +89,9 @@ export class Occupants {
       this.#sawForeign(key, 'the metadata of a complete stream that contains this prefix');
   }
 
-  #sawForeign(key: string, sign: string): void {
-    if (this.#takesLead(GRAVITY.foreign, key)) this.#found = this.#refusal(`${shownKey(key)} is ${sign}`);
+  #sawForeign(key: string, sign: string, remedy?: string): void {
+    if (this.#takesLead(GRAVITY.foreign, key))
+      this.#found = this.#refusal(`${shownKey(key)} is ${sign}`, false, remedy);
   }
 
   /** One answer discards both kinds of folder, so the text names the first key of each. */
@@ -110,13 +115,13 @@ export class Occupants {
     return lead > 0;
   }
 
-  #refusal(seen: string, mayDiscard = false): PurgeFailure {
+  #refusal(seen: string, mayDiscard = false, remedy = 'Move that data away'): PurgeFailure {
     const { stream } = this.#rules;
     this.doubt = mayDiscard ? seen : undefined;
     if (stream.state === 'PURGED') return new PurgeFailure('METADATA_UNCLEAR', seen);
     const advice = [
       `nothing ${stream.state === 'DELETED' ? '' : 'more '}is deleted below ${JSON.stringify(stream.prefix)}: ${seen}`,
-      `Move that data away, and run \`${retryCommand(stream)}\``,
+      `${remedy}, and run \`${retryCommand(stream)}\``,
       ...(mayDiscard ? ['To purge that data too, add --discard-new-writes'] : []),
       ...(stream.state === 'DELETED' ? [`To keep the stream, run \`${undeleteCommand(stream)}\``] : []),
     ];

@@ -9,7 +9,6 @@ import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 export interface DueStream {
   readonly incarnation: Incarnation;
   readonly purgeAfterMs: number;
-  readonly deleteTimeMs: number;
 }
 
 export class DueWindow {

@@ -42,7 +42,7 @@ const IDLE_SCAN_MS = MINUTE_MS;
 
 interface Slot {
   readonly lane: Lane;
-  readonly deleteTimeMs: number;
+  readonly purgeAfterMs: number;
   /** Undefined while beginDrain or beginPurge is in flight. */
   attempt: PurgeAttempt | undefined;
 }
@@ -65,7 +65,7 @@ export class PurgeScheduler {
   #lastScanMs = 0;
   /** Wall clock. Infinity = no time is known. */
   #nextDueMs = Infinity;
-  #oldestSeen: { readonly incarnation: Incarnation; readonly deleteTimeMs: number } | undefined;
+  #oldestSeen: { readonly incarnation: Incarnation; readonly purgeAfterMs: number } | undefined;
 
   /** `onUnrecoverable` must abort `env.leading`. */
   constructor(env: PurgeEnvironment, readiness: StoreReadiness, onUnrecoverable: (error: unknown) => void) {
@@ -92,17 +92,17 @@ export class PurgeScheduler {
     return this.#windows.fresh.size + this.#windows.retry.size;
   }
 
-  /** deleteTimeMs of the oldest known tombstone whose grace period is over. Undefined = none. */
+  /** The earliest end of a grace period among the due purges, if any is due. */
   get oldestPendingMs(): number | undefined {
     let oldestMs = Infinity;
-    for (const { deleteTimeMs } of this.#slots.values()) oldestMs = Math.min(oldestMs, deleteTimeMs);
+    for (const { purgeAfterMs } of this.#slots.values()) oldestMs = Math.min(oldestMs, purgeAfterMs);
     for (const window of Object.values(this.#windows)) {
-      for (const { deleteTimeMs } of window.values()) oldestMs = Math.min(oldestMs, deleteTimeMs);
+      for (const { purgeAfterMs } of window.values()) oldestMs = Math.min(oldestMs, purgeAfterMs);
     }
     if (this.#oldestSeen !== undefined) {
       const state = this.#env.cluster.stream(this.#oldestSeen.incarnation)?.state;
       if (state === 'DELETED' || state === 'PURGING')
-        oldestMs = Math.min(oldestMs, this.#oldestSeen.deleteTimeMs);
+        oldestMs = Math.min(oldestMs, this.#oldestSeen.purgeAfterMs);
       else this.#oldestSeen = undefined;
     }
     return oldestMs === Infinity ? undefined : oldestMs;
@@ -237,7 +237,7 @@ export class PurgeScheduler {
   }
 
   #start(stream: StreamRecord, lane: Lane): void {
-    const slot: Slot = { lane, deleteTimeMs: tombstoneOf(stream).deleteTimeMs, attempt: undefined };
+    const slot: Slot = { lane, purgeAfterMs: tombstoneOf(stream).purgeAfterMs, attempt: undefined };
     this.#slots.set(stream.incarnation, slot);
     const end: Promise<void> = this.#work(stream, slot)
       .catch((error: unknown) => {
@@ -406,13 +406,13 @@ export class PurgeScheduler {
     this.#consider(stream);
     // It was undeleted after the scan had read its key.
     if (stream.state === 'ACTIVE') return false;
-    const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+    const { purgeAfterMs } = tombstoneOf(stream);
     // Committed time has passed the purge_after of a PURGING stream, but our clock may not have.
     const { committedTimeMs } = this.#env.cluster.summary();
     const graceOver = purgeAfterMs <= Math.max(this.#env.clock.wallMs(), committedTimeMs);
     // A hold and the budget have their own displays. A purge that waits for them is not late.
     const isGuarded = stream.hold !== undefined || stream.awaitsApproval === true;
-    if (graceOver && !isGuarded) this.#oldestSeen ??= { incarnation: stream.incarnation, deleteTimeMs };
+    if (graceOver && !isGuarded) this.#oldestSeen ??= { incarnation: stream.incarnation, purgeAfterMs };
     // The scan ends here. If this stream is never due, the ones behind it still need a timer.
     if (!graceOver) this.#nextDueMs = Math.min(this.#nextDueMs, purgeAfterMs);
     const { fresh } = this.#windows;

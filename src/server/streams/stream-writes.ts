@@ -72,6 +72,8 @@ export async function createStream(
     created = { record: await write(streams, create, caller), note };
   }
   const { record } = created;
+  // A repeated request finds the stream of its first attempt, for which another member may have chosen another prefix.
+  if (defaults && prefix !== undefined && record && record.prefix !== prefix) return { record, note: '' };
   const mayReplaceLost = isRecovering && endsInIncarnation(record?.prefix ?? '');
   const notes = [layoutNote, created.note, mayReplaceLost ? CREATED_IN_RECOVERY : undefined];
   return { record, note: joinNotes(notes) ?? '' };

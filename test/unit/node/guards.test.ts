@@ -39,7 +39,9 @@ describe('a stolen token that deletes everything without a grace period', () => 
       await propose(markDeleted(name, { by: 'ci' }));
     }
     expect(await alarms()).toEqual([
-      expect.stringMatching(/^1 stream is over the policy's budget.*\(1 deleted by ci\)/),
+      expect.stringMatching(
+        /^1 stream is over the policy's budget.*\(1 deleted by ci\).*purged without approval/,
+      ),
       expect.stringMatching(/^3 streams are deleted with a grace period below.*\(3 deleted by ci\)/),
     ]);
 

@@ -231,3 +231,14 @@ describe('after a restore', () => {
     await world.assertClean();
   });
 });
+
+it('counts the age of a pending purge from the end of its grace period', async () => {
+  const world = new PurgeWorld();
+  const stream = plainStream(world, 'web', undefined);
+  world.store.put(`${stream.prefix}other/.stream/.stream.json`);
+  world.store.numbersOf = () => ({ writtenMs: stream.createTimeMs - 2 * HOUR_MS });
+  world.catalog.markDeleted('web', HOUR_MS);
+  const { purger } = world.lead();
+  await world.clock.advance(HOUR_MS + MINUTE_MS);
+  expect(purger.status().oldestPendingAgeMs).toBe(MINUTE_MS);
+});

@@ -23,7 +23,7 @@ const release = (sessionId: number, fields = {}) =>
   );
 
 describe('the end of a drain', () => {
-  it('is one upload deadline after its beginning, and unknown while a node is down', async () => {
+  it('is one upload deadline after its beginning, also under a new leader, and unknown while a node is down', async () => {
     const id = open('INGEST');
     await world.keepAlive(id, 0);
     await world.clock.advance(10_000);
@@ -32,6 +32,10 @@ describe('the end of a drain', () => {
     await world.clock.advance(10_000);
     await world.keepAlive(id, 0);
     expect(endsInMs()).toBeCloseTo(DEADLINE_MS - 10_000, -3.5);
+    await world.lead();
+    await world.clock.advance(1_000);
+    await world.keepAlive(id, 0);
+    expect(endsInMs()).toBeCloseTo(DEADLINE_MS - 11_000, -3.5);
     await world.keepAlive(id, 0, { nodeDown: true });
     expect(endsInMs()).toBeNaN();
     await world.keepAlive(id, 0);
