@@ -4,7 +4,9 @@
  */
 import { resolve } from 'node:path';
 import { type Clock, sleep } from '../shared/clock.js';
+import { fileCalls } from '../shared/file-calls.js';
 import type { Logger } from '../shared/logger.js';
+import { threadShares } from '../shared/thread-share.js';
 import { LocalDurableFiles } from '../storage/files/local-durable-files.js';
 import { isScheduledBackup } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
@@ -13,19 +15,23 @@ const NOTE_FILE = 'backups-seen';
 const NOTE_VERSION = 1;
 const LOOK_EVERY_MS = 5_000;
 
-/** Like `place`, but listing it fails if all its backups have vanished while the member was stopped. */
+/** Like `place`, but listing it fails if all its backups have vanished, unless this process sees that the same directory was emptied. */
 export function knownDirectory(place: BackupPlace, dataDirectory: string): BackupPlace {
   const files = new LocalDurableFiles(dataDirectory);
   const note = Buffer.from(`${NOTE_VERSION} ${place.description}\n`);
   const isNoted = async (): Promise<boolean> => note.equals((await files.read(NOTE_FILE)) ?? Buffer.of());
-  let hasSeenBackups = false;
+  /** The identity of the directory in which this process has last seen backups. */
+  let seenIn: string | undefined;
+  const wasEmptied = async (): Promise<boolean> =>
+    seenIn !== undefined && seenIn === (await identityOf(place.description));
 
-  async function keepNote(): Promise<void> {
-    hasSeenBackups = true;
+  async function keepNote(identity: string | undefined): Promise<void> {
+    if (identity === seenIn) return;
+    seenIn = identity;
     try {
       if (!(await isNoted())) await files.replace(NOTE_FILE, note);
     } catch (error) {
-      hasSeenBackups = false;
+      seenIn = undefined;
       throw error;
     }
   }
@@ -33,10 +39,10 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
   return {
     description: place.description,
     async list() {
+      const identity = await identityOf(place.description);
       const names = await place.list();
-      if (hasSeenBackups) return names;
-      if (names.some(isScheduledBackup)) await keepNote();
-      else if ((await isNoted()) && !hasSeenBackups)
+      if (names.some(isScheduledBackup)) await keepNote(identity);
+      else if ((await isNoted()) && !(await wasEmptied()))
         throw new Error(
           `it has none now, although ${resolve(dataDirectory, NOTE_FILE)} records earlier backups there, so it may not be mounted`,
         );
@@ -47,6 +53,18 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
     remove: (clearance) => place.remove(clearance),
     close: () => place.close(),
   };
+}
+
+/** Changes when a volume is mounted or unmounted there. A directory that does not exist has none. */
+async function identityOf(directory: string): Promise<string | undefined> {
+  const threads = threadShares.backups;
+  try {
+    const { dev, ino } = await threads.request(() => fileCalls(threads).stat(directory));
+    return `${dev} ${ino}`;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
 }
 
 /** A follower does not use the directory, but needs the note in case it leads after a rollback. Never rejects. */

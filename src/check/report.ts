@@ -56,13 +56,13 @@ function explainMissingData(facts: FindingFacts): Explanation {
     return {
       effect: `The stream is empty. ${dayCount === 0 ? 'It had objects before' : `It had data of ${days} before`}.`,
       cause:
-        "Sexton did not delete it. Somebody deleted the stream outside Sexton, for example in Parseable's console, or a lifecycle rule of the bucket did.",
+        "The catalog has no record of a purge. Somebody deleted the stream outside Sexton, for example in Parseable's console, or a lifecycle rule of the bucket did. If the catalog was restored, Sexton may have purged the stream after the backup.",
       remedy,
     };
   return {
     effect: `Data of ${days} is gone. An earlier scan saw it, or the bucket has its delete markers.`,
     cause:
-      'Sexton did not delete it. The stream was deleted outside Sexton and created again, or a person or a lifecycle rule deleted the days, or a shorter policy was in force between two scans, or retention ran although the stream is held.',
+      'The catalog has no record of a purge. The stream was deleted outside Sexton and created again, or a person or a lifecycle rule deleted the days, or a shorter policy was in force between two scans, or retention ran although the stream is held. If the catalog was restored, Sexton may have purged the stream after the backup.',
     remedy,
   };
 }

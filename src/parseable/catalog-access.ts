@@ -43,11 +43,11 @@ export async function readName(
 export function otherPrefixText(stream: Stream): string {
   const word = quoted(streamWord(stream));
   const target = `${word} --incarnation ${stream.incarnation}`;
-  const deleteStep = stream.state === 'ACTIVE' ? `\`sexton stream delete ${target}\`, ` : '';
+  const deleteStep = stream.state === 'ACTIVE' ? `\`sexton stream delete ${target}\` and ` : '';
   return (
     `stream ${word} of the catalog owns '${stream.prefix}' and not '${prefixOf(stream)}', where Parseable keeps it: ` +
     `deleting it would remove nothing of Parseable's. If you need nothing below '${stream.prefix}', ` +
-    `run ${deleteStep}\`sexton purge now ${target} --wait\` and then \`sexton adopt ${word}\``
+    `run ${deleteStep}\`sexton purge now ${target} --wait\`. The helper adopts Parseable's stream a few minutes later, or else \`sexton adopt ${word}\` does`
   );
 }
 

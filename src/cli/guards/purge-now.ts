@@ -240,7 +240,7 @@ function nameText(stream: Stream): string {
   const { reusableAfterMs } = stream;
   if (hasDefaultPrefix(stream)) return 'now: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
-    return "with this prefix, not before the purge has ended; 'sexton stream get NAME' then shows whether and when";
+    return "with this prefix, not before the purge has ended. After that, 'sexton stream get NAME' shows when the prefix can be used again";
   return reusableAfterMs < NEVER_FROM_MS
     ? `with this prefix, at ${time(reusableAfterMs)}`
     : 'only with another prefix: this store cannot stop late deletes';

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import type { SecuritySettings } from '../../server/admission/security.js';
 import type { ServeSettings } from '../../server/serve.js';
 import { SextonError } from '../../shared/errors.js';
-import { peerAddressOf } from '../../shared/host-port.js';
+import { peerAddressOf, portOf } from '../../shared/host-port.js';
 import { variableFor } from '../flags/environment.js';
 import type { FlagValues } from '../flags/flag.js';
 import { joinArguments, sharedSettings } from './agreement.js';
@@ -62,6 +62,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
     );
   }
   refuseTakenPeerPort([address, ...members.map((member) => member.address)], flags.peerPortOffset);
+  refuseHttpAsPeerPort(flags);
   // With a third, one lost heartbeat starts no election.
   const heartbeatTicks = flags.unset.has('heartbeatTicks')
     ? Math.max(1, Math.min(flags.heartbeatTicks, Math.floor(flags.electionTicks / 3)))
@@ -122,6 +123,15 @@ function refuseTakenPeerPort(addresses: readonly string[], offset: number): void
   throw invalid(
     'peer-port-offset',
     `leads from ${clashing} to ${peerAddressOf(clashing, offset)}, which is another member; choose a number that leads to free ports`,
+  );
+}
+
+function refuseHttpAsPeerPort({ listen, httpListen, peerPortOffset }: ServeFlags): void {
+  if (peerPortOffset === 0 || httpListen === 'off' || portOf(listen) + peerPortOffset !== portOf(httpListen))
+    return;
+  throw invalid(
+    'peer-port-offset',
+    `leads to the port of --http-listen, ${portOf(httpListen)}; choose a number that leads to a free port`,
   );
 }
 

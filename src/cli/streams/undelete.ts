@@ -117,7 +117,14 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
       "no DELETED stream matches. 'sexton status' names who deleted the next one; without access control, write --deleted-by=\n",
     );
   if (hasMore) io.stderr('more streams match: run this command again\n');
-  const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate');
+  const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate').catch(
+    (error: unknown) => {
+      io.stderr(
+        'the results above hold, but the search for streams whose purge has begun failed: run this command again\n',
+      );
+      throw error;
+    },
+  );
   if (late.streams.length > 0) {
     io.stderr(
       `${late.streams.length} more cannot be undeleted, because their purge has begun or ended: ` +

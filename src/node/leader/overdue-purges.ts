@@ -64,7 +64,7 @@ function lateWaits(facts: WaitFacts): readonly string[] {
         ? lastingObjection(sessions)
         : (lateSession(sessions, waitedMs) ?? abandonedSession(facts, sessions));
     if (cause === undefined) return [];
-    return `the purge of ${nameOf(stream)} has waited ${durationText(waitedMs)} for ${cause.nodeId}: ${cause.text}`;
+    return `the purge of ${nameOf(stream)} has waited at least ${durationText(waitedMs)} for ${cause.nodeId}: ${cause.text}`;
   });
 }
 

@@ -197,7 +197,7 @@ function differencesOf(
         ? {
             kind: 'ACCESS_FILES_DIFFER',
             memberId,
-            text: `admits other callers than ${others}. Either side may have outdated files, so a withdrawn token or certificate may still work, or a new one may be refused`,
+            text: `has another access file, cluster secret or certificate authority than ${others}. Either side may have outdated files, so a withdrawn token or certificate may still work, or a new one may be refused`,
           }
         : { kind: 'SETTINGS_DIFFER', memberId, text: `has ${name} ${value} (${others}: ${usual[0]})` },
     ),

@@ -39,7 +39,7 @@ interface Candidate {
   /** Monotonic. */
   atMs: number;
   problem: string | undefined;
-  isShadowed?: boolean;
+  wasShadowed?: boolean;
 }
 
 const LISTINGS_MIN = 2;
@@ -94,19 +94,21 @@ export class NewStreams {
   refused({ prefix }: NewStream, problem: string | undefined, nowMs: number, isShadowed = false): boolean {
     const candidate = this.#candidates.get(prefix);
     if (candidate === undefined) return false;
-    // An alarm lasts until the next attempt, so that wait does not grow.
-    candidate.attempts = isShadowed ? 1 : candidate.attempts + 1;
-    candidate.isShadowed = isShadowed;
+    candidate.wasShadowed ||= isShadowed;
+    // Its alarm lasts until the adoption, so the wait does not grow.
+    candidate.attempts = candidate.wasShadowed ? 1 : candidate.attempts + 1;
     candidate.atMs = nowMs + backoffMs(this.#options.backoff, candidate.attempts, this.#random);
     const isNew = candidate.problem !== problem;
     candidate.problem = problem;
     return isNew;
   }
 
-  /** The problem of the first stream whose name leads to another prefix in the catalog. */
+  /** The problem of the first stream whose name has led to another prefix in the catalog. */
   shadowProblem(isOwned: (prefix: string) => boolean): string | undefined {
-    return this.#counted().find(({ isShadowed, stream }) => isShadowed === true && !isOwned(stream.prefix))
-      ?.problem;
+    const found = this.#counted().find(
+      ({ wasShadowed, stream }) => wasShadowed === true && !isOwned(stream.prefix),
+    );
+    return found && `Parseable's data below '${found.stream.prefix}' is not in the catalog: ${found.problem}`;
   }
 
   /** The watch may have shown an owner since the last listing. */

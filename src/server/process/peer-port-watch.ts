@@ -40,7 +40,7 @@ export class PeerPortWatch {
     const blocked = this.#failures.filter(({ count }) => count >= FAILURES_FOR_ALARM);
     if (blocked.length === 0) return [];
     const ports = blocked.map(({ address, cause }) => `${address} (${cause})`).join(' or ');
-    const message = `it cannot reach the peer port ${ports}, so it would wait behind clients to reconnect. Open that port between the members`;
+    const message = `it cannot reach the peer port ${ports}, and uses the clients' port instead, where a large fleet can delay it. Open that port between the members`;
     return [{ kind: 'MEMBERS_DISCONNECTED', message }];
   }
 

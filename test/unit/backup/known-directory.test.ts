@@ -45,8 +45,17 @@ it('accepts another directory, and one that is emptied while the member runs', a
   expect(await (await start('other')).list()).toEqual([]);
   const place = await start();
   await place.list();
-  unmount();
+  rmSync(join(root, 'backups', NAME));
   expect(await place.list()).toEqual([]);
+});
+
+it('fails if the volume is unmounted while the member runs', async () => {
+  const place = await start();
+  await place.list();
+  unmount();
+  await expect(place.list()).rejects.toThrow('has none now');
+  mkdirSync(join(root, 'backups'));
+  await expect(place.list()).rejects.toThrow('has none now');
 });
 
 it('is also noted by a member that never leads', async () => {

@@ -23,9 +23,10 @@ function settings(...args: string[]): ServeSettings {
   return parsed;
 }
 
-it('refuses a peer port that is the address of another member', () => {
+it('refuses a peer port that is the address of another member, or the HTTP port', () => {
   const onOneHost = [...REQUIRED, '--members=1=a:7401,2=a:7402'];
   expect(() => settings(...onOneHost, '--peer-port-offset=1')).toThrow('leads from a:7401 to a:7402');
+  expect(() => settings(...onOneHost, '--peer-port-offset=10')).toThrow('--http-listen, 7411');
   expect(settings(...onOneHost, '--peer-port-offset=20').peerPortOffset).toBe(20);
 });
 

@@ -111,6 +111,9 @@ describe('a stream that Parseable has created itself', () => {
     start();
     await clock.advance(20 * MINUTE_MS);
     expect(reported()).toMatch(/owns 'app\/5\/' and not 'app\/'.*purge now 'app' --incarnation 5/);
+    catalog.adoptionRefusals.set('app/', new SextonError('PURGE_PENDING', 'fenced'));
+    await clock.advance(MINUTE_MS + 1_000);
+    expect(reported()).toMatch(/'app\/' is not in the catalog.*fenced/);
     catalog.adoptionRefusals.clear();
     await clock.advance(MINUTE_MS + 1_000);
     expect(reported()).toBeUndefined();
