@@ -78,7 +78,8 @@ export function aliveNote(
 ): string | undefined {
   const { prefix, hasCertainData } = contents;
   const { owner, lostRevisions } = view;
-  const question = 'this catalog has lost some of its history: is the stream alive?';
+  const question =
+    'this catalog has lost some of its history: is the stream alive? Ask its owner whether it was deleted, and check whether objects still arrive';
   if (owner === undefined && isLostPrefix(prefix, view))
     return `its incarnation is ${defaultIncarnationOf(prefix)}, and ${question}`;
   if (owner !== undefined && mayHaveLostSuccessor(owner, lostRevisions))

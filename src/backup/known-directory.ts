@@ -44,7 +44,7 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
       if (names.some(isScheduledBackup)) await keepNote(identity);
       else if ((await isNoted()) && !(await wasEmptied()))
         throw new Error(
-          `it has none now, although ${resolve(dataDirectory, NOTE_FILE)} records earlier backups there, so it may not be mounted`,
+          `it has no backups now, although ${resolve(dataDirectory, NOTE_FILE)} records earlier ones there, so it may not be mounted`,
         );
       return names;
     },

@@ -40,7 +40,10 @@ export function deploymentOf({ node, query, ingest }: NodeFlags, env: Variables)
   if (mode === 'all' && query === undefined && ingest.length === 0)
     return { url: ownUrl(env), ingest, credentials };
   if (ingest.length === 0)
-    throw invalidArgument('--ingest', 'is missing: name every ingest node of a distributed Parseable');
+    throw invalidArgument(
+      '--ingest',
+      'is missing: name every ingest node of a distributed Parseable. The gateway needs them even with --discover',
+    );
   if (query === undefined && mode !== 'query')
     throw invalidArgument('--query', 'is missing: name the query node, or use its settings (P_MODE=query)');
   return {

@@ -26,9 +26,9 @@ afterEach(() => rmSync(root, { recursive: true }));
 it('fails after a restart until the backups are back', async () => {
   unmount();
   const place = await start();
-  await expect(place.list()).rejects.toThrow('has none now');
+  await expect(place.list()).rejects.toThrow('has no backups now');
   mkdirSync(join(root, 'backups'));
-  await expect(place.list()).rejects.toThrow('has none now');
+  await expect(place.list()).rejects.toThrow('has no backups now');
   renameSync(join(root, 'away'), join(root, 'backups'));
   expect(await place.list()).toEqual([NAME]);
 });
@@ -53,14 +53,14 @@ it('fails if the volume is unmounted while the member runs', async () => {
   const place = await start();
   await place.list();
   unmount();
-  await expect(place.list()).rejects.toThrow('has none now');
+  await expect(place.list()).rejects.toThrow('has no backups now');
   mkdirSync(join(root, 'backups'));
-  await expect(place.list()).rejects.toThrow('has none now');
+  await expect(place.list()).rejects.toThrow('has no backups now');
 });
 
 it('is also noted by a member that never leads', async () => {
   rmSync(join(root, 'backups-seen'));
   await lookUntilNoted(await start(), new VirtualClock(), silentLogger, new AbortController().signal);
   unmount();
-  await expect((await start()).list()).rejects.toThrow('has none now');
+  await expect((await start()).list()).rejects.toThrow('has no backups now');
 });

@@ -183,7 +183,7 @@ it.each([
 
 it('names the member and the setting after 30 s, whoever leads, until a rolling change is complete', async () => {
   const change = (id: number, value: string) =>
-    start(id, old, { settings: [{ name: '--backup-to', value }], accessDigest: () => `secret ${value}` });
+    start(id, old, { settings: [{ name: '--backup-to', value }], accessDigest: () => `hunter2 ${value}` });
   for (const id of IDS) change(id, id === 3 ? 'off' : '/b');
   await run(25);
   expect(alarmsAt(1)).toBe('');
@@ -191,7 +191,7 @@ it('names the member and the setting after 30 s, whoever leads, until a rolling 
   expect(alarmsAt(1)).toMatch(
     /^SETTINGS_DIFFER: member 3 has --backup-to off \(members 1, 2: \/b\)\nACCESS_FILES_DIFFER: member 3 /,
   );
-  expect(alarmsAt(1)).not.toContain('secret');
+  expect(alarmsAt(1)).not.toContain('hunter2');
   expect(alarmsAt(3)).toBe(alarmsAt(1));
   change(3, '/b');
   start(2, undefined);

@@ -184,7 +184,9 @@ describe('alarms', () => {
     await reportFor(50_000, id, 0, { objection: 'an upgrade' });
     expect(alarms()).toEqual([]);
     await reportFor(20_000, id, 0, { objection: 'an upgrade' });
-    expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: an upgrade`]);
+    expect(alarms()).toEqual([
+      `PURGE_OVERDUE: the purge of web has waited at least 1 min for ${NODE}: an upgrade`,
+    ]);
   });
 
   it('do not time a wait that only the status has asked about', async () => {
@@ -235,7 +237,9 @@ describe('alarms', () => {
     await reportFor(50_000, id, revision, failing);
     expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], 0]);
     await reportFor(10_000, id, revision, failing);
-    expect(alarms()).toEqual([`PURGE_OVERDUE: the purge of web has waited 1 min for ${NODE}: answered 500`]);
+    expect(alarms()).toEqual([
+      `PURGE_OVERDUE: the purge of web has waited at least 1 min for ${NODE}: answered 500`,
+    ]);
     await world.keepAlive(id, revision, { takenUp: [named] });
     expect(alarms()).toEqual([]);
     await world.keepAlive(id, revision, { takenUp: [{ ...named, isUndrained: false }] });
