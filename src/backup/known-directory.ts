@@ -1,51 +1,79 @@
 /**
- * A directory whose volume is not mounted looks like one that never had a backup. That is likely just when the backups matter: on a
- * machine that was restored from a snapshot. A member therefore notes in its data directory where it has seen backups.
+ * A directory whose volume is not mounted looks empty, or shows what was there before the volume. That is likely just when the backups
+ * matter: on a machine that was restored from a snapshot. A member therefore notes in its data directory where it has seen backups.
  */
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type Clock, sleep } from '../shared/clock.js';
 import { fileCalls } from '../shared/file-calls.js';
 import type { Logger } from '../shared/logger.js';
 import { threadShares } from '../shared/thread-share.js';
 import { LocalDurableFiles } from '../storage/files/local-durable-files.js';
-import { isScheduledBackup } from './backup-names.js';
+import { isScheduledBackup, savedAtMs } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 
 const NOTE_FILE = 'backups-seen';
 const NOTE_VERSION = 1;
 const LOOK_EVERY_MS = 5_000;
 
-/** Like `place`, but listing it fails if all its backups have vanished, unless this process sees that the same directory was emptied. */
+/** Up to version 1.1.0, a note has neither number. It has no device number, because that can change with a reboot. */
+interface Note {
+  readonly inode: number | undefined;
+  readonly newestMs: number | undefined;
+}
+
+/**
+ * Like `place`, but listing it fails if another directory with only older backups is at its path. It also fails if all backups have
+ * vanished, unless this process sees that the same directory was emptied.
+ */
 export function knownDirectory(place: BackupPlace, dataDirectory: string): BackupPlace {
   const files = new LocalDurableFiles(dataDirectory);
-  const note = Buffer.from(`${NOTE_VERSION} ${place.description}\n`);
-  const isNoted = async (): Promise<boolean> => note.equals((await files.read(NOTE_FILE)) ?? Buffer.of());
+  const heading = `${NOTE_VERSION} ${place.description}\n`;
+  const unmounted = (has: string, recorded: string): Error =>
+    new Error(
+      `it has ${has} now, although ${resolve(dataDirectory, NOTE_FILE)} records ${recorded} there, so it may not be mounted`,
+    );
   /** The identity of the directory in which this process has last seen backups. */
-  let seenIn: string | undefined;
+  let seenIn: unknown;
+  let isWriting = false;
   const wasEmptied = async (): Promise<boolean> =>
-    seenIn !== undefined && seenIn === (await identityOf(place.description));
+    seenIn !== undefined && isDeepStrictEqual(seenIn, await identityOf(place.description));
 
-  async function keepNote(identity: string | undefined): Promise<void> {
-    if (identity === seenIn) return;
-    seenIn = identity;
+  async function readNote(): Promise<Note | undefined> {
+    const text = Buffer.from((await files.read(NOTE_FILE)) ?? []).toString();
+    if (!text.startsWith(heading)) return undefined;
+    const [inode, newestMs] = text.slice(heading.length).match(/\d+/g)?.map(Number) ?? [];
+    return { inode, newestMs };
+  }
+
+  async function keepNote(note: Note, previous: Note | undefined): Promise<void> {
+    if (isWriting || isDeepStrictEqual(note, previous)) return;
+    isWriting = true;
     try {
-      if (!(await isNoted())) await files.replace(NOTE_FILE, note);
+      await files.replace(NOTE_FILE, Buffer.from(`${heading}${note.inode} ${note.newestMs}\n`));
     } catch (error) {
-      seenIn = undefined;
-      throw error;
+      // A full disk must not stop the backups. The previous note still protects, and the next listing tries again.
+      if (previous === undefined || (error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    } finally {
+      isWriting = false;
     }
   }
 
   return {
     description: place.description,
     async list() {
+      const note = await readNote();
       const identity = await identityOf(place.description);
       const names = await place.list();
-      if (names.some(isScheduledBackup)) await keepNote(identity);
-      else if ((await isNoted()) && !(await wasEmptied()))
-        throw new Error(
-          `it has no backups now, although ${resolve(dataDirectory, NOTE_FILE)} records earlier ones there, so it may not be mounted`,
-        );
+      const newestMs = names.reduce((newest, name) => Math.max(newest, savedAtMs(name) ?? -1), -1);
+      if (newestMs < 0) {
+        if (note !== undefined && !(await wasEmptied())) throw unmounted('no backups', 'earlier ones');
+      } else if (identity !== undefined) {
+        if (identity.ino !== note?.inode && newestMs < (note?.newestMs ?? 0))
+          throw unmounted('only older backups', 'a newer one');
+        seenIn = identity;
+        await keepNote({ inode: identity.ino, newestMs }, note);
+      }
       return names;
     },
     save: (name, content, signal) => place.save(name, content, signal),
@@ -56,11 +84,11 @@ export function knownDirectory(place: BackupPlace, dataDirectory: string): Backu
 }
 
 /** Changes when a volume is mounted or unmounted there. A directory that does not exist has none. */
-async function identityOf(directory: string): Promise<string | undefined> {
+async function identityOf(directory: string): Promise<{ dev: number; ino: number } | undefined> {
   const threads = threadShares.backups;
   try {
     const { dev, ino } = await threads.request(() => fileCalls(threads).stat(directory));
-    return `${dev} ${ino}`;
+    return { dev, ino };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;

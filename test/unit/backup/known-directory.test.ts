@@ -58,6 +58,30 @@ it('fails if the volume is unmounted while the member runs', async () => {
   await expect(place.list()).rejects.toThrow('has no backups now');
 });
 
+it('fails if older backups lie below the mount point, but accepts a complete copy and the removal of the newest', async () => {
+  const newer = join(root, 'backups', 'logs-20200102T000000Z.recent.backup');
+  const place = await start();
+  writeFileSync(newer, '');
+  await place.list();
+  unmount();
+  mkdirSync(join(root, 'backups'));
+  writeFileSync(join(root, 'backups', NAME), '');
+  await expect(place.list()).rejects.toThrow('has only older backups now');
+  await expect((await start()).list()).rejects.toThrow('has only older backups now');
+  writeFileSync(newer, '');
+  expect(await place.list()).toHaveLength(2);
+  rmSync(newer);
+  expect(await (await start()).list()).toEqual([NAME]);
+});
+
+it('reads the note of version 1.1.0', async () => {
+  writeFileSync(join(root, 'backups-seen'), `1 ${join(root, 'backups')}\n`);
+  unmount();
+  await expect((await start()).list()).rejects.toThrow('has no backups now');
+  renameSync(join(root, 'away'), join(root, 'backups'));
+  expect(await (await start()).list()).toEqual([NAME]);
+});
+
 it('is also noted by a member that never leads', async () => {
   rmSync(join(root, 'backups-seen'));
   await lookUntilNoted(await start(), new VirtualClock(), silentLogger, new AbortController().signal);
