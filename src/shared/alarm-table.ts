@@ -180,7 +180,7 @@ export const ALARMS = {
   MEMBERS_DISCONNECTED: {
     severity: 'warning',
     title: 'The network between two members fails.',
-    advice: () => 'check the network between the two members',
+    advice: () => 'check the network between the two members, their cluster secrets and their certificates',
     next: MEMBERS,
     mayNameStreams: false,
   },

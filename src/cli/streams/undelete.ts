@@ -92,7 +92,8 @@ function nameInUse(
   return new SextonError(
     reason,
     `${rawMessage}. Incarnation ${deleted.incarnation} stays DELETED${fate}. ` +
-      `To restore it, stop the writers, ${release}delete the ACTIVE one, and run 'sexton stream undelete ${target}'`,
+      `To restore it, stop the writers, ${release}delete the ACTIVE one, and run 'sexton stream undelete ${target}'. ` +
+      `That delete leads to a purge of the objects below ${active.prefix}, so first copy what you need from them`,
     { metadata },
   );
 }

@@ -16,7 +16,13 @@ export function diskAlarms({
   totalBytes,
   freeInodes = 0,
   totalInodes = 0,
+  missingFile,
 }: DiskSpace): ProcessAlarm[] {
+  if (missingFile !== undefined) {
+    // The node keeps running, because its open files may be the last copy of the catalog.
+    const message = `its data directory has lost the file ${missingFile}, so it will not survive a restart. Run 'sexton backup save FILE' now, and then replace such members one at a time`;
+    return [{ kind: 'DISK_STALLED', message }];
+  }
   const left: string[] = [];
   if (freeBytes < Math.min(FREE_MIN_BYTES, totalBytes * FREE_MIN_PART))
     left.push(`${Math.floor(freeBytes / 1024 ** 2)} MiB`);

@@ -29,7 +29,7 @@ export function linkAlarms(
       memberId: from,
       message:
         `member ${from} receives nothing from member ${to}, although the leader hears from both: if this leader fails, an ` +
-        'election may fail too; check the network between the two members',
+        'election may fail too; check the network between the two members, and compare their cluster secrets and certificates',
       raisedMs: undefined,
     }));
 }

@@ -1,13 +1,20 @@
-/** The free space of the data directory's volume, for the status, the metrics and the alarm. */
+/** The free space of the data directory's volume, and whether its files are still there: for the status, the metrics and the alarms. */
 import { execFile } from 'node:child_process';
 import type { StatsFs } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { access, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { DiskSpace } from '../../node/api/cluster-api.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
 import { threadShares } from '../../shared/thread-share.js';
+import { IDENTITY_FILE } from '../../shared/volume.js';
+import { DATABASE } from '../../storage/directory/recovery.js';
+import { JOURNAL_FILES } from '../../storage/journal/layout.js';
+
+/** Writes to an open file still succeed after it was removed, so only its name shows the loss. */
+const PERMANENT_FILES = [IDENTITY_FILE, ...JOURNAL_FILES, `${DATABASE}/CURRENT`];
 
 /** After this time, callers get the last result. A status is needed most while the disk stalls. */
 const PATIENCE_MS = 1_000;
@@ -20,12 +27,14 @@ type Volume = Omit<StatsFs, 'type' | 'bfree'> & { readonly frsize?: number };
 
 export interface VolumeCalls {
   readonly statfs: (directory: string) => Promise<Volume>;
+  readonly access: (file: string) => Promise<void>;
   /** For versions of Node that do not report `frsize`. Undefined: this system counts in units of `bsize`. */
   readonly fragmentBytes: (directory: string) => Promise<number | undefined>;
 }
 
 export const systemVolumeCalls: VolumeCalls = {
   statfs: (directory) => threadShares.diskSpace.run(() => statfs(directory)),
+  access: (file) => threadShares.diskSpace.run(() => access(file)),
   async fragmentBytes(directory) {
     if (process.platform !== 'linux') return undefined;
     const { stdout } = await promisify(execFile)('stat', ['-f', '-c', '%S', '--', directory], {
@@ -60,7 +69,25 @@ export function diskSpaceReader(
     return (await fragmentBytes) ?? bsize;
   }
 
+  async function firstMissingFile(): Promise<string | undefined> {
+    for (const name of PERMANENT_FILES) {
+      try {
+        await calls.access(join(directory, name));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return name;
+        throw error;
+      }
+    }
+    return undefined;
+  }
+
   async function read(): Promise<DiskSpace> {
+    const missingFile = await firstMissingFile();
+    if (missingFile !== undefined && last !== undefined) {
+      // The directory itself may be gone, and cannot be measured then.
+      last = { ...last, missingFile };
+      return last;
+    }
     const volume = await calls.statfs(directory);
     const blockBytes = await blockBytesOf(volume);
     const { bavail, blocks, ffree, files } = volume;
