@@ -44,10 +44,14 @@ export function otherPrefixText(stream: Stream): string {
   const word = quoted(streamWord(stream));
   const target = `${word} --incarnation ${stream.incarnation}`;
   const deleteStep = stream.state === 'ACTIVE' ? `\`sexton stream delete ${target}\` and ` : '';
+  const closesName = stream.prefix !== `${prefixOf(stream)}${stream.incarnation}/`;
+  const stopStep = closesName
+    ? 'pause its shippers until the adoption, because the gateway refuses their events meanwhile, and '
+    : '';
   return (
     `stream ${word} of the catalog owns '${stream.prefix}' and not '${prefixOf(stream)}', where Parseable keeps it: ` +
     `deleting it would remove nothing of Parseable's. If you need nothing below '${stream.prefix}', ` +
-    `run ${deleteStep}\`sexton purge now ${target} --wait\`. The helper adopts Parseable's stream a few minutes later, or else \`sexton adopt ${word}\` does`
+    `${stopStep}run ${deleteStep}\`sexton purge now ${target} --wait\` (which may need a second admin). The helper adopts Parseable's stream a few minutes later, or else \`sexton adopt ${word}\` does`
   );
 }
 

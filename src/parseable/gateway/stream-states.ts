@@ -3,6 +3,7 @@
  *
  * - If a name has several incarnations, the one with Parseable's prefix counts until its fence has ended. Otherwise the ACTIVE one
  *   counts, or else the latest one.
+ * - A deleted incarnation with Sexton's own prefix, `NAME/INCARNATION/`, never counts, because Parseable does not write there.
  * - A listing replaces everything. Before the first one is complete, no state is known.
  * - A name without an entry is ACTIVE with no other incarnation, was purged long ago, or is unknown to the catalog. All
  *   three accept writes. Memory therefore grows with the number of streams that are being deleted, not with the number
@@ -162,10 +163,14 @@ export class StreamStates {
       stream;
     // If a node does not report the time, the time of the latest purge is a lower bound.
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
-    const hasParseablePrefix = prefix === prefixOfParseableStream(tenant, name);
+    const folder = prefixOfParseableStream(tenant, name);
+    const hasParseablePrefix = prefix === folder;
+    const isIgnored = state !== 'ACTIVE' && prefix === `${folder}${incarnation}/`;
     const entry = [
       ...(entries.get(key) ?? []).filter((record) => record.incarnation !== incarnation),
-      { incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision, hasParseablePrefix },
+      ...(isIgnored
+        ? []
+        : [{ incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision, hasParseablePrefix }]),
     ].filter((record) => !hasFenceEnded(record, this.#clusterTimeMs));
     this.#keep(entries, key, entry);
     return entry;

@@ -134,6 +134,15 @@ describe('StreamStates', () => {
     expect(view.get(WEB, NOW_MS + 60_000)).toMatchObject({ state: 'ACTIVE', incarnation: 2 });
   });
 
+  it("accepts events while a stream with Sexton's own prefix is deleted and purged", () => {
+    const view = states();
+    const own = { prefix: 'web/5/', reusableAfterMs: NOW_MS + 60_000 };
+    view.apply(listing([streamIn(5, 'DELETED', own)]));
+    expect(view.get(WEB)).toBeUndefined();
+    view.apply(event('PURGED', streamIn(5, 'PURGED', own)));
+    expect(view.get(WEB)).toBeUndefined();
+  });
+
   it('uses an earlier incarnation that was undeleted', () => {
     const view = states();
     const later = streamIn(2, 'DELETED', { prefix: 'elsewhere/' });
