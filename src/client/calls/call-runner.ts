@@ -131,6 +131,7 @@ export function learnFrom(
   const { reason, metadata } = failure.error;
   if (reason === 'NODE_STOPPING') routing.onFailed(endpoint, nowMs);
   else if (reason === 'NOT_LEADER' || reason === 'NO_LEADER') routing.onDenied(endpoint);
+  else if (reason === 'UNAUTHENTICATED') routing.onTokenRefused(endpoint);
   else routing.onAnswered(endpoint);
   const hint = metadata['leader_address'] ?? '';
   if (hint !== endpoint) routing.onRedirect(hint, nowMs);

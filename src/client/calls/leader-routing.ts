@@ -46,7 +46,7 @@ interface Cooldown {
 export class LeaderRouting {
   readonly #options: RoutingOptions;
   /** The configured endpoints, starting at this client's first one. */
-  readonly #order: readonly string[];
+  #order: readonly string[];
   readonly #cooldowns = new Map<string, Cooldown>();
   /** Whether calls may use an address that is not configured. Absent: it was never tried. */
   readonly #hinted = new Map<string, boolean>();
@@ -121,6 +121,13 @@ export class LeaderRouting {
   onDenied(endpoint: string): void {
     this.#cooldowns.delete(endpoint);
     if (this.#leader === endpoint) this.#leader = undefined;
+  }
+
+  /** Only this member may lack the token. It becomes the last choice, because a cooldown could end before the next call. */
+  onTokenRefused(endpoint: string): void {
+    this.onDenied(endpoint);
+    if (this.#order.includes(endpoint))
+      this.#order = [...this.#order.filter((each) => each !== endpoint), endpoint];
   }
 
   /** The endpoint could not be reached, broke the connection, or did not answer in time. */

@@ -35,6 +35,15 @@ describe('learnFrom', () => {
     expect(routes.pick('any', NONE, 0)).toBe('b:1');
   });
 
+  it('moves on from a node that refuses the token, however late the next call is', () => {
+    const routes = routing();
+    const refusal = { kind: 'refused', error: new SextonError('UNAUTHENTICATED', '') } as const;
+    learnFrom(refusal, 'a:1', routes, 0);
+    expect(routes.pick('leader', NONE, 60_000)).toBe('b:1');
+    learnFrom(refusal, 'b:1', routes, 60_000);
+    expect(routes.pick('leader', NONE, 120_000)).toBe('a:1');
+  });
+
   it('ignores the hint of a node that names itself as leader, after it has denied to lead', () => {
     const routes = routing();
     const metadata = { leader_address: 'a:1' };
