@@ -22,6 +22,12 @@ const CONFLICTS = new Set([
   'INCARNATION_MISMATCH',
 ]);
 
+const CAUSES: Partial<Record<SextonError['reason'], string>> = {
+  UNAUTHENTICATED: "the catalog refuses the gateway's token; an admin of Sexton must correct it",
+  PERMISSION_DENIED: "the gateway's token does not permit this; ask an admin of Sexton",
+  STORAGE_NOT_READY: "Sexton cannot use the object store now; try again, or see 'sexton status'",
+};
+
 /**
  * The incarnation that owns Parseable's prefix, otherwise the current one. Includes every change that was acknowledged before
  * the call. Undefined: the catalog has no such name.
@@ -99,7 +105,7 @@ export function catalogRefusal(error: unknown, stream: StreamKey, what: string):
     status: 503,
     reason: 'CATALOG_UNAVAILABLE',
     // The message is left out, because it contains addresses.
-    error: `${what}: the catalog did not answer in time, or cannot do it now; try again`,
+    error: `${what}: ${CAUSES[reason] ?? 'the catalog did not answer in time, or cannot do it now; try again'}`,
     retryAfterMs: error.retryAfterMs ?? STATE_UNKNOWN_RETRY_MS,
   };
 }

@@ -26,8 +26,8 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
       `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Parseable's log there has the cause: a P_STAGING_DIR that is full or not writable, or events that it cannot store. ` +
         'After you have repaired that directory, stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
     standIns.length > 0 &&
-      `uses the released ${standIns.join(', ')} because it reaches no other node, so events may be hidden from queries or reach another deployment. ` +
-        "Start the other nodes, restart the gateway with those that 'sexton session list' shows, or end the release as docs/parseable/alarms.md#a-node-that-is-gone describes",
+      `uses the released ${standIns.join(', ')} because it has no other node, so events may be hidden from queries or reach another deployment. ` +
+        "Restart the gateway with the nodes that 'sexton session list' shows, or end the release as docs/parseable/alarms.md#a-node-that-is-gone describes",
   ].filter((problem) => typeof problem === 'string');
   return problems.length === 0 ? undefined : problems.join('. It also ');
 }

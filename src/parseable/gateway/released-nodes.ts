@@ -1,11 +1,11 @@
 /**
  * Tells the pools which of their nodes an operator has released. Parseable accepts events for any stream, also in another deployment.
  *
- * The helper may know a node by another name than the gateway does. A node counts as released if it has the address of a released
- * URL, and not the address of any URL for which the helper has a session.
+ * A release begins when a node has the address of a released URL, and ends when it has the address of a URL for which the helper has a
+ * session. Addresses are compared because the helper may know a node by another name. No outage and no failed lookup ends a release.
  *
- * Only the helper can tell that a released node is back. While it cannot, or if a pool has no other node, a released node is therefore
- * the last resort. Otherwise it gets no request.
+ * A released node gets no request, unless all nodes of its pool are released: a shipper repeats its events after 503, but not after the
+ * answer of another deployment.
  */
 import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
@@ -42,12 +42,10 @@ export async function followReleases(
   let problem: string | undefined;
   while (!signal.aborted) {
     const earlier = problem;
-    let helperReports = false;
     try {
-      const roster = (await hasReleases(signal)) ? await entries(signal) : [];
-      const answers = await Promise.all(nodes.map(({ url }) => isReleased(url, roster, lookUp)));
+      const roster = released.length > 0 || (await hasReleases(signal)) ? await entries(signal) : [];
+      const answers = await Promise.all(nodes.map((node) => isReleased(node, roster, lookUp)));
       released = nodes.filter((_, at) => answers[at]);
-      helperReports = roster.some(({ abandonedForMs }) => abandonedForMs === 0);
       problem = undefined;
     } catch (error) {
       if (signal.aborted) return;
@@ -56,15 +54,16 @@ export async function followReleases(
     }
     if (problem !== undefined && earlier === undefined)
       logger.warn({ err: problem }, 'cannot ask which nodes are released');
-    // With discovery, the helper finds nodes only through a query node.
-    const canEndReleases =
-      helperReports && (pools.query === pools.ingest || hasOtherNode(pools.query, released));
-    for (const pool of new Set([pools.ingest, pools.query])) mark(pool, released, canEndReleases, deps);
+    for (const pool of new Set([pools.ingest, pools.query])) mark(pool, released, deps);
     await sleep(clock, ASK_EVERY_MS, signal);
   }
 }
 
-async function isReleased(url: string, roster: readonly RosterEntry[], lookUp: LookUp): Promise<boolean> {
+async function isReleased(
+  { url, release }: Upstream,
+  roster: readonly RosterEntry[],
+  lookUp: LookUp,
+): Promise<boolean> {
   const nodes = roster.filter(({ nodeId }) => URL.canParse(nodeId));
   const followed = nodes.flatMap(({ nodeId, openIds }) => (openIds.length > 0 ? nodeId : []));
   const released = nodes.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
@@ -77,25 +76,15 @@ async function isReleased(url: string, roster: readonly RosterEntry[], lookUp: L
     return targets.flat().some((target) => own.includes(target));
   };
   if (await isAmong(followed, lookUp)) return false;
+  if (release !== undefined) return true;
   return (await isAmong(released, asWritten)) || isAmong(released.slice(-RESOLVED_RELEASES_MAX), lookUp);
 }
 
-function hasOtherNode({ upstreams }: UpstreamPool, released: readonly Upstream[]): boolean {
-  return upstreams.some((node) => !released.includes(node) && !node.isDown);
-}
-
-function mark(
-  pool: UpstreamPool,
-  released: readonly Upstream[],
-  canEndReleases: boolean,
-  { clock, logger }: ReleasedNodesDeps,
-): void {
-  const isFirm = canEndReleases && pool.upstreams.some((node) => !released.includes(node));
-  const needsLastResort = !hasOtherNode(pool, released);
+function mark(pool: UpstreamPool, released: readonly Upstream[], { clock, logger }: ReleasedNodesDeps): void {
+  const isFirm = pool.upstreams.some((node) => !released.includes(node));
   for (const node of pool.upstreams) {
     const release = released.includes(node) ? (isFirm ? 'firm' : 'lastResort') : undefined;
-    if (release === 'lastResort' && needsLastResort && !node.isDown)
-      node.standsInSinceMs ??= clock.monotonicMs();
+    if (release === 'lastResort' && !node.isDown) node.standsInSinceMs ??= clock.monotonicMs();
     else node.standsInSinceMs = undefined;
     if (release === node.release) continue;
     node.release = release;

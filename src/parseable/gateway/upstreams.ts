@@ -225,8 +225,7 @@ function isBetter(one: Upstream, other: Upstream, nowMs: number): boolean {
 
 /** The lowest is the best. */
 function rankOf(upstream: Upstream, nowMs: number): number {
-  if (upstream.outage(nowMs) !== undefined) return 6;
-  return upstream.sickness(nowMs) + (upstream.release === undefined ? 0 : 3);
+  return upstream.outage(nowMs) === undefined ? upstream.sickness(nowMs) : 3;
 }
 
 function loadOf(upstream: Upstream, nowMs: number): number {

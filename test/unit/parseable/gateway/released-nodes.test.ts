@@ -20,7 +20,7 @@ function gatewayWith(hosts: string[], released: string[], followed: string[]) {
   const pool = new UpstreamPool(hosts, '--ingest');
   const pools = { ingest: pool, query: new UpstreamPool(['q'], '--query') };
   const [clock, stop] = [new VirtualClock(), new AbortController()];
-  const catalog = { released, isAway: false, helperSilentMs: 0 };
+  const catalog = { released, followed, hasNames: true, isAway: false, helperSilentMs: 0 };
   const entry = (openIds: string[]) => (host: string) => ({
     nodeId: `http://${host}`,
     openIds,
@@ -30,10 +30,19 @@ function gatewayWith(hosts: string[], released: string[], followed: string[]) {
     catalog.isAway
       ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
       : Promise.resolve(catalog.released.length > 0);
-  const entries = () => Promise.resolve([...catalog.released.map(entry([])), ...followed.map(entry(['1']))]);
+  const entries = () =>
+    catalog.isAway
+      ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
+      : Promise.resolve([...catalog.released.map(entry([])), ...catalog.followed.map(entry(['1']))]);
   const following = followReleases(
     pools,
-    { hasReleases, entries, lookUp, clock, logger: silentLogger },
+    {
+      hasReleases,
+      entries,
+      lookUp: (host) => lookUp(catalog.hasNames || !(host in ADDRESSES) ? host : 'gone'),
+      clock,
+      logger: silentLogger,
+    },
     stop.signal,
   );
   onTestFinished(() => {
@@ -70,7 +79,7 @@ it.each([
   },
 );
 
-it('does not fall back to a released node while the helper could end the release', async () => {
+it('does not fall back to a released node until the helper has found it again', async () => {
   const { pool, catalog, usedAfter } = gatewayWith(['a', 'b'], ['a'], ['b']);
   pool.upstreams[0]!.checkPassed(0);
   pool.upstreams[1]!.checkFailed('refused', 0);
@@ -79,32 +88,36 @@ it('does not fall back to a released node while the helper could end the release
   expect(pool.outage(3_000)).toBe(
     'http://a: it is released until the helper finds it again, http://b: refused',
   );
-  catalog.released = [];
+  Object.assign(catalog, { released: [], followed: ['a', 'b'] });
   expect(await usedAfter(5_000)).toEqual(['a']);
 });
 
-it.each(['catalog', 'helper', 'query node'])(
-  'takes a released node as the last resort while the %s is away',
-  async (part) => {
-    const { pool, queryNode, catalog, usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
-    await usedAfter(1_000);
-    catalog.isAway = part === 'catalog';
-    if (part === 'helper') catalog.helperSilentMs = 30_000;
-    if (part === 'query node') queryNode.checkFailed('refused', 0);
-    expect(await usedAfter(5_000)).toEqual(['b']);
-    pool.upstreams[1]!.checkFailed('refused', 0);
-    expect([await usedAfter(100_000), problem()]).toEqual([
-      ['a'],
-      expect.stringContaining('released http://a'),
-    ]);
-  },
-);
+it.each(['catalog', 'helper', 'query node'])('keeps a release while the %s is away', async (part) => {
+  const { pool, queryNode, catalog, usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
+  await usedAfter(1_000);
+  catalog.isAway = part === 'catalog';
+  if (part === 'helper') catalog.helperSilentMs = 30_000;
+  if (part === 'query node') queryNode.checkFailed('refused', 0);
+  expect(await usedAfter(5_000)).toEqual(['b']);
+  pool.upstreams[1]!.checkFailed('refused', 0);
+  expect([await usedAfter(100_000), problem()]).toEqual([
+    ['b'],
+    expect.stringContaining('http://a: it is released'),
+  ]);
+});
+
+it('keeps a release when the released name leaves DNS', async () => {
+  const { catalog, usedAfter } = gatewayWith(['10.0.0.1', 'b'], ['a'], ['b']);
+  await usedAfter(5_000);
+  catalog.hasNames = false;
+  expect(await usedAfter(100_000)).toEqual(['b']);
+});
 
 it('uses its only node despite a release, and reports that once the helper has had time to find the node', async () => {
   const { catalog, usedAfter, problem } = gatewayWith(['a'], ['a'], ['b']);
   expect([await usedAfter(60_000), problem()]).toEqual([['a'], undefined]);
   expect([await usedAfter(35_000), problem()]).toEqual([['a'], expect.stringContaining('released http://a')]);
-  catalog.released = [];
+  Object.assign(catalog, { released: [], followed: ['a', 'b'] });
   expect([await usedAfter(5_000), problem()]).toEqual([['a'], undefined]);
 });
 
