@@ -193,9 +193,11 @@ async function besideOwnWork(system: SextonSystem, flood: () => Promise<Figures>
       // Until the flood has begun.
       await sleep(2_000);
       const startedMs = performance.now();
-      await client.deleteStream({ ...deleted, gracePeriodMs: 0 });
+      // A call that outlasts the flood is a result, and must not end the benchmark.
+      const patiently = { timeoutMs: 60_000 };
+      await client.deleteStream({ ...deleted, gracePeriodMs: 0 }, patiently);
       await until('the stream is purged', async () =>
-        (await client.getStream(deleted)).stream.state === 'PURGED' ? true : undefined,
+        (await client.getStream(deleted, patiently)).stream.state === 'PURGED' ? true : undefined,
       );
       return performance.now() - startedMs;
     };
