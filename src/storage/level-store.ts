@@ -298,7 +298,12 @@ export class LevelStore implements KeyValueStore {
   async approximateSizeBytes(): Promise<number> {
     const directory = this.#database.location;
     let total = 0;
-    for (const name of await readdir(directory)) {
+    const names = await readdir(directory).catch((error: unknown) => {
+      // The open files of a removed directory can still be read, and a backup of them is urgent then. DISK_STALLED reports the loss.
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+      throw error;
+    });
+    for (const name of names) {
       // A compaction may remove a file between the two calls.
       total += await stat(join(directory, name)).then(
         (file) => file.size,
