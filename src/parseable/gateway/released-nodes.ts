@@ -1,8 +1,9 @@
 /**
  * Tells the pools which of their nodes an operator has released. Parseable accepts events for any stream, also in another deployment.
  *
- * A release begins when a node has the address of a released URL, and ends when it has the address of a URL for which the helper has a
- * session. Addresses are compared because the helper may know a node by another name. No outage and no failed lookup ends a release.
+ * A release begins when a node has the address of a released URL, and ends when it has the address of a URL at which the helper has
+ * identified a node. Addresses are compared because the helper may know a node by another name.
+ * No outage and no failed lookup ends a release.
  *
  * A released node gets no request, unless all nodes of its pool are released: a shipper repeats its events after 503, but not after the
  * answer of another deployment.
@@ -16,6 +17,8 @@ import type { Pools } from './options.js';
 import type { Upstream, UpstreamPool } from './upstreams.js';
 
 const ASK_EVERY_MS = 5_000;
+/** While requests are refused although a released node answers. It may be back. */
+const ASK_URGENTLY_MS = 500;
 const ADDRESSES_KEPT_MS = 30_000;
 const LOOKUP_MS_MAX = 1_000;
 /** Older releases are compared as they are written. Most of their names no longer exist, and each would cost a lookup. */
@@ -55,8 +58,17 @@ export async function followReleases(
     if (problem !== undefined && earlier === undefined)
       logger.warn({ err: problem }, 'cannot ask which nodes are released');
     for (const pool of new Set([pools.ingest, pools.query])) mark(pool, released, deps);
-    await sleep(clock, ASK_EVERY_MS, signal);
+    const stepMs = released.length > 0 ? ASK_URGENTLY_MS : ASK_EVERY_MS;
+    for (let waitedMs = 0; waitedMs < ASK_EVERY_MS && !signal.aborted; waitedMs += stepMs) {
+      await sleep(clock, stepMs, signal);
+      if (onlyReleasedAnswer(pools.ingest) || onlyReleasedAnswer(pools.query)) break;
+    }
   }
+}
+
+function onlyReleasedAnswer({ upstreams }: UpstreamPool): boolean {
+  const answering = upstreams.filter(({ isDown }) => !isDown);
+  return answering.length > 0 && answering.every(({ release }) => release === 'firm');
 }
 
 async function isReleased(
@@ -68,14 +80,20 @@ async function isReleased(
   const followed = nodes.flatMap(({ nodeId, openIds }) => (openIds.length > 0 ? nodeId : []));
   const released = nodes.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
   // An operator who retires the helper releases all nodes, although they run.
-  if (followed.length === 0 || followed.includes(url)) return false;
+  if (followed.length === 0) return false;
+  // The helper also holds a session for an address that Parseable merely lists. A helper before 1.1.0 does not say which is which.
+  const needsProof = release !== undefined && released.length > 0;
+  const inUse = needsProof
+    ? nodes.flatMap(({ nodeId, isIdentified }) => (isIdentified === true ? nodeId : []))
+    : followed;
+  if (inUse.includes(url)) return false;
   const asWritten: LookUp = (host) => Promise.resolve([host]);
   const own = [...(await targetsOf(url, asWritten)), ...(await targetsOf(url, lookUp))];
   const isAmong = async (urls: readonly string[], resolve: LookUp): Promise<boolean> => {
     const targets = await Promise.all(urls.map((each) => targetsOf(each, resolve)));
     return targets.flat().some((target) => own.includes(target));
   };
-  if (await isAmong(followed, lookUp)) return false;
+  if (await isAmong(inUse, lookUp)) return false;
   if (release !== undefined) return true;
   return (await isAmong(released, asWritten)) || isAmong(released.slice(-RESOLVED_RELEASES_MAX), lookUp);
 }

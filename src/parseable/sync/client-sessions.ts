@@ -19,6 +19,8 @@ export interface RosterEntry {
   readonly openIds: readonly string[];
   /** The time since the last report. 0: a running helper holds a session. */
   readonly abandonedForMs: number;
+  /** The helper has told the current leader which version of Parseable answers there. */
+  readonly isIdentified?: boolean;
 }
 
 /** Both calls reject with SextonError. */
@@ -116,6 +118,7 @@ export async function readRoster(
     nodeId,
     openIds: open.map(({ sessionId }) => sessionId),
     abandonedForMs: Math.min(...open.map(abandonedForMs)),
+    isIdentified: open.some(({ nodeVersion }) => nodeVersion !== undefined),
   }));
 }
 

@@ -20,10 +20,11 @@ function gatewayWith(hosts: string[], released: string[], followed: string[]) {
   const pool = new UpstreamPool(hosts, '--ingest');
   const pools = { ingest: pool, query: new UpstreamPool(['q'], '--query') };
   const [clock, stop] = [new VirtualClock(), new AbortController()];
-  const catalog = { released, followed, hasNames: true, isAway: false, helperSilentMs: 0 };
+  const catalog = { released, followed, hasNames: true, onlyListed: '', isAway: false, helperSilentMs: 0 };
   const entry = (openIds: string[]) => (host: string) => ({
     nodeId: `http://${host}`,
     openIds,
+    isIdentified: openIds.length > 0 && host !== catalog.onlyListed,
     abandonedForMs: openIds.length > 0 ? catalog.helperSilentMs : Infinity,
   });
   const hasReleases = () =>
@@ -89,7 +90,7 @@ it('does not fall back to a released node until the helper has found it again', 
     'http://a: it is released until the helper finds it again, http://b: refused',
   );
   Object.assign(catalog, { released: [], followed: ['a', 'b'] });
-  expect(await usedAfter(5_000)).toEqual(['a']);
+  expect(await usedAfter(600)).toEqual(['a']);
 });
 
 it.each(['catalog', 'helper', 'query node'])('keeps a release while the %s is away', async (part) => {
@@ -111,6 +112,15 @@ it('keeps a release when the released name leaves DNS', async () => {
   await usedAfter(5_000);
   catalog.hasNames = false;
   expect(await usedAfter(100_000)).toEqual(['b']);
+});
+
+it('keeps a release while Parseable merely lists the address', async () => {
+  const { catalog, usedAfter } = gatewayWith(['10.0.0.1', 'b'], ['a'], ['b']);
+  await usedAfter(5_000);
+  Object.assign(catalog, { followed: ['10.0.0.1', 'b'], onlyListed: '10.0.0.1' });
+  expect(await usedAfter(5_000)).toEqual(['b']);
+  catalog.onlyListed = '';
+  expect(await usedAfter(5_000)).toEqual(['10.0.0.1', 'b']);
 });
 
 it('uses its only node despite a release, and reports that once the helper has had time to find the node', async () => {
