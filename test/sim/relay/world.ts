@@ -105,11 +105,12 @@ export class RelayWorld {
     );
   }
 
-  /** The member that serves sessions in the highest term. */
+  /** The member that serves sessions in the highest term. A deposed leader learns that term a moment before its services stop. */
   get leader(): Machine | undefined {
     const term = Math.max(...this.machines.map(({ core }) => core?.term ?? 0));
     return this.machines.find(
-      ({ core, node }) => core?.term === term && node?.sessions.asLeader() !== undefined,
+      ({ core, node }) =>
+        core?.term === term && core.role === 'leader' && node?.sessions.asLeader() !== undefined,
     );
   }
 
