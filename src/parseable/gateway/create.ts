@@ -1,4 +1,5 @@
 /** Creates the gateway for the program, with the system clock, the public client and real connections. */
+import { setMaxListeners } from 'node:events';
 import type { SextonClient } from '../../client/index.js';
 import { systemClock } from '../../shared/clock.js';
 import { systemRandom } from '../../shared/random.js';
@@ -141,6 +142,8 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     run: async (signal, onListening) => {
       // The session outlives the listener: purges must wait for the last requests.
       const ending = new AbortController();
+      // Each node's check and each lookup listens, so more than ten listeners are no leak.
+      setMaxListeners(0, ending.signal);
       const checks = { http: checkHttp, clock, timeoutMs: settings.connectTimeoutMs };
       // Events need these addresses first. Those of all members must be known before a name server fails.
       void pools.ingest.lookUp(0);
