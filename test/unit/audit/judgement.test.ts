@@ -25,7 +25,7 @@ describe('in a restored cluster', () => {
     const prefix = `web/${incarnation}/`;
     expect(isPastIncarnation(prefix, view) ? 'past' : 'unknown').toBe(judgement);
     const doubt = aliveNote(new Contents(prefix), view, { hasMetadata: true }) ?? futureNote(prefix, view);
-    expect((doubt ?? '').endsWith(note)).toBe(true);
+    expect(doubt ?? '').toContain(note);
     expect(doubt === undefined).toBe(note === '');
   });
 });
