@@ -7,8 +7,8 @@
 #   --code-blocks  Pages whose code blocks the step runs. Their other text does not count.
 #   --needs        What must be on the machine: see print_missing in common.sh.
 #   --may-skip     A line of output that reports a skip fails the step, unless it matches this expression.
-#   --lane         The steps of one lane run one after another. The default lane, `first`, is for steps that need all cores. The other
-#                  lanes follow it side by side. Only `background` runs all the time, at the lowest priority.
+#   --lane         The steps of one lane run one after another. The default lane, `last`, is for steps that need all cores. The other
+#                  lanes run before it, side by side. Only `background` runs all the time, at the lowest priority.
 source .ci/common.sh
 
 state=.tmp/release
@@ -16,7 +16,7 @@ names=() commands=() files=() code_blocks=() needs=() may_skip=() lanes=()
 
 step() {
   local at=${#names[@]}
-  names[at]=$1 commands[at]=$2 code_blocks[at]='' needs[at]='' may_skip[at]='' lanes[at]=first
+  names[at]=$1 commands[at]=$2 code_blocks[at]='' needs[at]='' may_skip[at]='' lanes[at]=last
   shift 2
   while (($# > 0)); do
     case $1 in
@@ -84,15 +84,18 @@ run_lane() {
   done
 }
 
+# Most steps of the lane `last` depend on every file. If they ran first, each fix to a system test would repeat them.
 run_lanes() {
-  local lane
+  local lane pid side_pids=()
   start_lane run_lane background "$@"
-  start_lane run_lane first "$@"
-  # The records decide. A lane that breaks leaves its steps to do.
-  wait $! || true
   for lane in $(printf '%s\n' "${lanes[@]}" | sort -u); do
-    [[ $lane == first || $lane == background ]] || start_lane run_lane "$lane" "$@"
+    [[ $lane != last && $lane != background ]] || continue
+    start_lane run_lane "$lane" "$@"
+    side_pids+=($!)
   done
+  # The records decide. A lane that breaks leaves its steps to do.
+  for pid in "${side_pids[@]}"; do wait "$pid" || true; done
+  start_lane run_lane last "$@"
   wait
 }
 

@@ -41,9 +41,7 @@ describe.runIf(IS_LINUX)('the runner', () => {
     const steps = `step a true --files .ci; step b 'test -f mended' --files .; step c true --files .ci`;
     const failed = run(steps);
     expect(failed).toMatchObject({ status: 1, ran: ['a', 'b', 'c'] });
-    expect(failed.output).toMatch(
-      /^a +first +passed +\d+:\d\d +\d+:\d\d\nb +first +FAILED\nc +first +passed/m,
-    );
+    expect(failed.output).toMatch(/^a +last +passed +\d+:\d\d +\d+:\d\d\nb +last +FAILED\nc +last +passed/m);
     commit({ mended: '' });
     expect(run(steps, '--status')).toMatchObject({ status: 1, ran: [] });
     expect(run(steps, 'c')).toMatchObject({
@@ -69,13 +67,13 @@ describe.runIf(IS_LINUX)('the runner', () => {
     expect(run(steps).output).toContain('one has failed before: a full disk');
   });
 
-  it('runs the other lanes side by side after the first, and the background all the time', () => {
+  it('runs the other lanes side by side before the last, and the background all the time', () => {
     const { status, output } = run(`
       meet() { touch $1.log && timeout 60 sh -c "until test -f $2.log; do sleep 0.05; done"; }
-      step left 'test -f ended.log && meet left right' --files . --lane left
+      step left 'meet left right && meet left idle && touch ended.log' --files . --lane left
       step right 'meet right left' --files . --lane right
-      step busy 'meet busy idle && touch ended.log' --files .
-      step idle 'meet idle right && test $(nice) = 19' --files . --lane background`);
+      step busy 'test -f ended.log && meet busy idle' --files .
+      step idle 'meet idle busy && test $(nice) = 19' --files . --lane background`);
     expect(status, output).toBe(0);
   });
 
@@ -83,7 +81,7 @@ describe.runIf(IS_LINUX)('the runner', () => {
     // The descriptor keeps the output open for as long as the step lives.
     const steps = `exec 3>&1; step one 'kill $$; sleep 60; echo $((6 * 7)) survived >&3' --files .`;
     expect(run(steps)).toMatchObject({ status: 130, output: expect.not.stringContaining('42 survived') });
-    expect(run(steps, '--status').output).toMatch(/^one +first +to do$/m);
+    expect(run(steps, '--status').output).toMatch(/^one +last +to do$/m);
   });
 
   it('hides the settings that would narrow a step', () => {
