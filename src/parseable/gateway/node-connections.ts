@@ -11,9 +11,10 @@ import { freeChunk } from './free-chunk.js';
 
 /**
  * Parseable closes a connection that was idle for 5 s (P_ACTIX_KEEP_ALIVE). A request that is sent on it at that moment
- * fails and cannot be repeated. The gateway therefore closes idle connections first.
+ * fails and cannot be repeated. The gateway therefore closes idle connections first. The margin is wide, because
+ * Parseable counts from a cached time that is half a second old at worst on an idle machine, and older on a busy one.
  */
-const IDLE_CONNECTION_MS = 4_000;
+const IDLE_CONNECTION_MS = 2_000;
 const IDLE_CONNECTIONS_MAX = 256;
 
 /** The declared type lacks the result. */
