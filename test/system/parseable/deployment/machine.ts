@@ -53,6 +53,8 @@ export class Machine {
     const args = [
       ...[`--net=/run/netns/${host}`, 'unshare', '--uts'],
       ...['sh', '-c', 'hostname "$0" && exec "$@"', hostName ?? host],
+      // A node that gets no processor time for 5 s takes its clients for idle, and drops their requests.
+      ...['nice', '-n', '-7'],
       ...(daysBehind === undefined ? [] : await clockBehind(daysBehind)),
       ...[parseable, 's3-store'],
     ];
