@@ -85,13 +85,18 @@ async function plant(world: ScanWorld, prng: Prng, loss: Loss) {
   return { web: web!, upload, manifest: bucket.keys(manifest)[0] ?? snapshotKey('web/', NODE_A) };
 }
 
-function fail(world: ScanWorld, fault: (typeof FAULTS)[number], manifest: string): void {
+/** Returns a counter of the requests that have failed. */
+function fail(world: ScanWorld, fault: (typeof FAULTS)[number], manifest: string) {
+  const failed = { count: 0 };
   const error = new ObjectStoreError('ACCESS_DENIED', 'AccessDenied', 'no access');
   const key = { manifest, snapshot: snapshotKey('web/', NODE_A) }[fault as string];
   world.bucket.onRequest = (request) => {
     const isListing = fault === 'listing' && 'prefix' in request && request.prefix.startsWith('web/');
-    return isListing || ('key' in request && request.key === key) ? { error } : undefined;
+    if (!isListing && !('key' in request && request.key === key)) return undefined;
+    failed.count++;
+    return { error };
   };
+  return failed;
 }
 
 /** What `usage`, the alarm, the metrics and the page say about the last scan. */
@@ -140,10 +145,13 @@ async function runSeed(seed: number): Promise<void> {
   await upload();
   if (hasEarlierScan) await world.scan(leader);
   if (isDeleted) world.delete(web);
-  fail(world, fault, manifest);
+  const failed = fail(world, fault, manifest);
   isStarved = fault === 'starved parser';
   const verdict = fault === 'none' ? LOSSES[loss] : 'INCOMPLETE';
-  const scanVerdict = hasEarlierScan && LOSSES[loss] === 'DAMAGE' ? 'DAMAGE' : verdict;
+  // A scan does not read the manifest of a sound day again until that day changes.
+  const scanSkipsFault = hasEarlierScan && loss === 'none' && fault === 'manifest';
+  const keepsVerdict = scanSkipsFault || (hasEarlierScan && LOSSES[loss] === 'DAMAGE');
+  const scanVerdict = keepsVerdict ? LOSSES[loss] : verdict;
   const hasLeftOut = fault !== 'none' || verdict === 'PARTIAL';
 
   await upload();
@@ -190,7 +198,9 @@ async function runSeed(seed: number): Promise<void> {
   expect([rows.get('api')?.[1], result], about).toEqual(['OK', verdict]);
   if (hasLeftOut) expect(remarks, about).toMatch(/not compared yet|no access|120 s/);
 
+  failed.count = 0;
   await world.scan(leader);
+  if (scanSkipsFault) expect(failed.count, about).toBe(0);
   const views = await scanViews(world, leader, web.incarnation);
   leader.stop();
   expect(views.hasAlarm, about).toBe(scanVerdict === 'DAMAGE' && !isDeleted);
@@ -203,7 +213,10 @@ async function runSeed(seed: number): Promise<void> {
     ]);
     return;
   }
-  expect([views.web?.verdict, views.web?.leftOut !== ''], about).toEqual([scanVerdict, hasLeftOut]);
+  expect([views.web?.verdict, views.web?.leftOut !== ''], about).toEqual([
+    scanVerdict,
+    hasLeftOut && !scanSkipsFault,
+  ]);
   if (scanVerdict !== 'OK')
     expect(usageTable([views.web!], new Set([web.incarnation]), {}), about).toContain(
       `${isDeleted ? 'DELETED, ' : ''}${scanVerdict} (held)`,
@@ -227,6 +240,9 @@ async function runSeed(seed: number): Promise<void> {
 it('gives a stream the same verdict in every view, and OK only if nothing was left out', async () => {
   for (const seed of caseSeeds(33, { atLeast: Object.keys(LOSSES).length })) await runSeed(seed);
 });
+
+it('keeps the verdict of a sound day that has not changed, without reading its manifest', () =>
+  runSeed(1_856_348_054));
 
 it('ends earlier damage when its day is sound again, also while a limit hides another day', async () => {
   const world = new ScanWorld();
