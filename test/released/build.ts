@@ -64,6 +64,18 @@ async function buildIn(directory: string, commit: string): Promise<void> {
   await symlink(relative(checkout, join(REPOSITORY, 'node_modules')), join(checkout, 'node_modules'));
   await installDropped(checkout, directory);
   execFileSync('npm', ['run', 'build', '--silent'], { cwd: checkout, stdio: 'inherit' });
+  await declareModuleTypes(join(checkout, 'dist', 'cli'));
+}
+
+/**
+ * From 1.2.0 on, this folder has a CommonJS launcher beside ES modules, and Node tells them apart by their syntax. tsx takes all for
+ * CommonJS and loads their imports a second time, so that `instanceof` fails in a command that the recorder runs in its own process.
+ */
+async function declareModuleTypes(folder: string): Promise<void> {
+  if (!existsSync(join(folder, 'package.json'))) return;
+  await rm(join(folder, 'package.json'));
+  await rename(join(folder, 'main.js'), join(folder, 'main.cjs'));
+  await symlink('main.cjs', join(folder, 'main.js'));
 }
 
 /** Installs the release's dependencies that this version no longer has. Node finds them in `directory`, above the checkout. */

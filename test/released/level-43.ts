@@ -2,6 +2,7 @@
 import { cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RECENT_SUFFIX, SUFFIX, witnessesOf } from '../../src/backup/backup-names.js';
+import { fillLevel44, hasLevel44 } from './level-44.js';
 import { memberRunner, type Run, until } from './program.js';
 import { listStreams, pack, type Stored } from './recording.js';
 import type { Release } from './releases.js';
@@ -15,7 +16,11 @@ export async function rollBack(directory: string): Promise<void> {
 }
 
 /** `data/` was rolled back to `copy/` and resumed, and `web` was deleted after that. `backups/` has the witnesses. */
-export async function recordWitnesses(checkout: string, directory: string): Promise<Stored> {
+export async function recordWitnesses(
+  release: Release,
+  checkout: string,
+  directory: string,
+): Promise<Stored> {
   const backups = join(directory, 'backups');
   await mkdir(backups, { recursive: true });
   await mkdir(join(directory, 'bucket'));
@@ -36,7 +41,7 @@ export async function recordWitnesses(checkout: string, directory: string): Prom
   await cp(join(directory, 'data'), join(directory, 'copy'), { recursive: true });
   await withMember(backupTo, (run) => runUntilWitnessed(run, 'stream create lost'));
   await rollBack(directory);
-  const streams = await withMember(backupTo, async (run, member) => {
+  let streams = await withMember(backupTo, async (run, member) => {
     await until('the catalog is outdated', async () =>
       (await run('status')).includes('PAUSED_AFTER_RESTORE'),
     );
@@ -44,5 +49,6 @@ export async function recordWitnesses(checkout: string, directory: string): Prom
     await runUntilWitnessed(run, 'stream delete web --grace-period=3650d --yes');
     return listStreams(checkout, member);
   });
+  if (hasLevel44(release)) streams = await fillLevel44(checkout, directory);
   return { files: await pack(directory), streams };
 }

@@ -4,6 +4,7 @@ import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SextonClient } from '../../src/client/index.js';
+import { hasLevel44 } from './level-44.js';
 import { command, MEMBER_FLAGS, type Run, startMember, until } from './program.js';
 import type { Release } from './releases.js';
 
@@ -40,13 +41,18 @@ export async function restoreDueStream(checkout: string, directory: string): Pro
 }
 
 /** Continues {@link restoreDueStream}, and leaves the purges running. */
-export async function fillLevels30To33(client: SextonClient, run: Run): Promise<void> {
+export async function fillLevels30To33(release: Release, client: SextonClient, run: Run): Promise<void> {
   // Level 30: the decision to discard new writes. Level 33: the pause of one stream, which keeps it DELETED.
   await run('purge retry due --discard-new-writes');
   await run('purge pause due --reason=ticket-30');
   await run('purge resume --all --yes');
   // From level 40 on, the first resume leaves the pause that the backup contains.
   if ((await client.leaderStatus()).purges.clusterPaused) await run('purge resume --all --yes');
+  // From level 44 on, a recovery also pauses the purges of new streams.
+  if (hasLevel44(release)) {
+    const { stream } = await client.getStream({ name: 'due' });
+    await run(`purge finish-recovery --ignore=${stream.prefix} --yes`);
+  }
 
   // One receipt gets the end of a grace period (32), an amendment (31) and a skipped sweep (30).
   const { incarnation } = await client.createStream({ name: 'reused', prefix: 'reused/' });

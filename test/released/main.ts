@@ -108,7 +108,7 @@ async function recordMember(release: Release, checkout: string, directory: strin
   let shown: Stored['shown'];
   try {
     await levelAgreed(client, release);
-    if (isRecent) await fillLevels30To33(client, run);
+    if (isRecent) await fillLevels30To33(release, client, run);
     await fill(client, join(directory, 'bucket'));
     // Level 34: the decision to discard new writes, for a stream that no restore has touched.
     if ((release.featureLevel ?? 0) >= 34) await run('purge retry deleted --discard-new-writes');
@@ -150,7 +150,7 @@ for (const release of RELEASES) {
       await writeStored(incidents, await recordIncidents(release, checkout, join(scratch, 'incidents')));
     if (lacksRecovery) await writeStored(recovery, await recordRecovery(checkout, join(scratch, 'recovery')));
     if (lacksWitnesses)
-      await writeStored(witnesses, await recordWitnesses(checkout, join(scratch, 'witnesses')));
+      await writeStored(witnesses, await recordWitnesses(release, checkout, join(scratch, 'witnesses')));
     process.stdout.write(`recorded ${release.name}\n`);
   } finally {
     await rm(scratch, { recursive: true, force: true });

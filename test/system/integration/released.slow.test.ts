@@ -19,6 +19,7 @@ import { REPOSITORY } from '../../released/build.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
 import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
 import { hasLevel43, rollBack } from '../../released/level-43.js';
+import { hasLevel44, OCCUPIED_FOLDERS } from '../../released/level-44.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { surfaceOf } from '../../released/recorded-surface.js';
@@ -243,6 +244,21 @@ describe.each(RELEASES.filter(hasLevel43))('release $name', (release) => {
     expect(marker?.earlierOwners).toContainEqual(expect.objectContaining({ clusterId: 'earlier' }));
   });
 });
+
+it.each(RELEASES.filter(hasLevel44))(
+  'release $name stored a derived prefix, skipped folders and the paused delete of a new stream, which open whole',
+  async (release) => {
+    await unpack(release, directory, 'witnesses.json');
+    member = await startMember(REPOSITORY, directory);
+    const streams = await listStreams(REPOSITORY, member);
+    const skipping = findStream(streams, 'skipping');
+    expect(findStream(streams, 'derived').prefix).toBe('derived/');
+    expect(skipping.prefix).toBe(`skipping/${OCCUPIED_FOLDERS + 1}/`);
+
+    const { recordOf } = await catalogOf(member, 'released');
+    expect(isPausedInRecovery(recordOf(skipping))).toBe(true);
+  },
+);
 
 it('the client library has every type and member of every release', async () => {
   const lines = new Set(RELEASES.flatMap((release) => surfaceOf(release).filter(isType)));

@@ -82,6 +82,11 @@ it('reads the note of version 1.1.0', async () => {
   expect(await (await start()).list()).toEqual([NAME]);
 });
 
+it('reads the note of version 1.2.0', async () => {
+  writeFileSync(join(root, 'backups-seen'), `1 ${join(root, 'backups')}\n0 ${Date.UTC(2021, 0)}\n`);
+  await expect((await start()).list()).rejects.toThrow('has only older backups now');
+});
+
 it('writes the note of version 1.1.0 until the feature level rises, also on a follower', async () => {
   const file = join(root, 'backups-seen');
   const heading = `1 ${join(root, 'backups')}\n`;
