@@ -41,7 +41,7 @@ export async function recordWitnesses(
   await cp(join(directory, 'data'), join(directory, 'copy'), { recursive: true });
   await withMember(backupTo, (run) => runUntilWitnessed(run, 'stream create lost'));
   await rollBack(directory);
-  let streams = await withMember(backupTo, async (run, member) => {
+  let streams: Stored['streams'] = await withMember(backupTo, async (run, member) => {
     await until('the catalog is outdated', async () =>
       (await run('status')).includes('PAUSED_AFTER_RESTORE'),
     );
