@@ -105,7 +105,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     };
     upstream.inFlight += 1;
     res.on('close', this.#onClientDone);
-    this.#connection = upstream.connections.take();
+    this.#connection = upstream.connections.take(this.#settings.clock.monotonicMs());
     this.#watchTime();
     this.#connection.send(request, this);
   }
@@ -235,10 +235,11 @@ export class Attempt implements Dispatcher.DispatchHandler {
 
   #onBroken(problem: string): void {
     if (this.#phase === 'connecting') {
-      this.#upstream.requestFailed(`it cannot be reached: ${problem}`, this.#settings.clock.monotonicMs());
+      const nowMs = this.#settings.clock.monotonicMs();
+      this.#upstream.requestFailed(`it cannot be reached: ${problem}`, nowMs);
       this.#res.off('close', this.#onClientDone);
       this.#leave('over');
-      this.#upstream.connections.release(this.#connection, false);
+      this.#upstream.connections.release(this.#connection, false, nowMs);
       this.#resolve('unreachable');
     } else if (this.#phase === 'sending') {
       this.#settings.onFailure(this.#upstream.url, `closed the connection before it answered: ${problem}`);
@@ -287,10 +288,9 @@ export class Attempt implements Dispatcher.DispatchHandler {
     // A node that has not got the whole body would take the next request on this connection for the rest.
     const isSent = this.#body?.isSent ?? true;
     const { connections, isDown } = this.#upstream;
-    const needsRenewal =
-      this.#res.statusCode >= 400 &&
-      this.#connection.needsRenewalAfterError(this.#settings.clock.monotonicMs());
-    connections.release(this.#connection, how === 'complete' && isSent && !isDown && !needsRenewal);
+    const nowMs = this.#settings.clock.monotonicMs();
+    const needsRenewal = this.#res.statusCode >= 400 && this.#connection.needsRenewalAfterError(nowMs);
+    connections.release(this.#connection, how === 'complete' && isSent && !isDown && !needsRenewal, nowMs);
     if (!isSent) this.#body?.discard();
   }
 

@@ -25,7 +25,7 @@ export class NodeConnections {
   readonly #ca: Authorities | undefined;
   #connector: { readonly connect: Connector; readonly secureContext?: SecureContext } | undefined;
   readonly #busy = new Set<NodeConnection>();
-  readonly #idle: NodeConnection[] = [];
+  readonly #idle: { readonly connection: NodeConnection; readonly sinceMs: number }[] = [];
 
   /** `ca`: PEM certificates to trust beside Node's own. */
   constructor(origin: string, ca: Authorities | undefined) {
@@ -41,21 +41,23 @@ export class NodeConnections {
   };
 
   /** A connection for one request. It must be released. */
-  take(): NodeConnection {
-    const connection = this.#idle.pop() ?? new NodeConnection(this.#origin, this.#connect);
+  take(nowMs: number): NodeConnection {
+    // After a pause of the process, a request can come before the timers that close idle connections. The last one is the newest.
+    if (nowMs - (this.#idle.at(-1)?.sinceMs ?? nowMs) >= IDLE_CONNECTION_MS) this.closeIdle();
+    const connection = this.#idle.pop()?.connection ?? new NodeConnection(this.#origin, this.#connect);
     this.#busy.add(connection);
     return connection;
   }
 
-  release(connection: NodeConnection, mayKeep: boolean): void {
+  release(connection: NodeConnection, mayKeep: boolean, nowMs: number): void {
     this.#busy.delete(connection);
     if (mayKeep && !connection.isClosedByNode && this.#idle.length < IDLE_CONNECTIONS_MAX)
-      this.#idle.push(connection);
+      this.#idle.push({ connection, sinceMs: nowMs });
     else connection.destroy();
   }
 
   closeIdle(): void {
-    for (const connection of this.#idle.splice(0)) connection.destroy();
+    for (const { connection } of this.#idle.splice(0)) connection.destroy();
   }
 
   close(): void {

@@ -21,9 +21,11 @@ it("reuses a connection, but not after half of Parseable's idle time", async () 
     vi.useRealTimers();
   });
 
-  async function sendAfter(idleMs: number) {
-    vi.advanceTimersByTime(idleMs);
-    const connection = connections.take();
+  let nowMs = 0;
+  async function sendAfter(idleMs: number, { timersRun } = { timersRun: true }) {
+    nowMs += idleMs;
+    if (timersRun) vi.advanceTimersByTime(idleMs);
+    const connection = connections.take(nowMs);
     await new Promise((resolve, reject) => {
       connection.send(
         { method: 'POST', path: '/' },
@@ -34,7 +36,7 @@ it("reuses a connection, but not after half of Parseable's idle time", async () 
         },
       );
     });
-    connections.release(connection, true);
+    connections.release(connection, true, nowMs);
     // undici starts its idle timer in the next turn of the event loop.
     await setImmediate();
   }
@@ -44,4 +46,6 @@ it("reuses a connection, but not after half of Parseable's idle time", async () 
   expect(opened).toBe(1);
   await sendAfter(2_500);
   expect(opened).toBe(2);
+  await sendAfter(2_500, { timersRun: false });
+  expect(opened).toBe(3);
 });
