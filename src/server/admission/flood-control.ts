@@ -4,7 +4,9 @@
  *
  * - The connections that crowd a turn get a lower limit of open calls: those that they have, and some headroom.
  *   Further calls wait in the client. The headroom grows again while no turn is crowded.
- * - A client obeys a new limit only after a round trip, or never. A connection that adds much to an overfull turn is closed.
+ * - A client obeys a new limit only after a round trip, or never. A connection is closed if it adds much to an overfull turn, or goes
+ *   on crowding turns without acknowledging its limit.
+ * - A client could escape its limit by connecting again. While a flood lasts, new connections therefore begin with a lower limit too.
  */
 import type { Clock, Timer } from '../../shared/clock.js';
 import { OPEN_CALLS_PER_CONNECTION_MAX } from '../limits.js';
@@ -14,8 +16,10 @@ export interface FloodControlDeps<Connection> {
   /** Runs the callback when the sockets have been read. */
   readonly defer: (callback: () => void) => void;
   readonly openCalls: (connection: Connection) => number;
-  /** Announces the connection's limit of open calls. False: that is not possible at the moment. */
+  /** Announces the connection's limit of open calls. False: the client has not acknowledged the previous one. */
   readonly limit: (connection: Connection, openCallsMax: number) => boolean;
+  /** Whether the client has ever acknowledged a limit. A gRPC library does so before its first call. */
+  readonly readsLimits: (connection: Connection) => boolean;
   readonly close: (connection: Connection) => void;
   /** Called after each turn that has brought very many calls, whether they were refused or not. */
   readonly onFlood: () => void;
@@ -35,19 +39,30 @@ const HEADROOM_MAX = 1_024;
 const OVERFULL_TURN_CALLS = OPEN_CALLS_PER_CONNECTION_MAX + 512;
 /** A connection may add this many calls even to an overfull turn, so that a flood does not lock others out. */
 const FAIR_SHARE = 64;
+/** Counted from the last sign of it: a connection was closed for its calls, or a limited one brought more than its share. */
+const FLOOD_ENDS_MS = 2_000;
+/** What a new connection begins with during a flood. */
+const FIRST_HEADROOM = 128;
 
 export class FloodControl<Connection> {
   readonly #deps: FloodControlDeps<Connection>;
   /** The connections with a lower limit. */
   readonly #headrooms = new Map<Connection, number>();
+  /** The calls with which a connection has crowded turns since a limit could last be announced to it. */
+  readonly #unheeded = new Map<Connection, number>();
   /** The calls of this turn. */
   readonly #arrivals = new Map<Connection, number>();
   #turnCalls = 0;
   #turnRefusals = 0;
   #review: Timer | undefined;
+  #floodedUntilMs = -Infinity;
 
   constructor(deps: FloodControlDeps<Connection>) {
     this.#deps = deps;
+  }
+
+  opened(connection: Connection): void {
+    if (this.#deps.clock.monotonicMs() < this.#floodedUntilMs) this.#limit(connection, FIRST_HEADROOM);
   }
 
   arrived(connection: Connection, isRefused: boolean): void {
@@ -55,30 +70,55 @@ export class FloodControl<Connection> {
     if (this.#turnCalls++ === 0) this.#deps.defer(() => this.#endTurn());
     const calls = (this.#arrivals.get(connection) ?? 0) + 1;
     this.#arrivals.set(connection, calls);
-    if (this.#turnCalls > OVERFULL_TURN_CALLS && calls > FAIR_SHARE) this.#deps.close(connection);
+    if (calls <= FAIR_SHARE) return;
+    // Only a client that can be slowed down is allowed a whole burst.
+    const turnCallsMax = this.#deps.readsLimits(connection) ? OVERFULL_TURN_CALLS : FLOODED_TURN_CALLS;
+    if (this.#turnCalls > turnCallsMax) this.shed(connection);
   }
 
-  closed(connection: Connection): void {
+  /** Closes a connection because of its calls. */
+  shed(connection: Connection): void {
+    this.#prolongFlood();
+    this.#deps.close(connection);
+  }
+
+  /** The connection has closed, or its limit must not change any more. */
+  forget(connection: Connection): void {
     this.#headrooms.delete(connection);
     this.#arrivals.delete(connection);
+    this.#unheeded.delete(connection);
   }
 
   #endTurn(): void {
     if (this.#turnRefusals > CROWDED_TURN_REFUSALS) {
       const crowding = [...this.#arrivals].filter(([, calls]) => calls > FEW_CALLS);
       const headroom = Math.max(FEW_CALLS, CROWDED_TURN_REFUSALS / crowding.length);
-      for (const [connection] of crowding) this.#limit(connection, headroom);
+      for (const [connection, calls] of crowding) this.#restrain(connection, calls, headroom);
     }
+    for (const [connection, calls] of this.#arrivals)
+      if (calls > FAIR_SHARE && this.#headrooms.has(connection)) this.#prolongFlood();
     if (this.#turnCalls > FLOODED_TURN_CALLS) this.#deps.onFlood();
     this.#turnCalls = 0;
     this.#turnRefusals = 0;
     this.#arrivals.clear();
   }
 
+  #prolongFlood(): void {
+    this.#floodedUntilMs = this.#deps.clock.monotonicMs() + FLOOD_ENDS_MS;
+  }
+
+  #restrain(connection: Connection, calls: number, headroom: number): void {
+    this.#unheeded.set(connection, (this.#unheeded.get(connection) ?? 0) + calls);
+    this.#limit(connection, headroom);
+    // A limit reaches the client before the refusals that make room for so many calls.
+    if ((this.#unheeded.get(connection) ?? 0) > OVERFULL_TURN_CALLS) this.shed(connection);
+  }
+
   #limit(connection: Connection, headroom: number): void {
     const { clock, openCalls, limit } = this.#deps;
     const wanted = headroom > HEADROOM_MAX ? Infinity : openCalls(connection) + Math.floor(headroom);
     const isAnnounced = limit(connection, Math.min(wanted, OPEN_CALLS_PER_CONNECTION_MAX));
+    if (isAnnounced) this.#unheeded.delete(connection);
     if (isAnnounced && wanted === Infinity) {
       this.#headrooms.delete(connection);
       return;

@@ -86,6 +86,10 @@ export class GrpcConnections {
   /** The calls of this turn that are refused, and not answered yet. */
   readonly #refused: ServerHttp2Stream[] = [];
   readonly #expelled = new WeakSet<ServerHttp2Session>();
+  /** The connections whose client has acknowledged the opening settings. */
+  readonly #acknowledged = new WeakSet<ServerHttp2Session>();
+  /** The connections whose client has not acknowledged its latest limit. */
+  readonly #announcing = new WeakSet<ServerHttp2Session>();
   readonly #memberAuthenticator: MemberAuthenticator;
   readonly #clock: Clock;
   readonly sockets = new AcceptedSockets();
@@ -131,14 +135,15 @@ export class GrpcConnections {
       );
     };
     this.#memory = new CallMemory(openCallBytesMax, (session) => {
-      shed(session);
+      this.#flood.shed(session);
       collect(MEMORY_COLLECT_EVERY_MS);
     });
     this.#flood = new FloodControl({
       clock,
       defer: (callback) => void setImmediate(callback),
       openCalls: (session) => this.#limit.callsOf(session),
-      limit: announceLimit,
+      limit: (session, openCallsMax) => this.#announceLimit(session, openCallsMax),
+      readsLimits: (session) => this.#acknowledged.has(session),
       close: shed,
       onFlood: () => collect(FLOOD_COLLECT_EVERY_MS),
     });
@@ -179,13 +184,15 @@ export class GrpcConnections {
     this.#peers.add(caller.getPeer());
     this.#limit.opened(session);
     this.#memory.opened(session);
+    this.#flood.opened(session);
+    session.once('localSettings', () => this.#acknowledged.add(session));
     const handle = withDirectReads(reads, caller, library);
     let hasMemberSettings = false;
     session.once('close', () => {
       this.#peers.delete(caller.getPeer());
       this.#limit.closed(session);
       this.#memory.closed(session);
-      this.#flood.closed(session);
+      this.#flood.forget(session);
       this.#inflater.closed(session);
       this.#memberAuthenticator.connectionClosed(caller.getPeer());
     });
@@ -200,8 +207,11 @@ export class GrpcConnections {
         stream.on('error', ignoreReset);
         if (session.destroyed || isClosing || this.#expelled.has(session)) return;
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
-        if (isMembers && !hasMemberSettings) session.settings(MEMBER_SETTINGS);
-        hasMemberSettings ||= isMembers;
+        if (isMembers && !hasMemberSettings) {
+          hasMemberSettings = true;
+          this.#flood.forget(session);
+          session.settings(MEMBER_SETTINGS);
+        }
         if (isRaft(headers) && isMembers) {
           this.#countCall(session, stream, isMembers);
           beginCall(stream, headers, handle);
@@ -243,6 +253,17 @@ export class GrpcConnections {
       this.#limit.callEnded(session, isMembers);
       releaseCall(stream);
     });
+  }
+
+  /**
+   * HTTP/2 enforces the limit at once, before Node builds anything for a call. Only one is under way at a time, because Node closes
+   * a connection with ten unacknowledged settings. The opening settings do not count: a client may never acknowledge them.
+   */
+  #announceLimit(session: ServerHttp2Session, maxConcurrentStreams: number): boolean {
+    if (session.destroyed || this.#announcing.has(session)) return false;
+    this.#announcing.add(session);
+    session.settings({ maxConcurrentStreams }, () => this.#announcing.delete(session));
+    return true;
   }
 
   /** Refusals cost less together. A lower limit of open calls also reaches the client before they make room for more calls. */
@@ -317,13 +338,6 @@ export class GrpcConnections {
       });
     });
   }
-}
-
-/** Node closes a connection with several unacknowledged settings. False: the client has not acknowledged the previous ones. */
-function announceLimit(session: ServerHttp2Session, maxConcurrentStreams: number): boolean {
-  if (session.destroyed || session.pendingSettingsAck) return false;
-  session.settings({ maxConcurrentStreams });
-  return true;
 }
 
 /** A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows. */

@@ -9,8 +9,19 @@ export function deferDestruction(session: ServerHttp2Session): void {
   const destroy = session.destroy.bind(session);
   let pending: NodeJS.Immediate | undefined;
   session.destroy = (error, code) => {
-    pending ??= setImmediate(destroy, error, code);
+    pending ??= setImmediate(() => withoutStackTraces(() => destroy(error, code)));
   };
+}
+
+/** Node makes an error for each open call of a destroyed session, and drops it. Their stack traces would be the largest cost. */
+function withoutStackTraces(work: () => void): void {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    work();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }
 
 /**

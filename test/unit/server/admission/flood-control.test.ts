@@ -14,6 +14,7 @@ function control() {
     defer: (callback) => void clock.setTimer(1, callback),
     openCalls: () => 100,
     limit: (connection, openCallsMax) => client.acknowledges && Boolean(limits.set(connection, openCallsMax)),
+    readsLimits: (connection) => !connection.startsWith('blind'),
     close: (connection) => closed.add(connection),
     onFlood,
   });
@@ -22,7 +23,7 @@ function control() {
       for (let nth = 0; nth < count; nth++) subject.arrived(connection, areRefused);
     clock.advanceSync(1);
   };
-  return { clock, limits, closed, client, onFlood, turn };
+  return { subject, clock, limits, closed, client, onFlood, turn };
 }
 
 it('limits the connections that crowd a turn with refusals, and no others', () => {
@@ -59,4 +60,49 @@ it('reports a flood also if it refuses none of its calls', () => {
   expect(onFlood).not.toHaveBeenCalled();
   turn({ a: 512, b: 513 }, false);
   expect(onFlood).toHaveBeenCalledOnce();
+});
+
+it('allows a smaller burst to a client that has never acknowledged a limit', () => {
+  const { closed, turn } = control();
+  turn({ blind: 1_024, blindButPolite: 64, a: 3_000 }, false);
+  expect(closed.size).toBe(0);
+  turn({ blind: 1_025 }, false);
+  expect([...closed]).toEqual(['blind']);
+});
+
+it('closes a connection that goes on crowding turns, but only if it does not acknowledge its limit', () => {
+  const { closed, client, turn } = control();
+  for (let nth = 0; nth < 20; nth++) turn({ a: 512 });
+  client.acknowledges = false;
+  for (let nth = 0; nth < 9; nth++) turn({ a: 512 });
+  expect(closed.size).toBe(0);
+  turn({ a: 512 });
+  expect([...closed]).toEqual(['a']);
+});
+
+it('limits new connections for as long as a flood lasts', () => {
+  const { subject, clock, limits, turn } = control();
+  subject.opened('before');
+  turn({ a: 5_000 }, false);
+  for (const connection of ['b', 'c', 'polite']) {
+    clock.advanceSync(1_500);
+    subject.opened(connection);
+    expect(limits.get(connection)).toBe(228);
+    turn({ [connection]: connection === 'polite' ? 64 : 65 }, false);
+  }
+  clock.advanceSync(500);
+  subject.opened('after');
+  clock.advanceSync(2_500);
+  expect(Object.fromEntries(limits)).toEqual({ b: 4_096, c: 4_096, polite: 4_096 });
+  expect(clock.pendingTimers).toBe(0);
+});
+
+it('announces nothing more to a connection that it was told to forget', () => {
+  const { subject, clock, limits } = control();
+  subject.shed('a');
+  subject.opened('member');
+  subject.forget('member');
+  limits.clear();
+  clock.advanceSync(10_000);
+  expect(limits.size).toBe(0);
 });
