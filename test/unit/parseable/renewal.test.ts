@@ -19,7 +19,7 @@ function forwarder(url: string, { ca }: HttpCallerOptions) {
   onTestFinished(() => connections.close());
   return () =>
     new Promise<number>((resolve, reject) => {
-      connections.take().send(
+      connections.take(0).send(
         { method: 'GET', path: '/' },
         {
           onRequestStart: () => undefined,
