@@ -6,7 +6,7 @@
  *   Further calls wait in the client. The headroom grows again while no turn is crowded.
  * - A client obeys a new limit only after a round trip, or never. A connection is closed if it adds much to an overfull turn, or goes
  *   on crowding turns without acknowledging its limit.
- * - A client could escape its limit by connecting again. While a flood lasts, new connections therefore begin with a lower limit too.
+ * - The client of a closed connection comes back at once. While a flood lasts, new connections therefore begin with a lower limit.
  */
 import type { Clock, Timer } from '../../shared/clock.js';
 import { OPEN_CALLS_PER_CONNECTION_MAX } from '../limits.js';
@@ -39,7 +39,7 @@ const HEADROOM_MAX = 1_024;
 const OVERFULL_TURN_CALLS = OPEN_CALLS_PER_CONNECTION_MAX + 512;
 /** A connection may add this many calls even to an overfull turn, so that a flood does not lock others out. */
 const FAIR_SHARE = 64;
-/** Counted from the last sign of it: a connection was closed for its calls, or a limited one brought more than its share. */
+/** Counted from the last connection that was closed because of its calls. */
 const FLOOD_ENDS_MS = 2_000;
 /** What a new connection begins with during a flood. */
 const FIRST_HEADROOM = 128;
@@ -82,6 +82,11 @@ export class FloodControl<Connection> {
     this.#deps.close(connection);
   }
 
+  /** HTTP/2 itself closes a connection that exceeds its limit, and reports only a violation of the protocol. */
+  violatedProtocol(connection: Connection): void {
+    if (this.#headrooms.has(connection)) this.#prolongFlood();
+  }
+
   /** The connection has closed, or its limit must not change any more. */
   forget(connection: Connection): void {
     this.#headrooms.delete(connection);
@@ -95,8 +100,6 @@ export class FloodControl<Connection> {
       const headroom = Math.max(FEW_CALLS, CROWDED_TURN_REFUSALS / crowding.length);
       for (const [connection, calls] of crowding) this.#restrain(connection, calls, headroom);
     }
-    for (const [connection, calls] of this.#arrivals)
-      if (calls > FAIR_SHARE && this.#headrooms.has(connection)) this.#prolongFlood();
     if (this.#turnCalls > FLOODED_TURN_CALLS) this.#deps.onFlood();
     this.#turnCalls = 0;
     this.#turnRefusals = 0;

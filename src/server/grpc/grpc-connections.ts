@@ -61,6 +61,10 @@ const FLOOD_COLLECT_EVERY_MS = 1_000;
 const MEMORY_COLLECT_EVERY_MS = 250;
 /** A member forwards the calls of all its clients over one connection. */
 const MEMBER_SETTINGS = { maxConcurrentStreams: 2 ** 31 - 1 };
+const PROTOCOL_VIOLATIONS: ReadonlySet<unknown> = new Set([
+  'ERR_HTTP2_ERROR',
+  'ERR_HTTP2_TOO_MANY_INVALID_FRAMES',
+]);
 
 /** These calls carry any number of messages. Their handlers check the caller before they read one, and have limits of their own. */
 const PIPELINES: ReadonlySet<unknown> = new Set(
@@ -186,6 +190,9 @@ export class GrpcConnections {
     this.#memory.opened(session);
     this.#flood.opened(session);
     session.once('localSettings', () => this.#acknowledged.add(session));
+    session.once('error', ({ code }: NodeJS.ErrnoException) => {
+      if (PROTOCOL_VIOLATIONS.has(code)) this.#flood.violatedProtocol(session);
+    });
     const handle = withDirectReads(reads, caller, library);
     let hasMemberSettings = false;
     session.once('close', () => {

@@ -88,7 +88,8 @@ it('limits new connections for as long as a flood lasts', () => {
     clock.advanceSync(1_500);
     subject.opened(connection);
     expect(limits.get(connection)).toBe(228);
-    turn({ [connection]: connection === 'polite' ? 64 : 65 }, false);
+    turn({ [connection]: 128 }, false);
+    subject.violatedProtocol(connection === 'polite' ? 'before' : connection);
   }
   clock.advanceSync(500);
   subject.opened('after');
