@@ -70,7 +70,7 @@ it('allows a smaller burst to a client that has never acknowledged a limit', () 
   expect([...closed]).toEqual(['blind']);
 });
 
-it('closes a connection that goes on crowding turns, but only if it does not acknowledge its limit', () => {
+it('closes a connection that keeps flooding, but only if it does not acknowledge its limit', () => {
   const { closed, client, turn } = control();
   for (let nth = 0; nth < 20; nth++) turn({ a: 512 });
   client.acknowledges = false;
