@@ -212,9 +212,10 @@ async function awaitPurged({ say, client }: DemoContext, name: string): Promise<
 async function awaitMembers({ client, say }: DemoContext): Promise<void> {
   const pause = pauser(CALL_TIMEOUT_MS);
   for (;;) {
-    const { members, links } = await client.leaderStatus();
+    const { members, links, objectStore } = await client.leaderStatus();
     const behind = members.filter((member) => !member.reachable || member.trailingEntries > 0);
-    if (behind.length === 0 && links.every(({ state }) => state === 'HEARD')) {
+    // The store is not ready while the leader compares its bucket with that of the restarted member.
+    if (behind.length === 0 && objectStore.ready && links.every(({ state }) => state === 'HEARD')) {
       say.detail('all members are reachable and up to date');
       return;
     }
