@@ -93,6 +93,14 @@ describe.runIf(IS_LINUX)('the runner', () => {
     expect(output).toBe('SEXTON_TEST_PARSEABLE=p\n');
   });
 
+  it.each(['PARSEABLE', 'CHROMIUM', 'SYSLOG_NG', 'FLUENTD', 'OTELCOL', 'FLUENT_BIT'])(
+    'passes on the path in SEXTON_TEST_%s',
+    (program) => {
+      const name = `SEXTON_TEST_${program}`;
+      expect(bash('-c', `${name}=p bash -c 'source .ci/common.sh; printenv ${name}'`).output).toBe('p\n');
+    },
+  );
+
   it('chooses steps by name or by group, and repeats one whose command has changed', () => {
     const steps = 'step a-1 true --files .; step a-2 true --files .; step ab true --files .';
     expect(run(steps, 'a').ran).toEqual(['a-1', 'a-2']);
