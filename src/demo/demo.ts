@@ -137,7 +137,7 @@ async function createStreams({
 /** Returns the id of the killed leader. */
 async function purgeAndKillLeader(context: DemoContext, name: string, objects: number): Promise<number> {
   const { say, client } = context;
-  say.step(`Delete the stream '${name}'`);
+  say.step(`Delete the stream '${name}', without the usual grace period for an undo`);
   await client.deleteStream({ name, gracePeriodMs: 0 });
   say.detail('a majority of the nodes has stored the delete, so the leader may remove the objects');
   const pause = pauser(PURGE_TIMEOUT_MS);
@@ -146,7 +146,8 @@ async function purgeAndKillLeader(context: DemoContext, name: string, objects: n
   for (;;) {
     // A new leader begins with the count in the log, which is behind that of the killed leader.
     removed = Math.max(removed, await objectsDeleted(client, name));
-    if (removed > 0) say.progress(`at least ${grouped(removed)} of ${grouped(objects)} objects removed`);
+    if (removed > 0)
+      say.progress(`the leader reports ${grouped(removed)} of ${grouped(objects)} objects removed`);
     if (removed >= objects / 4) killed ??= await killLeader(context);
     const { stream } = await client.getStream({ name });
     if (killed !== undefined && stream.state === 'PURGED') break;

@@ -143,7 +143,10 @@ function memberTable(status: LeaderStatus, look: TableLook, isVerbose: boolean):
     String(progress.member.memberId),
     progress.member.address,
     progress.member.role.toLowerCase(),
-    memberState(progress, status),
+    // The short table has the same word for a healthy follower.
+    isVerbose
+      ? memberState(progress, status)
+      : memberState(progress, status).replace('replicate', 'follower'),
     String(progress.matchIndex),
     String(progress.trailingEntries),
     progress.lastContactMs === undefined ? 'never' : formatDuration(progress.lastContactMs),

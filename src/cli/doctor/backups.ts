@@ -15,11 +15,11 @@ export function judgeBackups(
   const distinct = new Set(places.values());
   const [place] = distinct;
   if (place === undefined || distinct.size > 1) return [];
-  const advice = 'set --backup-to (SEXTON_BACKUP_TO) to the same bucket on every member, and restart each';
+  const advice = 'set --backup-to (SEXTON_BACKUP_TO) to one backup bucket on every member, and restart each';
   if (place === 'off')
     return [
       notice(
-        'no scheduled backups are saved: a lost catalog cannot be restored, and a rollback of all disks goes unnoticed',
+        'no scheduled backups are saved: the list of streams is lost if most disks are lost, and a return of all disks to an older snapshot goes unnoticed',
         advice,
         CHECK_AGAIN,
       ),

@@ -247,7 +247,7 @@ function answerText(stream: Stream, waitsFor: readonly string[]): string {
 
 function nameText(stream: Stream): string {
   const { reusableAfterMs } = stream;
-  if (hasDefaultPrefix(stream)) return 'now: a new stream gets another prefix';
+  if (hasDefaultPrefix(stream)) return 'now, even without a purge: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
     return "with this prefix, not before the purge has ended. After that, 'sexton stream get NAME' shows when the prefix can be used again";
   return reusableAfterMs < NEVER_FROM_MS

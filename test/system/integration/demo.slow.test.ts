@@ -23,7 +23,7 @@ describe('the demo', () => {
     const ran = await startDemo('--objects=8000', '--streams=3').ran;
     expect(ran.stderr).toBe('');
     expect(ran.stdout).toMatch(/Kill the leader, node \d/);
-    const counts = [...ran.stdout.matchAll(/at least ([\d,]+) of/g)].map(([, text]) =>
+    const counts = [...ran.stdout.matchAll(/reports ([\d,]+) of/g)].map(([, text]) =>
       Number(text!.replaceAll(',', '')),
     );
     expect(counts).not.toEqual([]);

@@ -65,7 +65,7 @@ describe('status', () => {
       object store  s3://logs
 
       ID  ADDRESS  ROLE     STATE        MATCH  ENTRIES BEHIND  LAST CONTACT  CLOCK
-       1  a:7401   voter    replicate      120               0          40ms      -
+       1  a:7401   voter    follower       120               0          40ms      -
        2  b:7401   voter    leader         120               0           0ms      -
        3  c:7401   learner  unreachable     20             100         never      -
       "
