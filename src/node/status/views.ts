@@ -247,8 +247,8 @@ const STOP_ALARM = {
 const PAUSED =
   "all purges are paused (see the line 'purges' of 'sexton status'). When they may continue, run 'sexton purge resume --all'";
 
-const HAND_OVER =
-  ". Another member reports no such problem. If only the leader's mount or settings are wrong, run 'sexton leader transfer'";
+/** Followers report their problems later than the leader, so their silence proves nothing yet. */
+const HAND_OVER = ". If only the leader's mount or settings are wrong, run 'sexton leader transfer'";
 
 /** So many streams that have failed their last look get an alarm of their own. The others are counted. */
 const HELD_BACK_ALARMS_MAX = 10;
@@ -305,10 +305,8 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     const { id, trailingEntries, progress } = voter;
     const isStalled = disks.some((disk) => disk.memberId === id && disk.isStalled);
     if (canStore(voter) || isAway(voter) || isStalled) continue;
-    const gap =
-      progress === 'snapshot'
-        ? 'needs a snapshot'
-        : `is ${counted(trailingEntries, 'entry', 'entries')} behind`;
+    const distance = trailingEntries > 0 ? `${counted(trailingEntries, 'entry', 'entries')} ` : '';
+    const gap = progress === 'snapshot' ? 'needs a snapshot' : `is ${distance}behind`;
     add('MEMBER_BEHIND', id, `member ${id} ${gap}, and cannot store new writes until it has caught up`);
   }
   // Every leader passes through `starting`: it is an alarm only when it lasts.
