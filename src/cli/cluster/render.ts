@@ -177,7 +177,10 @@ function nextPurgeText(
   else if (state === 'DELETED' && leftMs < -MINUTE_MS && seesNothingDue)
     when = "due by this computer's clock, but not yet by the cluster's";
   if (purges.stopReason !== undefined) when += ' if purges continue';
-  const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending` : '';
+  // The leader names a stream that can still be saved, even if the purge of another has begun.
+  const purging = state === 'DELETED' ? (streamCounts.PURGING ?? 0) : 0;
+  const begun = purging > 0 ? `; ${count(purging)} begun already` : '';
+  const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending${begun}` : '';
   const order = `${by(deletedBy)}${isVerbose ? ` at ${time(deleteTimeMs)}` : ''}`;
   return `${qualifiedName(stream)}, ${when}${order && `; deleted${order}`}${more}`;
 }

@@ -92,7 +92,10 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
 async function tellWhatStays(io: CliIo, stream: Stream): Promise<void> {
   if (hasDefaultPrefix(stream)) return;
   const { afterDeleteLines } = await import('../../parseable/field-statistics.js');
-  for (const line of afterDeleteLines(stream)) io.stderr(`${printable(line)}\n`);
+  const lines = afterDeleteLines(stream);
+  // Other log systems can have the same prefixes.
+  if (lines.length > 0) io.stderr('If Parseable writes this stream:\n');
+  for (const line of lines) io.stderr(`  ${printable(line)}\n`);
 }
 
 async function streamIfAny(client: SextonClient, input: DeleteStreamInput): Promise<Stream | undefined> {

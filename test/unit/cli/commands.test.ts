@@ -46,6 +46,14 @@ const LEADER_STATUS = {
 };
 
 describe('status', () => {
+  it('does not hide purges that have begun behind the next one', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const nextPurge = { stream: { name: 'web', state: 'STREAM_STATE_DELETED' }, streamCount: 3 };
+    node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, nextPurge }));
+    const { stdout } = await ask([node], ['status']);
+    expect(stdout).toMatch(/^next purge +web, .*; 2 more pending; 2 begun already$/m);
+  });
+
   it('shows leader, members, streams, purges and alarms', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);

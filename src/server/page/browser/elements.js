@@ -179,8 +179,8 @@ export function prose(message) {
     .replaceAll(/[:;] (see|check|free|keep|stop|undelete)(?= )/g, (_, verb) => `. ${sentence(verb)}`)
     .replaceAll(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z(?=[ ,:]|$)/g, '$1 $2 UTC');
   return (text.endsWith('.') ? text : `${text}.`)
-    .split(/['`](sexton [^'`]+)['`]/)
-    .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part)));
+    .split(/(`sexton [^`]+`|'sexton [^'`]+')/)
+    .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part.slice(1, -1))));
 }
 
 /** The name of a stream, as a link to its view. @param {{ tenant: string, name: string, incarnation: number }} stream */
