@@ -134,7 +134,7 @@ export function checkListen({ listen, node, ingest, query }: GatewaySettings): v
       throw invalidArgument(
         '--listen',
         `is the address of the Parseable node ${url.origin}, so the gateway would forward requests to itself. ` +
-          "If Parseable has moved to another port, correct the node's address (P_ADDR for 'sexton parseable run')",
+          "Give one of them another port. For 'sexton parseable run', these settings are --gateway-listen and P_ADDR",
       );
   }
 }
