@@ -77,7 +77,7 @@ export function verdictText(
   if (!isEarlyForAlarms(status, nowMs)) return line('OK', 'all is well');
   return line(
     'OK',
-    "no alarm so far, but the leader is new, and counts the waits of purges from zero; see 'sexton purge list'",
+    "no alarm so far, but the leader is too new to know whether a due purge is stuck; see 'sexton purge list'",
   );
 }
 

@@ -36,7 +36,7 @@ const BEGIN_POLL_MS = 100;
 const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
-Stop writers without a session first: the purge does not wait for their uploads.
+First stop programs that write to the bucket without a session: the purge does not wait for their uploads.
 `;
 const SAME_PREFIX = 'Their late uploads would become part of a new stream that gets the same prefix.\n';
 const STANDALONE = "A standalone Parseable empties the stream's folder within seconds.\n";
