@@ -59,7 +59,7 @@ describe('purge now', () => {
     const { status, stdout, stderr } = await sexton('purge now web test-a', {
       ask: () => Promise.resolve('y'),
     });
-    expect(stderr).toMatch(/purge now +web.*ends now instead.*purge now +test-a.*writers without a session/s);
+    expect(stderr).toMatch(/purge now +web.*ends now instead.*purge now +test-a.*bucket without a session/s);
     expect(stdout).toMatch(/waits for +the end of the pause of all purges.*\nname is free +now/);
     expect([status, graceEndOf('web'), graceEndOf('test-a')]).toEqual([
       0,

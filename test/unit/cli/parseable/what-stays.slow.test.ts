@@ -90,7 +90,7 @@ it.each([
   const text = (await sexton('purge now web --dry-run')).stderr + (await sexton('purge now web -y')).stderr;
   const all = ['same prefix', 'standalone', 'pstats', 'hot tier', 'versions', 'shippers'];
   expect(all.filter((words) => text.includes(words))).toEqual(warnings);
-  expect(text).toMatch(/cannot be undeleted.*writers without a session/s);
+  expect(text).toMatch(/cannot be undeleted.*bucket without a session/s);
 });
 
 it('doctor names the nodes with an untested version', async () => {

@@ -46,7 +46,7 @@ it.each([
 });
 
 it.each([
-  [1, 30, /^OK +no alarm so far, but the leader is new/],
+  [1, 30, /^OK +no alarm so far, but the leader is too new/],
   [1, undefined, /all is well/],
   [5, 2, /all is well/],
   [8, 30, /all is well/],
