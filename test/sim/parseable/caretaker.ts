@@ -116,7 +116,7 @@ export class Caretaker {
     const { name } = stream;
     const holder = nodes.find(
       (node) =>
-        node.entryOf(name) !== undefined &&
+        (node.entryOf(name) ?? node.incarnationOf(name)) !== undefined &&
         (hasMissed(node, stream) || (node.kind === 'standalone' && wasDiscarded(stream))),
     );
     if (holder === undefined || !isHealed()) return;
