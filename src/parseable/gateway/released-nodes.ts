@@ -83,13 +83,16 @@ function mark(pool: UpstreamPool, released: readonly Upstream[], { clock, logger
   const isFirm = pool.upstreams.some((node) => !released.includes(node));
   for (const node of pool.upstreams) {
     const release = released.includes(node) ? (isFirm ? 'firm' : 'lastResort') : undefined;
-    if (release === 'lastResort' && !node.isDown && typeof node.finding !== 'string')
-      node.standsInSinceMs ??= clock.monotonicMs();
-    else node.standsInSinceMs = undefined;
-    if (release === node.release) continue;
+    if (release !== node.release)
+      logger.info({ node: node.url, release }, release ? 'node is released' : 'node is in use again');
     node.release = release;
-    if (release === undefined) node.finding = undefined;
-    logger.info({ node: node.url, release }, release ? 'node is released' : 'node is in use again');
+  }
+  for (const node of pool.upstreams) {
+    // No purge waits for a released node, so even one of this deployment is used only while no other answers.
+    if (node.release === undefined || (node.finding === 'own' && !pool.needsReleasedNode))
+      node.finding = undefined;
+    const standsIn = node.release !== undefined && !node.isDown && !node.isAvoided;
+    node.standsInSinceMs = standsIn ? (node.standsInSinceMs ?? clock.monotonicMs()) : undefined;
   }
 }
 

@@ -54,7 +54,7 @@ export class Upstream {
   release: 'firm' | 'lastResort' | undefined;
   /** What returned-nodes.ts has found at the address of a released node since it was last down. */
   finding: 'own' | 'foreign' | { readonly doubt: string } | undefined;
-  /** Since when the node has been in use as the last resort. */
+  /** Since when the node has been in use although it is released. */
   standsInSinceMs: number | undefined;
   readonly #logger: Logger | undefined;
   #isDown = false;

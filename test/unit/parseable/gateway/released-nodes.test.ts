@@ -134,6 +134,17 @@ it('does not use a node of another deployment as its last resort', async () => {
   expect(await usedAfter(5_000)).toEqual(['b']);
 });
 
+it('leaves a released node of its own deployment again as soon as another node is back', async () => {
+  const { pool, usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
+  await usedAfter(5_000);
+  pool.upstreams[1]!.checkFailed('refused', 0);
+  pool.upstreams[0]!.finding = 'own';
+  expect([await usedAfter(60_000), problem()]).toEqual([['a'], undefined]);
+  expect([await usedAfter(40_000), problem()]).toEqual([['a'], expect.stringContaining('released http://a')]);
+  pool.upstreams[1]!.checkPassed(1);
+  expect([await usedAfter(5_000), problem()]).toEqual([['b'], undefined]);
+});
+
 it('uses all nodes, and reports nothing, after the helper was retired', async () => {
   const { usedAfter, problem } = gatewayWith(['a', 'b'], ['a', 'b'], []);
   expect([await usedAfter(100_000), problem()]).toEqual([['a', 'b'], undefined]);
