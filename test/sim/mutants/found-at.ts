@@ -124,7 +124,7 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'background-delete-counts-as-done': 92,
   'receipt-without-what-a-node-deleted': 43,
   'receipt-without-staged-events': 51,
-  'ingest-node-not-asked-again': 35,
+  'ingest-node-not-asked-again': 135,
   'gateway-takes-any-404-as-permission': 4666,
   'gateway-deletes-without-permission': 3,
   'gateway-creates-without-permission': 3568,
