@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { packagePath } from '../../../../src/shared/package-path.js';
 
 // The browser's modules have no declarations.
-const { prose } = await import(packagePath('src/server/page/browser/elements.js'));
+const { prose } = (await import(packagePath('src/server/page/browser/elements.js'))) as {
+  prose: (message: string) => unknown[];
+};
 
 it.each([
   ["run 'sexton doctor'", 'sexton doctor'],
