@@ -9,7 +9,7 @@ import type { Prng } from '../prng.js';
 import type { Actor } from './actor.js';
 
 /** A sweep takes fewer objects without metadata for late uploads. */
-const RECOGNISED_OBJECTS_MIN = 10;
+export const RECOGNISED_OBJECTS_MIN = 10;
 /** The copy must be complete before the first sweep begins. */
 const BEFORE_SWEEP_MS = 500;
 

@@ -27,7 +27,14 @@ import { judgeRemoval, obstacleAtSender, ORACLE, type Origin } from './oracle.js
 import type { GuardedPlan } from './plan.js';
 import { ACME_INGEST, PRINCIPALS, ROOT, SECOND_ADMIN } from './principals.js';
 import { cleanUpAfterProbe } from './probe.js';
-import { decideHeldBack, finishRegardless, listHeldBack, Replica, undeleteAfter } from './recovery.js';
+import {
+  decideHeldBack,
+  finishRegardless,
+  listHeldBack,
+  RECOGNISED_OBJECTS_MIN,
+  Replica,
+  undeleteAfter,
+} from './recovery.js';
 import { surroundingsOf } from './surroundings.js';
 
 const BODY = Uint8Array.of(1, 2, 3);
@@ -81,7 +88,8 @@ export class GuardedWorld {
       // No random call may follow that scene: an admin's discard would purge the numbered folders, and is allowed to.
       else if (this.#deps.plan.endsGrace !== 'never') await this.#endingGracePeriods();
       // A restore or a replica leaves objects below a purged prefix.
-      const STREAM_REBORN = () => this.#clusters.length > 1 || this.#replica !== undefined;
+      const STREAM_REBORN = () =>
+        this.#clusters.length > 1 || this.#replica !== undefined || this.#hasManyLateObjects();
       await quiet.demandAlarmsEnd({ ...UNDECIDED_DELETES, STREAM_REBORN });
       return this.#result();
     } finally {
@@ -395,6 +403,16 @@ export class GuardedWorld {
       const isUpload = plan.uploads !== 'none' && random.chance(0.3);
       if (isUpload || plan.uploads !== 'only') this.#write(prefix, incarnation, 0, isUpload);
     }
+  }
+
+  /** By chance, a stream can get more late objects than a sweep may remove. */
+  #hasManyLateObjects(): boolean {
+    const late = [...this.#origins.values()]
+      .filter(({ isLive }) => !isLive)
+      .map(({ incarnation }) => incarnation);
+    return late.some(
+      (one) => one !== undefined && late.filter((other) => other === one).length >= RECOGNISED_OBJECTS_MIN,
+    );
   }
 
   #write(prefix: string, incarnation: number | undefined, ageMs: number, isUpload = false): void {
