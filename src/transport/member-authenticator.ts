@@ -115,7 +115,7 @@ export class MemberAuthenticator {
   forMembersOnly(service: RaftServiceHandlers): TolerantRaftServiceHandlers {
     const refusal = plainStatus(
       grpcStatus.UNAUTHENTICATED,
-      'this method is for members of the cluster: present a certificate with the name of a member, or authenticate with the cluster secret',
+      'this method is for members of the cluster: present a certificate with the name of a member, or authenticate with the cluster secret. If the calling node was removed from the cluster, stop it',
     );
     const { Handshake, Connect, OfferSnapshot, InstallSnapshot } = service;
     return {
