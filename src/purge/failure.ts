@@ -104,6 +104,7 @@ const STORE_ACTIONS = {
   abortUpload: 'aborting an unfinished upload',
   listMetadata: 'listing the metadata of a stream',
   readMetadata: 'reading the metadata of a stream',
+  readMarker: "reading the bucket's marker",
 } as const;
 export type StoreAction = keyof typeof STORE_ACTIONS;
 

@@ -16,6 +16,7 @@ import { layoutOf } from '../../bucket-layout/layouts.js';
 import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.js';
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, Remainder, StreamRecord } from '../../catalog/types.js';
+import { OWNERSHIP_MARKER_KEY } from '../../objectstore/reserved-keys.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
@@ -96,6 +97,7 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
     const recreated = await (stream.purge.emptied === undefined
       ? deleteAllButNewIncarnation(attempt.deletion)
       : listAgain(attempt.deletion));
+    await assertSameBucket(attempt.deletion);
     outcome = await finish(attempt, recreated);
   } catch (error) {
     outcome = await settle(attempt, error, log);
@@ -149,6 +151,15 @@ async function listAgain(deletion: PrefixDeletion): Promise<StreamRecreated | un
   }
   const text = `something was written below ${JSON.stringify(stream.prefix)} while the nodes forgot the stream, so its purge starts over`;
   throw new PurgeFailure('retrying', text, { noProgress: true });
+}
+
+/** P4: a server can return from a restart with an empty bucket of the same name, in which an empty listing proves nothing. */
+async function assertSameBucket(deletion: PrefixDeletion): Promise<void> {
+  const { env, stopSignal } = deletion;
+  const obstacle = await retried(deletion, 'readMarker', OWNERSHIP_MARKER_KEY, () =>
+    env.requests.run('list', stopSignal, () => env.ownership.obstacleNow(env.leading)),
+  );
+  if (obstacle !== undefined) throw new PurgeFailure('retrying', obstacle, { storeWide: true });
 }
 
 /** Commits the result of a complete listing. */

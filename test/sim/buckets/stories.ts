@@ -111,6 +111,21 @@ export const STORIES: Readonly<Record<string, Story>> = {
     bucket.tokenLagMs = 0;
     await world.purgeOne();
   },
+  'the store returns with an empty bucket': async (world, leader) => {
+    const { stage } = world;
+    const { bucket } = stage;
+    const objects = bucket.keys().map((key) => bucket.contents.current(key)!);
+    for (const object of objects) bucket.contents.delete(object, bucket.wallMs());
+    const incarnation = await world.deleteOne();
+    await stage.wait(10_000);
+    stage.demand(
+      leader.appliedStream(incarnation)?.state !== 'PURGED',
+      'an empty bucket without the marker proves nothing',
+      'the stream is PURGED',
+    );
+    for (const { key, body } of objects) bucket.seed(key, body);
+    await world.purgeOne();
+  },
 };
 
 async function demandStop(world: BucketWorld, leader: Machine, invariant: string): Promise<void> {

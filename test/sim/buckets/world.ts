@@ -77,6 +77,8 @@ export class BucketWorld {
     const isPurged = (incarnation: number): boolean =>
       stage.members.some((member) => member.appliedStream(incarnation)?.state === 'PURGED');
     await stage.until(() => this.#deleted.every(isPurged), 'the purges of members that agree');
+    // The catalog forgets them after their sweeps.
+    this.#deleted.length = 0;
   }
 
   /** Lets the member lead, and gives it streams to purge before and after a token counts as missing. */

@@ -127,6 +127,18 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     ...IN_BUCKET_WORLDS,
   },
   {
+    name: 'proof-in-an-empty-bucket',
+    about: 'A purge lists the empty bucket of a server that has lost its volume, and reports PURGED (P4).',
+    edits: [
+      {
+        file: 'src/purge/streams/purge-job.ts',
+        find: 'await assertSameBucket(attempt.deletion);',
+        replace: '',
+      },
+    ],
+    ...IN_BUCKET_WORLDS,
+  },
+  {
     name: 'replaced-token-is-removed',
     about:
       'The leader looks in vain for the first token of a restarted follower, and stops its purges for a moment.',

@@ -253,4 +253,5 @@ export const FOUND_AT: Readonly<Record<string, number>> = {
   'member-without-the-marker-is-compared': 13,
   'replaced-token-is-removed': 15,
   'search-follows-the-newest-token': 16,
+  'proof-in-an-empty-bucket': 13,
 };

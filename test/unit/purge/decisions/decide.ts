@@ -186,7 +186,10 @@ function environmentOf(listing: Listing, bucket: MemoryObjectStore, cluster: Fak
     options: OPTIONS,
     requests: new StoreRequests(throttle, clock, noPurgeMetrics, leading),
     batchSize: new BatchSize(1_000),
-    ownership: { obstacle: undefined } as unknown as BucketOwnership,
+    ownership: {
+      obstacle: undefined,
+      obstacleNow: () => Promise.resolve(undefined),
+    } as unknown as BucketOwnership,
     remainders: new Remainders(store, clock, leading),
     leadership: new SharedRound(() => Promise.resolve('recent' as const)),
     noProgress: new NoProgressCounter(),

@@ -94,6 +94,20 @@ describe('the ownership marker (P9)', () => {
     await world.assertClean();
   });
 
+  it('that vanishes between two checks keeps a purge from ending, until it is back', async () => {
+    const world = new PurgeWorld();
+    const stream = world.stream('app', 10);
+    const { purger } = world.lead();
+    await world.clock.advance(1_000);
+    const ours = markerText(world);
+    world.store.small.delete(OWNERSHIP_MARKER_KEY);
+    world.catalog.markDeleted('app');
+    await world.clock.advance(10_000);
+    expect([world.state(stream), purger.status().stopKind]).toEqual(['PURGING', 'foreignMarker']);
+    mark(world, ours);
+    await world.until(stream, 'PURGED', 120_000);
+  });
+
   it('that changes its owner blocks running purges within a minute', async () => {
     const world = new PurgeWorld({ pageKeys: 10, latencyMs: 1_000 });
     const stream = world.stream('app', 3_000);
