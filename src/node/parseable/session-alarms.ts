@@ -106,7 +106,7 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
 /** INGEST_NODE_DOWN is raised too, as in earlier releases. It is only a warning, because it usually concerns one node of several. */
 function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
   const problems = unusableNodes.filter(({ isGateway }) => isGateway).map(({ problem }) => problem);
-  return problems.length === 0 ? undefined : `events or queries fail: ${some(problems)}`;
+  return problems.length === 0 ? undefined : some(problems);
 }
 
 function undeleteCommand(stream: StreamRecord): string {

@@ -29,7 +29,7 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
         'After you have repaired that directory, stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
     standIns.length > 0 &&
       `uses the released ${standIns.join(', ')} because it has no other node, so events may be hidden from queries or reach another deployment. ` +
-        "Restart the gateway with the nodes that 'sexton session list' shows, or end the release as docs/parseable/alarms.md#a-node-that-is-gone describes",
+        "Start the nodes that are down, or end the release as docs/parseable/alarms.md#a-node-that-is-gone describes. If the node has moved, restart the gateway with the OPEN nodes of 'sexton session list'",
   ].filter((problem) => typeof problem === 'string');
   return problems.length === 0 ? undefined : problems.join('. It also ');
 }

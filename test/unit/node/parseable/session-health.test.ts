@@ -157,10 +157,7 @@ describe('alarms', () => {
   it('show a gateway that reaches no ingest node, until it reaches one', async () => {
     const id = world.open({ nodeKind: 'GATEWAY' }, 'front');
     await world.keepAlive(id, id, { nodeProblem: 'refused' });
-    expect(alarms()).toEqual([
-      'INGEST_NODE_DOWN: refused',
-      'GATEWAY_WITHOUT_NODES: events or queries fail: refused',
-    ]);
+    expect(alarms()).toEqual(['INGEST_NODE_DOWN: refused', 'GATEWAY_WITHOUT_NODES: refused']);
     await world.keepAlive(id, id);
     expect(alarms()).toEqual([]);
   });
