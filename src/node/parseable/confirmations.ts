@@ -23,8 +23,12 @@ export class Confirmations {
     const confirms =
       record?.state === 'OPEN' && (record.nodeKind === 'INGEST' || record.nodeKind === 'QUERY');
     if (!confirms) this.#sessions.delete(id);
-    else if (!this.#sessions.has(id))
+    else if (!this.#sessions.has(id)) {
+      // A query node passes its delete on. A helper that has died since cannot withdraw its answer for an ingest node that froze with it.
+      if (record.nodeKind === 'QUERY')
+        for (const answers of this.#sessions.values()) answers.forgotten = new Set();
       this.#sessions.set(id, { record, forgotten: new Set(), occupied: new Set() });
+    }
   }
 
   /** Returns the revisions that the session's previous report did not answer. */

@@ -196,6 +196,16 @@ describe('an emptied stream', () => {
     );
   });
 
+  it('asks the ingest nodes again after a query node has got a new session', async () => {
+    const [ingest, web] = [open('INGEST'), emptied()];
+    const answer = { forgotten: [web.revision] };
+    await world.keepAlive(ingest, 0, answer);
+    await world.keepAlive(open('QUERY', 'http://query'), 0, answer);
+    expect(world.service.nodes.verdict(web)).toBe('awaited');
+    await world.keepAlive(ingest, 0, answer);
+    expect(world.service.nodes.verdict(web)).toBe('forgotten');
+  });
+
   it('waits for no other session', () => {
     for (const kind of ['STANDALONE', 'GATEWAY', undefined] as const) open(kind);
     open('INGEST', NODE, { by: 'team', scope: { namePrefixes: ['api'] } });
