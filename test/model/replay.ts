@@ -127,6 +127,7 @@ export class Replay {
       case 'beginPurge':
         return took(this.#mayBegin(record, command), () => record.becomes('PURGING', index));
       case 'beginPurgeUndrained':
+        if (stream.state === 'DELETED' && stream.awaitsApproval) return undefined;
         return took(this.#mayBeginUndrained(record, command), () => record.becomes('PURGING', index));
       case 'markPurged':
         if (!this.#proposals.has(proposalKey(command))) return 'no purger has proposed it';
