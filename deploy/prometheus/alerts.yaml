@@ -681,7 +681,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Events or queries fail, because a gateway of {{ $labels.job }} lacks a working node'
+          summary: 'A gateway of {{ $labels.job }} lacks a working node, so events or queries are at risk'
           description: >-
             `sexton status` names the gateway, the node and the cause. Start or repair the node, or correct the gateway's flags.
 

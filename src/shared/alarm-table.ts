@@ -114,7 +114,7 @@ export const ALARMS = {
   },
   GATEWAY_WITHOUT_NODES: {
     severity: 'critical',
-    title: 'Events or queries fail, because a gateway lacks a working node.',
+    title: 'A gateway lacks a working node, so events or queries are at risk.',
     next: 'sexton status',
     mayNameStreams: true,
   },

@@ -178,8 +178,8 @@ function nextPurgeText(
     when = "due by this computer's clock, but not yet by the cluster's";
   if (purges.stopReason !== undefined) when += ' if purges continue';
   // The leader names a stream that can still be saved, even if the purge of another has begun.
-  const purging = state === 'DELETED' ? Math.min(streamCounts.PURGING ?? 0, streamCount - 1) : 0;
-  const begun = purging > 0 ? `, of which ${counted(purging, 'has', 'have')} begun` : '';
+  const purging = state === 'DELETED' ? (streamCounts.PURGING ?? 0) : 0;
+  const begun = purging > 0 ? ` (${counted(purging, 'purge has', 'purges have')} begun)` : '';
   const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending${begun}` : '';
   const order = `${by(deletedBy)}${isVerbose ? ` at ${time(deleteTimeMs)}` : ''}`;
   return `${qualifiedName(stream)}, ${when}${order && `; deleted${order}`}${more}`;

@@ -52,7 +52,7 @@ export class Upstream {
   inFlight = 0;
   /** See released-nodes.ts. */
   release: 'firm' | 'lastResort' | undefined;
-  /** What returned-nodes.ts has found at the address of a released node since it was last down. */
+  /** Whether the node that answers at a released address is of this deployment (see returned-nodes.ts). A failed check clears it. */
   finding: 'own' | 'foreign' | { readonly doubt: string } | undefined;
   /** Since when the node has been in use although it is released. */
   standsInSinceMs: number | undefined;

@@ -51,7 +51,7 @@ describe('status', () => {
     const nextPurge = { stream: { name: 'web', state: 'STREAM_STATE_DELETED' }, streamCount: 3 };
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, nextPurge }));
     const { stdout } = await ask([node], ['status']);
-    expect(stdout).toMatch(/^next purge +web, .*; 2 more pending, of which 2 have begun$/m);
+    expect(stdout).toMatch(/^next purge +web, .*; 2 more pending \(2 purges have begun\)$/m);
   });
 
   it('shows leader, members, streams, purges and alarms', async () => {
