@@ -9,7 +9,7 @@ import { readMeta } from '../../../src/catalog/queries.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { delay } from '../../../src/shared/clock.js';
-import { UNDECIDED_DELETES } from '../alarm-reasons.js';
+import { UNDECIDED_DELETES, type Reasons } from '../alarm-reasons.js';
 import { ANSWER_WITHIN_MS } from '../demands.js';
 import type { DeleteRecord } from '../object-store.js';
 import { ProcessScope } from '../process-scope.js';
@@ -88,8 +88,12 @@ export class GuardedWorld {
       // No random call may follow that scene: an admin's discard would purge the numbered folders, and is allowed to.
       else if (this.#deps.plan.endsGrace !== 'never') await this.#endingGracePeriods();
       // A restore or a replica leaves objects below a purged prefix.
-      const STREAM_REBORN = () =>
-        this.#clusters.length > 1 || this.#replica !== undefined || this.#hasManyLateObjects();
+      const STREAM_REBORN: Reasons['STREAM_REBORN'] = (_, { message }) =>
+        this.#clusters.length > 1 ||
+        this.#replica !== undefined ||
+        this.#streams.some(
+          (stream) => message.includes(` ${stream.prefix} `) && this.#hasManyLateObjects(stream),
+        );
       await quiet.demandAlarmsEnd({ ...UNDECIDED_DELETES, STREAM_REBORN });
       return this.#result();
     } finally {
@@ -406,13 +410,11 @@ export class GuardedWorld {
   }
 
   /** By chance, a stream can get more late objects than a sweep may remove. */
-  #hasManyLateObjects(): boolean {
-    const late = [...this.#origins.values()]
-      .filter(({ isLive }) => !isLive)
-      .map(({ incarnation }) => incarnation);
-    return late.some(
-      (one) => one !== undefined && late.filter((other) => other === one).length >= RECOGNISED_OBJECTS_MIN,
+  #hasManyLateObjects(stream: StreamRecord): boolean {
+    const late = [...this.#origins.values()].filter(
+      ({ incarnation, isLive, isUpload }) => incarnation === stream.incarnation && !isLive && !isUpload,
     );
+    return late.length >= RECOGNISED_OBJECTS_MIN;
   }
 
   #write(prefix: string, incarnation: number | undefined, ageMs: number, isUpload = false): void {
