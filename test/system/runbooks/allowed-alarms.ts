@@ -45,7 +45,8 @@ const ALLOWED = new Map<Procedure, readonly AlarmKind[]>([
   [replaceRevertedDisk, MEMBER_DOWN],
   // A member with the old address cannot reach the moved one.
   [moveOne, [...MEMBER_DOWN, 'MEMBERS_DISCONNECTED']],
-  [moveAll, MEMBER_DOWN],
+  // A client that is restarted with the new addresses cannot close its session at the old ones.
+  [moveAll, [...MEMBER_DOWN, 'PURGE_OVERDUE']],
   [upgrade, MIXED_VERSIONS],
   [goBack, MIXED_VERSIONS],
   [upgradeForGood, MIXED_VERSIONS],

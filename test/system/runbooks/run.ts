@@ -77,8 +77,11 @@ async function run({ seed, slipCount, only, directory, programs }: RunOptions): 
   };
   await check('production guide', []);
   const unnoticed: string[] = [];
+  let firstDeleted: string | undefined;
   for (const slip of order) {
-    await workload.deleteForGood(await workload.create('idle'));
+    const deleted = await workload.create('idle');
+    await workload.deleteForGood(deleted);
+    firstDeleted ??= deleted;
     const operator = new Operator(slip.omits, async (failedStep) => {
       const { faults, firstLine, isUnnoticed } = await judge(stage, slip, failedStep);
       const wrong = faults.map(({ text }) => text).join(', ') || 'nothing is wrong';
@@ -90,8 +93,11 @@ async function run({ seed, slipCount, only, directory, programs }: RunOptions): 
     await slip.procedure(stage);
     await operator.finish();
     await check(slip.procedure.name, slip.omits.length > 0 ? 'any' : allowedAlarms(slip.procedure));
-    // A restored catalog has open sessions whose holders are gone. Purges wait for them for minutes after the procedure.
-    lingering = allowedAlarms(slip.procedure).filter((kind) => kind === 'PURGE_OVERDUE');
+    // Purges wait for minutes for the sessions that a procedure has left open. They are gone when the first stream deleted after it is purged.
+    if (allowedAlarms(slip.procedure).includes('PURGE_OVERDUE')) {
+      lingering = ['PURGE_OVERDUE'];
+      firstDeleted = undefined;
+    } else if (workload.objectsOf([firstDeleted]).length === 0) lingering = [];
   }
   await workload.awaitPurges([...workload.deleted]);
   await check(`${workload.deleted.size} streams purged`, []);

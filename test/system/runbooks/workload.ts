@@ -93,12 +93,11 @@ export class Workload {
 
   /** Nothing left behind. */
   async awaitPurges(names: readonly string[]): Promise<void> {
-    await eventually(() =>
-      assert.deepEqual(
-        names.flatMap((name) => this.#cluster.bucket.keys(`${name}/`)),
-        [],
-      ),
-    );
+    await eventually(() => assert.deepEqual(this.objectsOf(names), []));
+  }
+
+  objectsOf(names: readonly string[]): string[] {
+    return names.flatMap((name) => this.#cluster.bucket.keys(`${name}/`));
   }
 
   #find(prefix: string, count: number): number {
