@@ -13,7 +13,7 @@ const TEN_MINUTES_MS = 10 * 60_000;
 
 function stormPlan(seed: number): Plan {
   return {
-    ...planOf(seed),
+    ...planOf(seed, false),
     voters: 5,
     tickMs: 100,
     electionTicks: 10,
