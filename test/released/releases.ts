@@ -20,4 +20,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'f0a97ea1', commit: 'f0a97ea1344e13b239ef8df4d81f5bbbb9691fad', featureLevel: 42 },
   { name: 'c2f4fd69', commit: 'c2f4fd69694228ea6d2845ed7e097e4e14044e88', featureLevel: 43 },
   { name: 'a13aaf27', commit: 'a13aaf270494c5356867e0c4a5200be2a52d5f92', featureLevel: 44 },
+  { name: '76fda14d', commit: '76fda14d76cd1756094d465e330499fdc6b983eb', featureLevel: 44 },
 ];
