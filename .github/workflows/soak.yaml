@@ -16,7 +16,7 @@ jobs:
         command:
           # All jobs but shippers, whose programs the runner lacks.
           - >-
-            .ci/soak --minutes 180 regression fleet runbooks slips properties costly-tests chaos
+            .ci/soak --minutes 180 regression fleet runbooks slips upgrade properties costly-tests chaos
             seeds gateway scenes disks relay buckets sim-check
           - .ci/release mutants page upgrade
     steps:

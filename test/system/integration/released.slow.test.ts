@@ -1,4 +1,4 @@
-/** The two promises to users, against the recordings of each release: what it stored opens whole, and its surface has only grown. */
+/** The two promises to users, against the recordings of a release: what it stored opens whole, and its surface has only grown. */
 import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ import { asIncarnation } from '../../../src/shared/ids.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import { REPOSITORY } from '../../released/build.js';
+import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
 import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
 import { hasLevel43, rollBack } from '../../released/level-43.js';
@@ -30,6 +31,11 @@ import { runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { scratchDirectory } from './processes.js';
 
+/** The recorded surface of the newest release includes those of all earlier ones. */
+const OPENED = chosenReleases(OLDEST_AND_NEWEST);
+
+/** It is read only once, because that starts the program for every command. */
+let currentStaticSurface: Promise<string[]> | undefined;
 let directory: string;
 let member: MemberProcess | undefined;
 beforeEach(async () => {
@@ -93,7 +99,7 @@ async function expectLevels30To33(running: MemberProcess, clusterId: string): Pr
   expect(mayBeStaged(catalog, recordOf(named('staged')))).toBe(true);
 }
 
-describe.each(RELEASES)('release $name', (release) => {
+describe.each(OPENED)('release $name', (release) => {
   const recorded = surfaceOf(release);
 
   it('wrote a directory that opens whole, on which every command, field, metric and route of it still exists', async () => {
@@ -109,7 +115,7 @@ describe.each(RELEASES)('release $name', (release) => {
     const client = new SextonClient({ endpoints: [member.endpoint] });
     onTestFinished(() => client.close());
     await client.openIngestSession({ nodeId: 'ingest-2' });
-    const surface = await staticSurface(REPOSITORY);
+    const surface = await (currentStaticSurface ??= staticSurface(REPOSITORY));
     const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, recorded))]);
     expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
 
@@ -150,7 +156,7 @@ describe.each(RELEASES)('release $name', (release) => {
   });
 });
 
-it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton backup save')))(
+it.each(OPENED.filter((release) => surfaceOf(release).includes('command sexton backup save')))(
   'release $name wrote a backup that is restored whole',
   async (release) => {
     const { streams, shown } = await unpack(release, directory);
@@ -178,7 +184,7 @@ it.each(RELEASES.filter((release) => surfaceOf(release).includes('command sexton
   },
 );
 
-it.each(RELEASES.filter(hasIncidents))(
+it.each(OPENED.filter(hasIncidents))(
   'release $name stored corrected delete times and an outdated catalog, which open whole',
   async (release) => {
     const { streams } = await unpack(release, directory, 'incidents.json');
@@ -200,7 +206,7 @@ it.each(RELEASES.filter(hasIncidents))(
   },
 );
 
-it.each(RELEASES.filter(hasLevel42))(
+it.each(OPENED.filter(hasLevel42))(
   'release $name stored an unfinished recovery and a query node without a hot tier, which open whole',
   async (release) => {
     const { streams } = await unpack(release, directory, 'recovery.json');
@@ -215,7 +221,7 @@ it.each(RELEASES.filter(hasLevel42))(
   },
 );
 
-describe.each(RELEASES.filter(hasLevel43))('release $name', (release) => {
+describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
   it('stored a generation and a delete that a recovery has paused, which open whole', async () => {
     const { streams, files } = await unpack(release, directory, 'witnesses.json');
     member = await startMember(REPOSITORY, directory);
@@ -245,7 +251,7 @@ describe.each(RELEASES.filter(hasLevel43))('release $name', (release) => {
   });
 });
 
-it.each(RELEASES.filter(hasLevel44))(
+it.each(OPENED.filter(hasLevel44))(
   'release $name stored a derived prefix, skipped folders and the paused delete of a new stream, which open whole',
   async (release) => {
     await unpack(release, directory, 'witnesses.json');

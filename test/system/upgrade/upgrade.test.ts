@@ -1,5 +1,5 @@
 /**
- * Upgrades from every release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
+ * Upgrades from a release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
  * that was acknowledged may be missing, and no member may end.
  */
 import { join } from 'node:path';
@@ -9,8 +9,8 @@ import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
+import { chosenReleases, LAST_TWO } from '../../released/chosen.js';
 import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
-import { RELEASES } from '../../released/releases.js';
 import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
 import { Load } from './load.js';
 
@@ -76,7 +76,7 @@ async function expectUpgraded(): Promise<void> {
   }
 }
 
-for (const release of RELEASES) {
+for (const release of chosenReleases(LAST_TWO)) {
   describe.skipIf(!isInHistory(release))(`from ${release.name}`, { timeout: 600_000 }, () => {
     const { featureLevel } = release;
     let checkout: string;
