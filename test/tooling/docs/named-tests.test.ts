@@ -1,4 +1,4 @@
-/** The purger's page names a test for each window and incident. Every named test must exist under that title. */
+/** The purger's page names a test for each window in which Parseable leaves objects behind. Every named test must exist under that title. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ describe('docs/internals/purge.md', () => {
   const lines = readFileSync(`${ROOT}docs/internals/purge.md`, 'utf8').split('\n');
   const all = lines.filter((line) => line.startsWith('|')).flatMap(claims);
 
-  it('names a test for every window and every incident', () => {
+  it('names a test for every window', () => {
     const start = lines.indexOf('## How Parseable alone leaves objects behind');
     const rows = lines.slice(start).filter((line) => line.startsWith('| ') && !line.endsWith('| test |'));
     expect(rows).not.toEqual([]);
