@@ -22,13 +22,14 @@ export class Confirmations {
   learn(id: SessionId, record: SessionRecord | undefined): void {
     const confirms =
       record?.state === 'OPEN' && (record.nodeKind === 'INGEST' || record.nodeKind === 'QUERY');
-    if (!confirms) this.#sessions.delete(id);
-    else if (!this.#sessions.has(id)) {
-      // A query node passes its delete on. A helper that has died since cannot withdraw its answer for an ingest node that froze with it.
-      if (record.nodeKind === 'QUERY')
-        for (const answers of this.#sessions.values()) answers.forgotten = new Set();
-      this.#sessions.set(id, { record, forgotten: new Set(), occupied: new Set() });
-    }
+    const known = this.#sessions.get(id)?.record;
+    if (confirms === (known !== undefined)) return;
+    // A query node passes its delete on. A helper that has died since cannot withdraw its answer for an ingest node that froze with it,
+    // so all answers are void when the session of a query node begins or ends.
+    if ((known ?? record)?.nodeKind === 'QUERY')
+      for (const answers of this.#sessions.values()) answers.forgotten = new Set();
+    if (confirms) this.#sessions.set(id, { record, forgotten: new Set(), occupied: new Set() });
+    else this.#sessions.delete(id);
   }
 
   /** Returns the revisions that the session's previous report did not answer. */

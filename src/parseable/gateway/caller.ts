@@ -5,16 +5,10 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
-import {
-  HttpFailure,
-  type HttpAnswer,
-  type HttpHeaders,
-  type HttpPort,
-  type HttpRequest,
-} from '../http-call.js';
+import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
 import { hasTenants, IMPOSSIBLE_NAME, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
-import type { Refusal } from './refusal.js';
+import { ONLY_RELEASED, type Refusal } from './refusal.js';
 import type { UpstreamPool } from './upstreams.js';
 
 /** All headers by which Parseable identifies a caller. */
@@ -114,36 +108,27 @@ export class Caller {
     from: IncomingHttpHeaders,
     signal: AbortSignal,
   ): Promise<HttpAnswer | Refusal> {
-    const { pool, clock, logger } = this.#deps;
+    const { http, pool, clock, logger, timeoutMs } = this.#deps;
     const upstream = pool.next(clock.monotonicMs());
+    if (upstream === undefined) return ONLY_RELEASED;
+    const headers: Record<string, string> = {};
+    for (const name of CREDENTIALS) {
+      const value = from[name];
+      if (typeof value === 'string') headers[name] = value;
+    }
+    const url = `${upstream.url}${path}`;
     try {
-      return await askAsClient(this.#deps, method, `${upstream?.url ?? ''}${path}`, from, { signal });
+      return await http.call({ method, url, headers, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX }, signal);
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       logger.warn(
-        { event: 'parseable.node_down', node: upstream?.url, problem: error.message },
+        { event: 'parseable.node_down', node: upstream.url, problem: error.message },
         'cannot reach the node',
       );
       const text = 'the Parseable node could not be reached';
       return { status: 503, reason: 'NODE_UNREACHABLE', error: text, retryAfterMs: 1_000 };
     }
   }
-}
-
-/** Sends only the credentials among the client's headers. Rejects with HttpFailure, or with the signal's reason. */
-export function askAsClient(
-  { http, timeoutMs }: Pick<CallerDeps, 'http' | 'timeoutMs'>,
-  method: HttpRequest['method'],
-  url: string,
-  from: IncomingHttpHeaders,
-  { signal = new AbortController().signal, more }: { signal?: AbortSignal; more?: HttpHeaders } = {},
-): Promise<HttpAnswer> {
-  const headers: Record<string, string> = { ...more };
-  for (const name of CREDENTIALS) {
-    const value = from[name];
-    if (typeof value === 'string') headers[name] = value;
-  }
-  return http.call({ method, url, headers, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX }, signal);
 }
 
 function notAllowed(what: string, answer: HttpAnswer): Allowed {

@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import type { SextonClient } from '../../client/index.js';
 import { systemClock } from '../../shared/clock.js';
 import { systemRandom } from '../../shared/random.js';
+import { SECOND_MS } from '../../shared/time-units.js';
 import { HttpCaller } from '../http-call.js';
 import { loggerOf, type Log } from '../log.js';
 import { BACKOFF } from '../catalog-follower.js';
@@ -27,9 +28,7 @@ import {
   sessionTimesOf,
   type GatewaySettings,
 } from './options.js';
-import { readRoster } from '../sync/client-sessions.js';
-import { followReleases, type ReleasedNodesDeps } from './released-nodes.js';
-import { ReturnedNodes } from './returned-nodes.js';
+import { catalogReleases, ReleasedNodes } from './released-nodes.js';
 import { aborted } from '../../shared/abort.js';
 import { hostOf } from '../../shared/host-port.js';
 import { ipAddressesOf, nameLookups } from '../../shared/name-lookups.js';
@@ -62,7 +61,7 @@ export interface GatewayStatus {
   readonly uncheckedTotal: number;
   readonly nodes: readonly {
     readonly node: string;
-    /** DOWN: the node is released, or a recent request or check failed. It gets requests only if no other node is UP. */
+    /** DOWN: the node is released and gets no requests, or it has failed recently and gets them only if no other node is UP. */
     readonly state: 'UP' | 'DOWN';
   }[];
 }
@@ -127,24 +126,16 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       logger,
       timeoutMs: settings.connectTimeoutMs,
     }),
-    returnedNodes: new ReturnedNodes({
-      http: checkHttp,
-      pools,
-      logger,
-      timeoutMs: settings.connectTimeoutMs,
-    }),
     metrics,
     clock,
     logger,
   });
-  const releases: ReleasedNodesDeps = {
-    hasReleases: async (signal) =>
-      (await client.sessions.listPage({ pageSize: 1 }, { signal })).releasedNodeIds?.[0] !== undefined,
-    entries: (signal) => readRoster(client, signal),
+  const releases = new ReleasedNodes(pools, {
+    ...catalogReleases(client),
     lookUp: ipAddressesOf,
     clock,
     logger,
-  };
+  });
   return {
     run: async (signal, onListening) => {
       // The session outlives the listener: purges must wait for the last requests.
@@ -158,14 +149,19 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       const following = Promise.all([
         link.run(ending.signal),
         checkNodes(pools, checks, ending.signal),
-        followReleases(pools, releases, ending.signal),
+        releases.run(ending.signal),
       ]);
       // An error that ends the watch is fatal, and ends the listener too.
       following.catch(() => ending.abort());
       try {
         const stopped = aborted(signal, ending.signal);
+        // The first request must not reach a released node either.
+        const contacts = [
+          releases.asked(settings.opensAtOnce === true ? SECOND_MS : FIRST_CONTACT_MS, ending.signal),
+        ];
         if (!settings.refusesWhenStale && settings.opensAtOnce !== true)
-          await Promise.race([link.listed(FIRST_CONTACT_MS, ending.signal), stopped]);
+          contacts.push(link.listed(FIRST_CONTACT_MS, ending.signal));
+        await Promise.race([Promise.all(contacts), stopped]);
         if (signal.aborted || ending.signal.aborted) return;
         onListening(await server.listen());
         await stopped;
@@ -195,7 +191,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
       uncheckedTotal: metrics.uncheckedTotal,
       nodes: [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])].map((upstream) => ({
         node: upstream.url,
-        state: upstream.isAvoided || upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
+        state: upstream.isReleased || upstream.sickness(clock.monotonicMs()) > 0 ? 'DOWN' : 'UP',
       })),
     }),
   };

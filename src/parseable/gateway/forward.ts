@@ -13,36 +13,21 @@ import type { Socket } from 'node:net';
 import { createProxyServer } from 'httpxy';
 import { Attempt, type AttemptOptions, type AttemptSettings, type Forwarded } from './attempt.js';
 import { bodyBytesOf } from './headers.js';
-import { lateBodyRefusal, type Refusal } from './refusal.js';
+import { lateBodyRefusal, ONLY_RELEASED, type Refusal, UNREACHABLE } from './refusal.js';
 import { RequestBody } from './request-body.js';
-import type { ReturnedNodes } from './returned-nodes.js';
 import type { Upstream, UpstreamPool } from './upstreams.js';
 
 export interface ForwarderSettings extends AttemptSettings {
   readonly onUnreachable: (node: string) => void;
-  readonly returnedNodes: ReturnedNodes;
 }
 
 export interface ForwardOptions extends AttemptOptions {
   readonly pool: UpstreamPool;
   /** The client sends its body only after `100 Continue`. */
   readonly expectsContinue: boolean;
-  /** A load balancer must keep sending requests, because only those can show that a released node is back. */
-  readonly isHealthCheck?: boolean;
-  /** The name of the stream to which the request writes. */
-  readonly stream?: string | undefined;
 }
 
 const FIRST_LOOKUP_MS_MAX = 15_000;
-
-const UNREACHABLE: Refusal = {
-  status: 503,
-  reason: 'NODE_UNREACHABLE',
-  error: 'no Parseable node can be reached',
-  retryAfterMs: 1_000,
-};
-
-const ONLY_RELEASED: Refusal = { ...UNREACHABLE, error: 'every Parseable node is unreachable or released' };
 
 export class Forwarder {
   readonly #settings: ForwarderSettings;
@@ -55,7 +40,7 @@ export class Forwarder {
 
   async forward(req: IncomingMessage, res: ServerResponse, options: ForwardOptions): Promise<Forwarded> {
     const settings = this.#settings;
-    const { pool, isHealthCheck = false } = options;
+    const { pool } = options;
     const startMs = settings.clock.monotonicMs();
     const body = (bodyBytesOf(req.headers) ?? 0) === 0 ? undefined : new RequestBody(req);
     if (options.expectsContinue) res.writeContinue();
@@ -70,9 +55,7 @@ export class Forwarder {
     }
     const tried: Upstream[] = [];
     while (late === undefined) {
-      if (pool.needsReleasedNode && !isHealthCheck)
-        await settings.returnedNodes.check(pool, req.headers, options.stream);
-      const upstream = pool.next(settings.clock.monotonicMs(), tried, isHealthCheck);
+      const upstream = pool.next(settings.clock.monotonicMs(), tried);
       // The client may have left while the gateway asked the catalog or a node.
       if (upstream === undefined || res.destroyed) break;
       const result = await new Attempt(req, res, body, upstream, startMs, options, settings).result;
@@ -83,7 +66,7 @@ export class Forwarder {
     body?.discard();
     options.onSettled?.('answered');
     if (res.destroyed) return { kind: 'aborted' };
-    const hasReleased = pool.upstreams.some(({ isAvoided }) => isAvoided);
+    const hasReleased = pool.upstreams.some(({ isReleased }) => isReleased);
     return { kind: 'failed', refusal: late ?? (hasReleased ? ONLY_RELEASED : UNREACHABLE) };
   }
 

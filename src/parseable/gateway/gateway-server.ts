@@ -41,7 +41,6 @@ import {
 } from './options.js';
 import type { Refusal, RefusalReason } from './refusal.js';
 import { maySetRetention } from './retention.js';
-import type { ReturnedNodes } from './returned-nodes.js';
 import { routeOf, type Route } from './route.js';
 
 export interface GatewayServerDeps {
@@ -51,7 +50,6 @@ export interface GatewayServerDeps {
   readonly deletes: DeleteStreamDeps;
   readonly creates: CreateStreamDeps;
   readonly crossOrigin: CrossOrigin;
-  readonly returnedNodes: ReturnedNodes;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -89,7 +87,6 @@ export class GatewayServer {
       clock,
       connectTimeoutMs,
       idleTimeoutMs,
-      returnedNodes: deps.returnedNodes,
       onUnreachable: (node) => metrics.unreachable(node),
       onFailure: (node, problem) =>
         logger.warn({ event: 'parseable.node_down', node, problem }, 'node did not answer'),
@@ -241,8 +238,6 @@ export class GatewayServer {
         onSettled,
         totalTimeoutMs,
         hasEvents: exchange.route.kind === 'events',
-        stream: counts[0]?.name,
-        isHealthCheck: exchange.route.kind === 'health',
       }),
     );
     if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);

@@ -12,7 +12,7 @@ import type { SessionTimes } from '../session-keeper.js';
 export interface GatewaySettings {
   /** `host:port`; port 0 = any free one. */
   readonly listen: string;
-  /** Do not wait for the catalog before the port opens, because clients were using it a moment ago. */
+  /** Wait at most a second for the catalog before the port opens, because clients were using it a moment ago. */
   readonly opensAtOnce?: boolean;
   /** URLs of ingest nodes; empty with `node`. */
   readonly ingest: readonly string[];

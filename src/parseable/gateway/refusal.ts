@@ -39,6 +39,18 @@ export interface Refusal {
   readonly retryAfterMs?: number;
 }
 
+export const UNREACHABLE: Refusal = {
+  status: 503,
+  reason: 'NODE_UNREACHABLE',
+  error: 'no Parseable node can be reached',
+  retryAfterMs: 1_000,
+};
+
+export const ONLY_RELEASED: Refusal = {
+  ...UNREACHABLE,
+  error: 'every Parseable node is unreachable or released',
+};
+
 export function lateBodyRefusal(what: string, status: number): Refusal {
   const error = `the body of the request did not arrive in time: there was ${what}`;
   return { status, reason: 'NODE_TIMEOUT', error };

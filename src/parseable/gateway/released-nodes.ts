@@ -1,17 +1,23 @@
 /**
- * Tells the pools which of their nodes an operator has released. Parseable accepts events for any stream, also in another deployment.
+ * Tells the pools which of their nodes an operator has released. Such a node gets no request of a client: no purge waits for it, and
+ * its address may belong to another program by now.
  *
  * A release begins when a node has the address of a released URL, and ends when the helper has identified a node at that address.
  * Addresses are compared because the helper may know a node by another name. No outage and no failed lookup ends a release.
- * If all nodes of a pool are released, the gateway uses them as its last resort, except those of another deployment.
  */
 import { type Clock, sleep } from '../../shared/clock.js';
+import { Condition } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { type LookUp, targetsOf } from '../node-address.js';
-import type { RosterEntry, RosterPort } from '../sync/client-sessions.js';
+import {
+  readRoster,
+  type RosterEntry,
+  type RosterPort,
+  type SessionsClient,
+} from '../sync/client-sessions.js';
 import type { Pools } from './options.js';
-import type { Upstream, UpstreamPool } from './upstreams.js';
+import type { Upstream } from './upstreams.js';
 
 const ASK_EVERY_MS = 5_000;
 const ADDRESSES_KEPT_MS = 30_000;
@@ -27,72 +33,93 @@ export interface ReleasedNodesDeps {
   readonly logger: Logger;
 }
 
-/** Runs until `signal` aborts. While the catalog is unavailable, the last known releases hold. */
-export async function followReleases(
-  pools: Pools,
-  deps: ReleasedNodesDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const { hasReleases, entries, clock, logger } = deps;
-  const lookUp = cachedLookUp(deps, signal);
-  const nodes = [...new Set([...pools.ingest.upstreams, ...pools.query.upstreams])];
-  let released: readonly Upstream[] = [];
-  let problem: string | undefined;
-  while (!signal.aborted) {
-    const earlier = problem;
-    try {
-      const roster = released.length > 0 || (await hasReleases(signal)) ? await entries(signal) : [];
-      const answers = await Promise.all(nodes.map((node) => isReleased(node, roster, lookUp)));
-      released = nodes.filter((_, at) => answers[at]);
-      problem = undefined;
-    } catch (error) {
-      if (signal.aborted) return;
-      if (!(error instanceof SextonError)) throw error;
-      problem = error.message;
-    }
-    if (problem !== undefined && earlier === undefined)
-      logger.warn({ err: problem }, 'cannot ask which nodes are released');
-    for (const pool of new Set([pools.ingest, pools.query])) mark(pool, released, deps);
-    await sleep(clock, ASK_EVERY_MS, signal);
-  }
-}
-
-async function isReleased(
-  { url, release }: Upstream,
-  roster: readonly RosterEntry[],
-  lookUp: LookUp,
-): Promise<boolean> {
-  const nodes = roster.filter(({ nodeId }) => URL.canParse(nodeId));
-  const released = nodes.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
-  // An operator who retires the helper releases all nodes, although they run.
-  if (released.length === nodes.length) return false;
-  // The helper also holds a session for an address that Parseable merely lists.
-  const identified = nodes.flatMap(({ nodeId, isIdentified }) => (isIdentified === true ? nodeId : []));
-  const asWritten: LookUp = (host) => Promise.resolve([host]);
-  const own = [...(await targetsOf(url, asWritten)), ...(await targetsOf(url, lookUp))];
-  const isAmong = async (urls: readonly string[], resolve: LookUp): Promise<boolean> => {
-    const targets = await Promise.all(urls.map((each) => targetsOf(each, resolve)));
-    return targets.flat().some((target) => own.includes(target));
+export function catalogReleases(client: SessionsClient): Pick<ReleasedNodesDeps, 'hasReleases' | 'entries'> {
+  return {
+    hasReleases: async (signal) =>
+      (await client.sessions.listPage({ pageSize: 1 }, { signal })).releasedNodeIds?.[0] !== undefined,
+    entries: (signal) => readRoster(client, signal),
   };
-  if (identified.includes(url) || (await isAmong(identified, lookUp))) return false;
-  if (release !== undefined) return true;
-  return (await isAmong(released, asWritten)) || isAmong(released.slice(-RESOLVED_RELEASES_MAX), lookUp);
 }
 
-function mark(pool: UpstreamPool, released: readonly Upstream[], { clock, logger }: ReleasedNodesDeps): void {
-  const isFirm = pool.upstreams.some((node) => !released.includes(node));
-  for (const node of pool.upstreams) {
-    const release = released.includes(node) ? (isFirm ? 'firm' : 'lastResort') : undefined;
-    if (release !== node.release)
-      logger.info({ node: node.url, release }, release ? 'node is released' : 'node is in use again');
-    node.release = release;
+export class ReleasedNodes {
+  readonly #nodes: readonly Upstream[];
+  readonly #deps: ReleasedNodesDeps;
+  readonly #changed = new Condition();
+  #hasAsked = false;
+  /** An open session alone proves nothing, because the helper also holds one for an address that Parseable merely lists. */
+  #identifiedUrls: readonly string[] = [];
+
+  constructor({ ingest, query }: Pools, deps: ReleasedNodesDeps) {
+    this.#nodes = [...new Set([...ingest.upstreams, ...query.upstreams])];
+    this.#deps = deps;
   }
-  for (const node of pool.upstreams) {
-    // No purge waits for a released node, so even one of this deployment is used only while no other answers.
-    if (node.release === undefined || (node.finding === 'own' && !pool.needsReleasedNode))
-      node.finding = undefined;
-    const standsIn = node.release !== undefined && !node.isDown && !node.isAvoided;
-    node.standsInSinceMs = standsIn ? (node.standsInSinceMs ?? clock.monotonicMs()) : undefined;
+
+  /** Resolves when the first question to the catalog has ended, and after `waitMs` at the latest. */
+  async asked(waitMs: number, signal: AbortSignal): Promise<void> {
+    await this.#changed.until(() => this.#hasAsked, { clock: this.#deps.clock, maxMs: waitMs, signal });
+  }
+
+  /** Runs until `signal` aborts. While the catalog is unavailable, the last known releases hold. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const lookUp = cachedLookUp(this.#deps, signal);
+    let isFailing = false;
+    while (!signal.aborted) {
+      try {
+        await this.#update(lookUp, signal);
+        isFailing = false;
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof SextonError)) throw error;
+        if (!isFailing) logger.warn({ err: error.message }, 'cannot ask which nodes are released');
+        isFailing = true;
+      }
+      this.#hasAsked = true;
+      this.#changed.notify();
+      await sleep(clock, ASK_EVERY_MS, signal);
+    }
+  }
+
+  async #update(lookUp: LookUp, signal: AbortSignal): Promise<void> {
+    const { hasReleases, entries, logger } = this.#deps;
+    const needsRoster = this.#nodes.some(({ isReleased }) => isReleased) || (await hasReleases(signal));
+    const roster = needsRoster ? (await entries(signal)).filter(({ nodeId }) => URL.canParse(nodeId)) : [];
+    // A new leader knows no identification until the helper reports. An old release of the same address must not return meanwhile.
+    this.#identifiedUrls = roster.flatMap(({ nodeId, openIds, isIdentified }) =>
+      isIdentified === true || (openIds.length > 0 && this.#identifiedUrls.includes(nodeId)) ? nodeId : [],
+    );
+    await Promise.all(
+      this.#nodes.map(async (node) => {
+        const wasReleased = node.isReleased;
+        node.releasedAs = await this.#releaseOf(node, roster, lookUp);
+        if (node.isReleased === wasReleased) return;
+        if (wasReleased) logger.info({ node: node.url }, 'node is in use again');
+        else logger.info({ node: node.url, release: 'firm' }, 'node is released');
+      }),
+    );
+  }
+
+  /** The released URL that applies to a node, if there is one. */
+  async #releaseOf(
+    { url, releasedAs }: Upstream,
+    roster: readonly RosterEntry[],
+    lookUp: LookUp,
+  ): Promise<string | undefined> {
+    const released = roster.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
+    // An operator who retires the helper releases all nodes, although they run.
+    if (released.length === roster.length || this.#identifiedUrls.includes(url)) return undefined;
+    const asWritten: LookUp = (host) => Promise.resolve([host]);
+    const own = [...(await targetsOf(url, asWritten)), ...(await targetsOf(url, lookUp))];
+    const findAmong = async (urls: readonly string[], resolve: LookUp): Promise<string | undefined> => {
+      const targets = await Promise.all(urls.map((each) => targetsOf(each, resolve)));
+      return urls.find((_, at) => targets[at]?.some((target) => own.includes(target)));
+    };
+    if ((await findAmong(this.#identifiedUrls, lookUp)) !== undefined) return undefined;
+    // The helper erases a URL, such as that of a Service, when it has identified the node behind it under another address.
+    if (roster.some(({ nodeId }) => nodeId === releasedAs)) return releasedAs;
+    return (
+      (await findAmong(released, asWritten)) ?? findAmong(released.slice(-RESOLVED_RELEASES_MAX), lookUp)
+    );
   }
 }
 

@@ -7,8 +7,7 @@
  *   refuses events.
  * - A request goes to the healthiest node, and among equals to the one with the fewest requests in flight. A node that
  *   freezes therefore stops receiving requests even before a check notices. Remaining ties are broken in turn.
- * - A released node is avoided (released-nodes.ts), because its address may belong to another deployment by now.
- *   When no other node answers, the gateway checks that (returned-nodes.ts).
+ * - A released node is never chosen (released-nodes.ts).
  * - An error that the request itself may have caused never marks a node as down. For a while it counts as a request in flight.
  *   A node that fails quickly therefore looks busy instead of idle, and a client's bad events weigh on all nodes alike.
  */
@@ -50,12 +49,8 @@ export class Upstream {
   readonly failedEvents = new FailedEvents();
   /** Requests that wait for this node's answer. */
   inFlight = 0;
-  /** See released-nodes.ts. */
-  release: 'firm' | 'lastResort' | undefined;
-  /** Whether the node that answers at a released address is of this deployment (see returned-nodes.ts). A failed check clears it. */
-  finding: 'own' | 'foreign' | { readonly doubt: string } | undefined;
-  /** Since when the node has been in use although it is released. */
-  standsInSinceMs: number | undefined;
+  /** The URL under which an operator has released this node. Undefined: it is not released. */
+  releasedAs: string | undefined;
   readonly #logger: Logger | undefined;
   #isDown = false;
   readonly #outage = { sinceMs: Infinity, problem: '' };
@@ -91,13 +86,8 @@ export class Upstream {
     return this.#isDown;
   }
 
-  get isAvoided(): boolean {
-    return this.finding === 'foreign' || (this.release === 'firm' && this.finding !== 'own');
-  }
-
-  /** A doubt is checked again, because the next request may have a login that can end it. */
-  get needsCheck(): boolean {
-    return this.release !== undefined && !this.#isDown && typeof this.finding !== 'string';
+  get isReleased(): boolean {
+    return this.releasedAs !== undefined;
   }
 
   /** Whether a check or a request has ever passed. */
@@ -109,10 +99,9 @@ export class Upstream {
     return this.#servedAtMs > sinceMs;
   }
 
-  /** Why the node is out of use: it is foreign, or has been down for several checks. A slow node that still serves requests is in use. */
+  /** Why the node is out of use: it is released, or has been down for several checks. A slow node that still serves requests is in use. */
   outage(nowMs: number): string | undefined {
-    if (this.finding === 'foreign')
-      return `${this.url}: it is released, and belongs to another deployment now`;
+    if (this.isReleased) return `${this.url}: it is released`;
     const { sinceMs, problem } = this.#outage;
     const silentMs = nowMs - Math.max(sinceMs, this.#servedAtMs);
     return this.#isDown && silentMs >= OUTAGE_AFTER_MS ? `${this.url}: ${problem}` : undefined;
@@ -170,7 +159,6 @@ export class Upstream {
   checkFailed(problem: string, nowMs: number): void {
     this.#failedAtMs = nowMs;
     this.#outage.problem = problem;
-    this.finding = undefined;
     if (this.#isDown) return;
     this.#isDown = true;
     this.#outage.sinceMs = nowMs;
@@ -189,25 +177,20 @@ export class UpstreamPool {
     this.upstreams = spelt.map((url) => new Upstream(url, options));
   }
 
-  /** Undefined: all nodes were tried, or are avoided. `isHarmless`: the request may also reach a node that is in doubt. */
-  next(nowMs: number, tried: readonly Upstream[] = [], isHarmless = false): Upstream | undefined {
+  /** Undefined: all nodes were tried, or are released. */
+  next(nowMs: number, tried: readonly Upstream[] = []): Upstream | undefined {
     const { upstreams } = this;
     const first = this.#turn;
     let best: Upstream | undefined;
     for (let step = 0; step < upstreams.length; step++) {
       const at = (first + step) % upstreams.length;
       const each = upstreams[at];
-      if (each === undefined || tried.includes(each)) continue;
-      if (each.isAvoided && !(isHarmless && each.needsCheck && this.needsReleasedNode)) continue;
+      if (each === undefined || each.isReleased || tried.includes(each)) continue;
       if (best !== undefined && !isBetter(each, best, nowMs)) continue;
       best = each;
       this.#turn = at + 1;
     }
     return best;
-  }
-
-  get needsReleasedNode(): boolean {
-    return this.upstreams.every(({ release, isDown }) => release !== undefined || isDown);
   }
 
   /** Why no node can be used, with their addresses. Undefined: a node works, or has not been tried yet. */

@@ -29,6 +29,7 @@ import type { StoreCheck } from '../store-check.js';
 import { NAMED_MAX } from './drain-report.js';
 import { FAILING_MAX, type ForgetPlanOptions } from './forget-plan.js';
 import { NodeDuties, type NodeDutiesDeps } from './node-duties.js';
+import { DISCOVERY_INTERVAL_MS } from './options.js';
 import type { StaleStreams } from './stale-streams.js';
 import type { NodeStatus } from './status.js';
 import { whileAnswering } from './while-answering.js';
@@ -179,11 +180,6 @@ export class NodeWorker {
   /** The node's deployment, as long as the node has not been seen with another store. */
   get deploymentId(): string | undefined {
     return this.#otherStore === undefined ? this.#identity?.deploymentId : undefined;
-  }
-
-  /** As the node last reported it. */
-  get version(): string | undefined {
-    return this.#identity?.version;
   }
 
   /** Ends the pause after a failure, because somebody else has reached the node. */
@@ -397,7 +393,8 @@ export class NodeWorker {
     this.#failures += 1;
     this.#answeringSinceMs = Infinity;
     this.#identifiedMs = -Infinity; // The next process that answers must identify itself first.
-    this.#restUntilMs = clock.monotonicMs() + backoffMs(this.#options.backoff, this.#failures, random);
+    const backoff = { ...this.#options.backoff, maxMs: DISCOVERY_INTERVAL_MS };
+    this.#restUntilMs = clock.monotonicMs() + backoffMs(backoff, this.#failures, random);
     if (this.#state !== 'DOWN' || this.#lastError !== error.message) {
       logger.warn(
         { event: 'parseable.node_down', node: node.url, problem: error.message },

@@ -40,7 +40,11 @@ export const NODES_MAX = 1_000;
  */
 export const TOMBSTONES_MAX = 10_000;
 
-export const DISCOVERY_INTERVAL_MS = 60_000;
+/**
+ * The longest pause between two lists of the nodes, and between two tries of a node that is down. The gateway sends nothing to a
+ * released node until one of them has found it. Much shorter pauses would keep a stopping node's connections busy, and delay its stop.
+ */
+export const DISCOVERY_INTERVAL_MS = 20_000;
 
 /** Returns the settings with normalised URLs. Throws INVALID_ARGUMENT that names the flag. */
 export function resolveSettings(settings: ParseableSyncSettings): ParseableSyncSettings {

@@ -423,7 +423,8 @@ export class ParseableSync {
     return {
       nodeFault: own.nodeFault,
       keepsNoData: member.worker.keepsNoData,
-      nodeVersion: member.worker.version,
+      // The gateway takes a version for an identification, so it must never be that of the address's previous occupant.
+      nodeVersion: member.worker.identity?.version,
       nodeProblem:
         own.nodeProblem ??
         doubt?.nodeProblem ??

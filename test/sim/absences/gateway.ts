@@ -4,6 +4,7 @@ import { Caller } from '../../../src/parseable/gateway/caller.js';
 import { CatalogLink, gatewaySessions } from '../../../src/parseable/gateway/catalog-link.js';
 import { createStream, type CreateStreamDeps } from '../../../src/parseable/gateway/create-stream.js';
 import { decide } from '../../../src/parseable/gateway/decide.js';
+import { catalogReleases, ReleasedNodes } from '../../../src/parseable/gateway/released-nodes.js';
 import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
 import { HttpFailure, type HttpAnswer } from '../../../src/parseable/http-call.js';
 import type { ParseableNode } from '../parseable/node.js';
@@ -22,6 +23,8 @@ const RULES = { unknownStreams: 'pass', refusesWhenStale: true, trustsTenantHead
 export class Gateway {
   readonly #site: Site;
   readonly #link: CatalogLink;
+  readonly #pool: UpstreamPool;
+  readonly #releases: ReleasedNodes;
   readonly #createDeps: CreateStreamDeps;
   readonly #process = { host: GATEWAY_HOST, scope: new ProcessScope(GATEWAY_HOST) };
 
@@ -38,13 +41,26 @@ export class Gateway {
       { ...LIMITS, nodeId: GATEWAY_HOST, keepsActive: false, backoff: BACKOFF },
       { ...deps, ...gatewaySessions(client, SESSION) },
     );
+    const urls = site.nodes.map(({ url }) => url);
+    this.#pool = new UpstreamPool(urls, '--node');
     const pool = new UpstreamPool([(site.queryNodes[0] ?? site.writers[0]).url], '--query-node');
+    this.#releases = new ReleasedNodes(
+      { ingest: this.#pool, query: pool },
+      { ...deps, ...catalogReleases(client), lookUp: (host) => Promise.resolve([host]) },
+    );
     const caller = new Caller({ ...deps, http: site.http.port(this.#process), pool, timeoutMs: TIMEOUT_MS });
     this.#createDeps = { client, caller, adoptTimeoutMs: TIMEOUT_MS };
   }
 
-  run(): Promise<void> {
-    return this.#link.run(new AbortController().signal);
+  async run(): Promise<void> {
+    const { signal } = new AbortController();
+    await Promise.all([this.#link.run(signal), this.#releases.run(signal)]);
+  }
+
+  /** Whether the gateway would choose this node if it could reach no other. */
+  uses({ url }: ParseableNode): boolean {
+    const others = this.#pool.upstreams.filter((each) => each.url !== url);
+    return this.#pool.next(0, others) !== undefined;
   }
 
   /** Returns true if the stream is ACTIVE now. The simulated nodes create it with its first event. */
@@ -55,7 +71,7 @@ export class Gateway {
   /** Returns the id of the event if the gateway acknowledges it. */
   async send(node: ParseableNode): Promise<number | undefined> {
     const decision = decide({ kind: 'events', streams: [STREAM] }, this.#link.knowledge(), RULES);
-    if (decision.kind !== 'forward') return undefined;
+    if (decision.kind !== 'forward' || !this.uses(node)) return undefined;
     const write = this.#link.begin(decision.counts)!;
     const answer = await this.#post(node, '/api/v1/ingest');
     this.#link.end(write, answer === undefined ? 'broken' : 'answered');
@@ -64,7 +80,7 @@ export class Gateway {
 
   /** The gateway does not read SQL, so a query passes in every state. Returns true if the node knows the stream. */
   async query(node: ParseableNode): Promise<boolean> {
-    return (await this.#post(node, '/api/v1/query'))?.status === 200;
+    return this.uses(node) && (await this.#post(node, '/api/v1/query'))?.status === 200;
   }
 
   async #post({ url }: ParseableNode, path: string): Promise<HttpAnswer | undefined> {

@@ -34,6 +34,7 @@ export interface Absence {
  * - `late write`: an object of the deleted stream reappears in the emptied folder.
  * - `put back`: a person copies the stream into the emptied folder. It must stay until an operator discards it.
  * - `release`: a node dies and is released, and then the helper restarts. The purge must finish without the node.
+ *   The node returns while the helper is away, and must get events only when the helper has found it.
  * - `newer stream`: a client bypasses the gateway, and creates the name again while the purge waits for the query node.
  */
 type Twist = 'none' | 'slow delete' | 'late write' | 'put back' | 'release' | 'newer stream';

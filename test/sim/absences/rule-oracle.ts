@@ -27,6 +27,8 @@ export class RuleOracle {
   /** A client has created the name again during the purge. */
   hasNewerStream = false;
   readonly #deps: RuleOracleDeps;
+  /** The nodes for which no purge waits, according to the committed log. */
+  readonly #releasedUrls = new Set<string | undefined>();
   #sessions = 0;
   #stream: StreamRecord | undefined;
 
@@ -40,7 +42,10 @@ export class RuleOracle {
       const nodeId = command.result.session?.nodeId;
       const isHeld = site.nodes.some((node) => node.url === nodeId && node !== this.released);
       stage.demand(!isHeld, "a helper's session never expires", `the session of ${nodeId} expires`);
+      this.#releasedUrls.add(nodeId);
     }
+    if (command?.envelope.command.kind === 'openSession' && command.result.ok)
+      this.#releasedUrls.delete(command.result.session?.nodeId);
     if (command?.envelope.command.kind === 'openSession')
       stage.demand(
         ++this.#sessions <= SESSIONS_PER_NODE_MAX * site.nodes.length,
@@ -51,6 +56,14 @@ export class RuleOracle {
     this.#stream = after;
     if (before?.state === 'DELETED' && after.state === 'PURGING') this.#checkNoReturn();
     if (before?.state === 'PURGING' && after.state === 'PURGED' && !this.hasNewerStream) this.#checkPurged();
+  }
+
+  eventAccepted({ url, host }: ParseableNode): void {
+    this.#deps.stage.demand(
+      !this.#releasedUrls.has(url),
+      'a released node gets no events',
+      `${host} accepts an event, although no purge waits for it`,
+    );
   }
 
   deleteBegins({ host }: ParseableNode): void {

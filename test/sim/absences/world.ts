@@ -130,8 +130,10 @@ export class AbsenceWorld {
 
   async #send(node: ParseableNode): Promise<boolean> {
     const id = await this.#gateway.send(node);
-    if (id !== undefined) this.#events.acknowledged(id);
-    return id !== undefined;
+    if (id === undefined) return false;
+    this.#rules.eventAccepted(node);
+    this.#events.acknowledged(id);
+    return true;
   }
 
   async #checkEvents(): Promise<void> {
@@ -283,7 +285,16 @@ export class AbsenceWorld {
     await this.#untilReached('purged');
     // The manual demands this before a released node starts again.
     node.staging.removeAll(NAME);
+    // An event could not reach the node while the name is in its fence.
+    if (node.kind === 'ingest') await this.#until(() => this.#gateway.create(), 'the name to be free');
+    await this.#takeAway(this.#site.helper, this.#random.pick(['killed', 'cut off']));
     this.#absentees.comeBack(node);
+    for (let round = 0; round < 5; round++) {
+      await this.#stage.wait(4_000);
+      if (node.kind === 'ingest') await this.#send(node);
+    }
+    this.#absentees.comeBack(this.#site.helper);
+    await this.#until(() => this.#gateway.uses(node), `the gateway to use ${node.host} again`);
   }
 
   async #createNewerStream(): Promise<void> {

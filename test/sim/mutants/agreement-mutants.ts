@@ -42,6 +42,16 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     find: '(isReleased || wasClosed)',
     replace: 'wasClosed',
   }),
+  mutant('released-node-gets-events', 'The gateway sends events to a node for which no purge waits.', {
+    file: 'src/parseable/gateway/upstreams.ts',
+    find: 'each.isReleased || ',
+    replace: '',
+  }),
+  mutant('release-never-ends', 'The gateway avoids a node that the helper has identified again.', {
+    file: 'src/parseable/gateway/released-nodes.ts',
+    find: 'isIdentified === true',
+    replace: 'false',
+  }),
   mutant('query-node-not-awaited', 'A name becomes free although a query node has not confirmed.', {
     file: 'src/node/parseable/confirmations.ts',
     find: " || record.nodeKind === 'QUERY'",

@@ -206,6 +206,19 @@ describe('an emptied stream', () => {
     expect(world.service.nodes.verdict(web)).toBe('forgotten');
   });
 
+  it.each([
+    { kind: 'QUERY', verdict: 'awaited' },
+    { kind: 'INGEST', verdict: 'forgotten' },
+  ] as const)('is $verdict after the release of the missing $kind node', async ({ kind, verdict }) => {
+    const [ingest, missing, web] = [open('INGEST'), open(kind, 'http://missing'), emptied()];
+    const answer = { forgotten: [web.revision] };
+    await world.keepAlive(ingest, 0, answer);
+    release(missing);
+    expect(world.service.nodes.verdict(web)).toBe(verdict);
+    await world.keepAlive(ingest, 0, answer);
+    expect(world.service.nodes.verdict(web)).toBe('forgotten');
+  });
+
   it('waits for no other session', () => {
     for (const kind of ['STANDALONE', 'GATEWAY', undefined] as const) open(kind);
     open('INGEST', NODE, { by: 'team', scope: { namePrefixes: ['api'] } });

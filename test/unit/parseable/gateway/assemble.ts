@@ -8,7 +8,6 @@ import { GatewayMetrics } from '../../../../src/parseable/gateway/gateway-metric
 import { GatewayServer } from '../../../../src/parseable/gateway/gateway-server.js';
 import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
 import { poolsOf, type GatewaySettings, type Pools } from '../../../../src/parseable/gateway/options.js';
-import { ReturnedNodes } from '../../../../src/parseable/gateway/returned-nodes.js';
 import { HttpCaller } from '../../../../src/parseable/http-call.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger, type LogFields } from '../../../../src/shared/logger.js';
@@ -114,7 +113,6 @@ export async function assembleGateway(
     deletes: { ...shared, gracePeriodMs: all.gracePeriodMs },
     creates: shared,
     crossOrigin: new CrossOrigin({ http, pool: pools.query, clock: systemClock, logger, timeoutMs: 10_000 }),
-    returnedNodes: new ReturnedNodes({ http, pools, logger, timeoutMs: 10_000 }),
     metrics: new GatewayMetrics(() => ({
       requestsInFlight: server.requestsInFlight,
       writesInFlight: link.writesInFlight,

@@ -125,6 +125,22 @@ describe('sexton parseable gateway', () => {
     expect(revision).toBeGreaterThan(0);
   });
 
+  it('opens its port only when it knows the released nodes', async () => {
+    await untilGuarded();
+    for (const nodeId of [node.url, 'http://127.0.0.1:1'])
+      (await client.sessions.hold({ nodeId, coversEarlier: true, drainedRevision: () => undefined })).leave();
+    await client.sessions.release(node.url);
+    const settings = { ...SETTINGS, node: node.url, refusesWhenStale: true };
+    const gateway = createParseableGateway(client, settings, () => undefined);
+    const stopping = new AbortController();
+    let nodes;
+    await gateway.run(stopping.signal, () => {
+      ({ nodes } = gateway.status());
+      stopping.abort(new Error('stop'));
+    });
+    expect(nodes).toEqual([{ node: node.url, state: 'DOWN' }]);
+  });
+
   it('refuses deletes and retentions of a held stream in every spelling, also under another name', async () => {
     const { port } = await start();
     await untilGuarded();

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
 import { NO_INGEST_NODE } from '../../../../src/parseable/gateway/refusal.js';
-import { followReleases } from '../../../../src/parseable/gateway/released-nodes.js';
+import { ReleasedNodes } from '../../../../src/parseable/gateway/released-nodes.js';
 import { UpstreamPool } from '../../../../src/parseable/gateway/upstreams.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
@@ -35,29 +35,27 @@ function gatewayWith(hosts: string[], released: string[], followed: string[]) {
     catalog.isAway
       ? Promise.reject(new SextonError('DEADLINE_EXCEEDED', 'away'))
       : Promise.resolve([...catalog.released.map(entry([])), ...catalog.followed.map(entry(['1']))]);
-  const following = followReleases(
-    pools,
-    {
-      hasReleases,
-      entries,
-      lookUp: (host) => lookUp(catalog.hasNames || !(host in ADDRESSES) ? host : 'gone'),
-      clock,
-      logger: silentLogger,
-    },
-    stop.signal,
-  );
+  const releases = new ReleasedNodes(pools, {
+    hasReleases,
+    entries,
+    lookUp: (host) => lookUp(catalog.hasNames || !(host in ADDRESSES) ? host : 'gone'),
+    clock,
+    logger: silentLogger,
+  });
+  const following = releases.run(stop.signal);
   onTestFinished(() => {
     stop.abort();
     return following;
   });
   const usedAfter = async (waitMs: number) => {
     await clock.advance(waitMs);
-    return [...new Set(hosts.map(() => String(pool.next(clock.monotonicMs())?.address.hostname)))].sort();
+    return [...new Set(hosts.flatMap(() => pool.next(clock.monotonicMs())?.address.hostname ?? []))].sort();
   };
   return {
     pool,
     queryNode: pools.query.upstreams[0]!,
     catalog,
+    asked: () => releases.asked(5_000, stop.signal),
     usedAfter,
     problem: () => nodeProblem(pools, clock.monotonicMs()),
   };
@@ -85,7 +83,6 @@ it('avoids a released node until the helper has found it again', async () => {
   pool.upstreams[0]!.checkPassed(0);
   pool.upstreams[1]!.checkFailed('refused', 0);
   expect(await usedAfter(5_000)).toEqual(['b']);
-  pool.upstreams[0]!.finding = 'foreign';
   expect(pool.notReadyBecause(3_000)).toBe(NO_INGEST_NODE);
   Object.assign(catalog, { released: [], followed: ['a', 'b'] });
   expect([await usedAfter(5_000), pool.notReadyBecause(10_000)]).toEqual([['a'], undefined]);
@@ -118,31 +115,41 @@ it('keeps a release while Parseable merely lists the address', async () => {
   expect(await usedAfter(5_000)).toEqual(['10.0.0.1', 'b']);
 });
 
-it('uses its only node despite a release, and reports that once the helper has had time to find the node', async () => {
+it('knows the releases when it has asked for the first time', async () => {
+  const { pool, asked } = gatewayWith(['a'], ['a'], ['b']);
+  await asked();
+  expect(pool.next(0)).toBeUndefined();
+});
+
+it('does not use even its only node during a release, and names the remedy', async () => {
   const { catalog, usedAfter, problem } = gatewayWith(['a'], ['a'], ['b']);
-  expect([await usedAfter(60_000), problem()]).toEqual([['a'], undefined]);
-  expect([await usedAfter(35_000), problem()]).toEqual([['a'], expect.stringContaining('released http://a')]);
+  expect(await usedAfter(100_000)).toEqual([]);
+  expect(problem()).toMatch(/http:\/\/a: it is released.*start .* the helper/);
   Object.assign(catalog, { released: [], followed: ['a', 'b'] });
   expect([await usedAfter(5_000), problem()]).toEqual([['a'], undefined]);
 });
 
-it('does not use a node of another deployment as its last resort', async () => {
-  const { pool, catalog, usedAfter } = gatewayWith(['a', 'b'], ['a'], ['b', 'q']);
-  await usedAfter(5_000);
-  pool.upstreams[0]!.finding = 'foreign';
-  Object.assign(catalog, { released: ['a', 'b'], followed: ['q'] });
-  expect(await usedAfter(5_000)).toEqual(['b']);
+it('reports nothing about a released node while another one works', async () => {
+  const { usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
+  expect([await usedAfter(100_000), problem()]).toEqual([['b'], undefined]);
 });
 
-it('leaves a released node of its own deployment again as soon as another node is back', async () => {
-  const { pool, usedAfter, problem } = gatewayWith(['a', 'b'], ['a'], ['b']);
+it('keeps using the successor at a released address while a new leader has no report, until that is released too', async () => {
+  const { catalog, usedAfter } = gatewayWith(['a'], ['10.0.0.1'], ['a', 'q']);
   await usedAfter(5_000);
-  pool.upstreams[1]!.checkFailed('refused', 0);
-  pool.upstreams[0]!.finding = 'own';
-  expect([await usedAfter(60_000), problem()]).toEqual([['a'], undefined]);
-  expect([await usedAfter(40_000), problem()]).toEqual([['a'], expect.stringContaining('released http://a')]);
-  pool.upstreams[1]!.checkPassed(1);
-  expect([await usedAfter(5_000), problem()]).toEqual([['b'], undefined]);
+  catalog.onlyListed = 'a';
+  expect(await usedAfter(100_000)).toEqual(['a']);
+  Object.assign(catalog, { released: ['10.0.0.1', 'a'], followed: ['q'] });
+  expect(await usedAfter(5_000)).toEqual([]);
+  Object.assign(catalog, { released: ['10.0.0.1'], followed: ['a', 'q'] });
+  expect(await usedAfter(5_000)).toEqual([]);
+});
+
+it('ends the release of a Service that the helper has erased in favour of the node behind it', async () => {
+  const { catalog, usedAfter } = gatewayWith(['service'], ['service'], ['q']);
+  expect(await usedAfter(5_000)).toEqual([]);
+  Object.assign(catalog, { released: [], followed: ['a', 'q'] });
+  expect(await usedAfter(5_000)).toEqual(['service']);
 });
 
 it('uses all nodes, and reports nothing, after the helper was retired', async () => {

@@ -53,6 +53,20 @@ describe('a node with another store at a released address', () => {
     expect(statusOf(sync, ingest).session).toBe(session);
   });
 
+  it('is not reported with the version of the node that was there before', async () => {
+    const { query, ingest } = await deployment();
+    const reported = () => sessions.holders.get(ingest.url)!.problems().nodeVersion;
+    run({ discover: query.url });
+    await stopAndRelease(ingest);
+    ingest.store = 'http://minio:9000/copy';
+    await ingest.listen();
+    await clock.advance(MINUTE_MS);
+    expect(reported()).toBeUndefined();
+    ingest.store = STORE;
+    await clock.advance(MINUTE_MS);
+    expect(reported()).toBeDefined();
+  });
+
   it('does not end the release by answering a new helper first', async () => {
     const { query, ingest } = await deployment();
     Object.assign(ingest, { store: 'http://minio:9000/other', deploymentId: 'another' });
@@ -85,8 +99,21 @@ it('forgets a discovered node that is released and no longer listed, until it is
   expect(sync.status().nodes.map(({ node: url }) => url)).toEqual([query.url]);
   await ingest.listen();
   query.clusterInfo = listed;
-  await clock.advance(2 * MINUTE_MS);
+  await clock.advance(21_000);
   expect(statusOf(sync, ingest).session).toBe('OPEN');
+});
+
+it('finds a named node within 20 s, however long it was released', async () => {
+  const { query, ingest } = await deployment();
+  const sync = run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+  for (const minutes of [3, 4, 5]) {
+    await stopAndRelease(ingest);
+    await clock.advance(minutes * MINUTE_MS);
+    expect(statusOf(sync, ingest).session).toBe('RELEASED');
+    await ingest.listen();
+    await clock.advance(20_000);
+    expect(statusOf(sync, ingest).session).toBe('OPEN');
+  }
 });
 
 it('raises no alarm when the query node reaches a returning node first, under another address', async () => {
