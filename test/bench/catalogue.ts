@@ -1,41 +1,27 @@
-/** All benchmarks, in the order in which they are listed and run. */
-import { bulkBench } from './benches/bulk.js';
+/** All benchmarks, in the order in which they are listed and run. Each gives a figure in the manual, or runs in the soak. */
 import { readBench, writeBench } from './benches/calls.js';
-import { compactionBench } from './benches/compaction.js';
-import { DISTURBED_WRITE_BENCHES } from './benches/disturbed-writes.js';
+import { writeDuringPurgeBench } from './benches/disturbed-writes.js';
 import { FLEET_BENCHES } from './benches/fleet.js';
 import { gatewayBench } from './benches/gateway.js';
 import { growthBench } from './benches/growth.js';
 import { idleBench } from './benches/idle.js';
 import { largePurgeBench } from './benches/large-purge.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
-import { largeBench, listBench, memoryBench, restartBench } from './benches/many-records.js';
 import { PURGE_BENCHES } from './benches/purges.js';
 import { regressionBench } from './benches/regression.js';
 import { SESSION_BENCHES } from './benches/sessions.js';
-import { watchesBench } from './benches/watches.js';
 import type { Bench } from './suite/bench.js';
 
 export const BENCHES: readonly Bench[] = [
   writeBench(1),
   writeBench(64),
-  writeBench(256),
   readBench(64),
-  readBench(256),
   ...FLEET_BENCHES,
   regressionBench,
-  bulkBench,
   ...LEADER_LOSS_BENCHES,
-  listBench('list', 1),
-  listBench('list-8', 8),
-  restartBench(),
-  memoryBench(),
-  largeBench,
   growthBench,
   idleBench,
-  ...DISTURBED_WRITE_BENCHES,
-  compactionBench,
-  watchesBench,
+  writeDuringPurgeBench,
   ...SESSION_BENCHES,
   gatewayBench,
   ...PURGE_BENCHES,
@@ -51,12 +37,6 @@ export interface Program {
 }
 
 export const PROGRAMS: readonly Program[] = [
-  {
-    name: 'audit',
-    summary: 'time and memory of an audit; beside rclone if an S3 server is given',
-    file: 'audit/main.ts',
-    nodeArguments: ['--expose-gc'],
-  },
   {
     name: 'inspect',
     summary: 'time and memory of sexton inspect beside rclone size, with a delay on each request',

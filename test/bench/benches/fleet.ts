@@ -16,15 +16,6 @@ import { until } from '../systems/waiting.js';
 import { serverOf, writeRecords } from './calls.js';
 import { newPrefix, startSystems } from './sides.js';
 
-interface FleetSettings {
-  readonly name: string;
-  readonly operation: 'write' | 'read';
-  readonly connections?: number;
-  readonly deadlineMs?: number;
-  /** For Sexton. etcd has only unary calls. */
-  readonly isMultiplexed?: boolean;
-}
-
 /** See `go-load/fleet.go`. */
 interface FleetSummary extends LoadSummary {
   readonly offered: number;
@@ -36,6 +27,8 @@ interface FleetSummary extends LoadSummary {
 
 type Offer = (rate: number, warmUpSeconds: number, seconds: number) => Promise<FleetSummary>;
 
+const CONNECTIONS = 60;
+const DEADLINE_MS = 5_000;
 const FIRST_RATE = 1_500;
 /** V8 needs some seconds of load to compile a server. */
 const FIRST_WARM_UP_SECONDS = 10;
@@ -63,20 +56,12 @@ const MEASURES: readonly Measure[] = [
   ),
 ];
 
-export const FLEET_BENCHES: readonly Bench[] = [
-  fleetBench({ name: 'fleet-write', operation: 'write' }),
-  fleetBench({ name: 'fleet-read', operation: 'read' }),
-  fleetBench({ name: 'fleet-few', operation: 'write', connections: 3 }),
-  fleetBench({ name: 'fleet-many', operation: 'write', connections: 600 }),
-  fleetBench({ name: 'fleet-hasty', operation: 'write', deadlineMs: 500 }),
-  fleetBench({ name: 'fleet-multiplexed', operation: 'write', isMultiplexed: true }),
-];
+export const FLEET_BENCHES: readonly Bench[] = [fleetBench('write'), fleetBench('read')];
 
-function fleetBench(settings: FleetSettings): Bench {
-  const { name, operation, connections = 60, deadlineMs = 5_000, isMultiplexed = false } = settings;
+function fleetBench(operation: 'write' | 'read'): Bench {
   return {
-    name,
-    summary: `${isMultiplexed ? 'multiplexed ' : ''}${operation}s at a fixed rate, on ${connections} connections to all members, with a deadline of ${deadlineMs} ms`,
+    name: `fleet-${operation}`,
+    summary: `${operation}s at a fixed rate, on ${CONNECTIONS} connections to all members, with a deadline of ${DEADLINE_MS} ms`,
     measures: MEASURES,
     rounds: 3,
     usesEtcd: true,
@@ -91,10 +76,9 @@ function fleetBench(settings: FleetSettings): Bench {
       for (const system of systems) {
         const offer = offerTo(load, system, () => ({
           ...(operation === 'read' ? records : { prefix: newPrefix() }),
-          ...(isMultiplexed && system instanceof SextonSystem && { api: 'multiplexed', lean: 'false' }),
           operation,
-          connections,
-          deadline: `${deadlineMs}ms`,
+          connections: CONNECTIONS,
+          deadline: `${DEADLINE_MS}ms`,
         }));
         const polite = offerTo(load, system, () => ({ prefix: newPrefix(), connections: 3, lean: 'false' }));
         await offer(FIRST_RATE, 0, Math.min(FIRST_WARM_UP_SECONDS, 2 * context.seconds));
@@ -104,7 +88,7 @@ function fleetBench(settings: FleetSettings): Bench {
           const figures: Record<string, number | undefined> = { capacity };
           for (const times of OVERLOADS) {
             // A queue may hide a collapse until its first calls reach their deadline.
-            const during = [deadlineMs / 1000 + 1, context.seconds] as const;
+            const during = [DEADLINE_MS / 1000 + 1, context.seconds] as const;
             const flood = async (): Promise<Figures> => {
               const [fleet, few] = await Promise.all([
                 offer(times * capacity, ...during),

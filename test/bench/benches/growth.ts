@@ -8,8 +8,8 @@ import { anonymousMiB, peakMiBDuring, residentMiB } from '../suite/processes.js'
 import { SextonSystem } from '../systems/sexton-system.js';
 import { killAll, pidsOf, startAll } from '../systems/system.js';
 import { until } from '../systems/waiting.js';
-import { RECORDS } from './many-records.js';
 
+const RECORDS = 100_000;
 const STEPS = 10;
 const VALUE_BYTES = 100;
 const CATCH_UP_TIMEOUT_MS = 3_600_000;
@@ -72,7 +72,7 @@ async function round(shared: Context): Promise<Figures> {
   const restart = await measure('restart', () => load.complete({ kind: 'first-read', key: lastName }));
 
   const list = await measure('list', async () => {
-    const { done } = await load.complete({ kind: 'list', readers: 1 });
+    const { done } = await load.complete({ kind: 'list' });
     if (done !== STEPS * count) throw new Error(`${done} streams were listed instead of ${STEPS * count}`);
   });
 

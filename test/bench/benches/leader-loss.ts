@@ -1,14 +1,9 @@
-/** How long a cluster does not write after its leader was killed, frozen or stopped. */
+/** How long a cluster does not write after its leader was killed or frozen. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '../../../src/shared/assert.js';
-import { Load } from '../load/load.js';
 import type { Bench } from '../suite/bench.js';
-import { contestantsOf, newPrefix, startSides, startSystems } from './sides.js';
+import { contestantsOf, newPrefix, startSides } from './sides.js';
 import type { Member, System } from '../systems/system.js';
-
-const CALLERS = 4;
-/** Load before and after a stop: gaps are looked for in between. */
-const MARGIN_MS = 500;
 
 /** Each round begins at an unpredictable place between two heartbeats. */
 async function settle(system: System): Promise<void> {
@@ -59,51 +54,4 @@ const leaderFrozen = lossBench(
   },
 );
 
-const leaderStopped: Bench = {
-  name: 'leader-stopped',
-  summary: `SIGTERM of the leader while ${CALLERS} writers and ${CALLERS} readers call without a pause`,
-  measures: [
-    { key: 'writeGapMs', label: 'longest time between acknowledged writes, ms', better: 'lower' },
-    { key: 'readGapMs', label: 'longest time between answered reads, ms', better: 'lower' },
-    { key: 'longestCallMs', label: 'longest call, ms', better: 'lower' },
-    { key: 'failed', label: 'calls that failed', better: 'lower' },
-  ],
-  rounds: 5,
-  usesEtcd: true,
-  open: async (context) => {
-    const systems = await startSystems(context);
-    return systems.map((system) => {
-      const writers = new Load(context, system.target);
-      const readers = new Load(context, system.target);
-      return {
-        name: system.name,
-        round: async () => {
-          await settle(system);
-          const leader = await system.leader();
-          const prefix = newPrefix();
-          await writers.complete({ kind: 'bulk', valueBytes: 0, prefix, count: 1 });
-          const stop = async (): Promise<void> => {
-            await sleep(MARGIN_MS);
-            await leader.stop();
-            await sleep(MARGIN_MS);
-          };
-          const stopped = stop();
-          const common = { inFlight: CALLERS, mayFail: true };
-          const [writes, reads] = await Promise.all([
-            writers.during({ kind: 'write', valueBytes: 0, prefix: newPrefix(), ...common }, () => stopped),
-            readers.during({ kind: 'read', prefix, count: 1, ...common }, () => stopped),
-          ]);
-          leader.start();
-          return {
-            writeGapMs: writes.longestGapMs,
-            readGapMs: reads.longestGapMs,
-            longestCallMs: Math.max(writes.longestCallMs, reads.longestCallMs),
-            failed: writes.failed + reads.failed,
-          };
-        },
-      };
-    });
-  },
-};
-
-export const LEADER_LOSS_BENCHES: readonly Bench[] = [leaderKilled, leaderFrozen, leaderStopped];
+export const LEADER_LOSS_BENCHES: readonly Bench[] = [leaderKilled, leaderFrozen];

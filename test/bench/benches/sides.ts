@@ -13,32 +13,19 @@ export interface Side {
   readonly load: Load;
 }
 
-export interface Starter {
-  readonly name: string;
-  readonly start: (context: Context, members: number) => Promise<System>;
-}
-
-/** The systems that can be measured: Sexton, and etcd if it was found. */
-export function starters({ etcd }: Context): Starter[] {
-  const sexton: Starter = {
-    name: 'Sexton',
-    start: (context, members) => SextonSystem.start(context, { members }),
-  };
-  if (etcd === undefined) return [sexton];
-  return [sexton, { name: 'etcd', start: (context, members) => EtcdSystem.start(context, etcd, members) }];
-}
-
-export async function startSystems(context: Context, members = 3): Promise<System[]> {
-  const systems: System[] = [];
-  for (const { start } of starters(context)) systems.push(await start(context, members));
-  if (context.against !== undefined)
-    systems.push(await SextonSystem.start(context, { members, build: await earlierBuild(context.against) }));
+/** Sexton, etcd if it was found, and the commit of `--against`. */
+export async function startSystems(context: Context): Promise<System[]> {
+  const { etcd, against } = context;
+  const systems: System[] = [await SextonSystem.start(context)];
+  if (etcd !== undefined) systems.push(await EtcdSystem.start(context, etcd));
+  if (against !== undefined)
+    systems.push(await SextonSystem.start(context, { build: await earlierBuild(against) }));
   return systems;
 }
 
 /** Both clusters run during the whole benchmark; the one that is not measured is idle. */
-export async function startSides(context: Context, members = 3): Promise<Side[]> {
-  const systems = await startSystems(context, members);
+export async function startSides(context: Context): Promise<Side[]> {
+  const systems = await startSystems(context);
   return systems.map((system) => ({ system, load: new Load(context, system.target) }));
 }
 

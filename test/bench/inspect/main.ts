@@ -12,7 +12,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Inspection } from '../../../src/reports/inspect/inspection.js';
 import { startProcess } from '../../support/run-process.js';
-import { residentMiB, say } from '../audit/server.js';
+import { residentMiB } from '../suite/processes.js';
+import { say } from '../suite/say.js';
 import type { Filled } from './bucket.js';
 
 const OBJECTS = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
@@ -49,7 +50,7 @@ async function measure(
     () =>
       (peakMiB = Math.max(
         peakMiB,
-        familyOf(child.pid).reduce((sum, pid) => sum + residentMiB(pid), 0),
+        familyOf(child.pid).reduce((sum, pid) => sum + (residentMiB(pid) ?? 0), 0),
       )),
     50,
   );

@@ -19,58 +19,47 @@ export async function perform(
   const endMs = seconds === undefined ? Infinity : performance.now() + (warmUpSeconds + seconds) * 1_000;
   const isOver = (): boolean => stopped.aborted || performance.now() >= endMs;
 
-  /** Keeps `inFlight` calls in flight. */
-  const repeat = async (
-    { inFlight, mayFail = false }: { readonly inFlight: number; readonly mayFail?: boolean },
-    call: (nth: number) => Promise<void>,
-  ): Promise<void> => {
-    let next = 0;
-    const caller = async (): Promise<void> => {
-      while (!isOver()) {
-        const startedMs = performance.now();
-        try {
-          await call(next++);
-          recorder.ended(startedMs, true);
-        } catch (error) {
-          if (!mayFail) throw error;
-          recorder.ended(startedMs, false);
-        }
-      }
-    };
-    await Promise.all(Array.from({ length: inFlight }, caller));
-  };
-
   switch (work.kind) {
-    case 'write':
-      await repeat(work, (nth) => client.write(keyOf(work.prefix, nth), work.valueBytes));
+    case 'write': {
+      let next = 0;
+      const caller = async (): Promise<void> => {
+        while (!isOver()) {
+          const startedMs = performance.now();
+          await client.write(keyOf(work.prefix, next++), work.valueBytes);
+          recorder.answered(startedMs);
+        }
+      };
+      await Promise.all(Array.from({ length: work.inFlight }, caller));
       break;
-    case 'read':
-      await repeat(work, (nth) => client.read(keyOf(work.prefix, nth % work.count)));
-      break;
+    }
     case 'bulk': {
-      const { prefix, count = Infinity } = work;
+      const { prefix, count } = work;
       function* keys(): Generator<string> {
         for (let nth = 0; nth < count && !isOver(); nth++) yield keyOf(prefix, nth);
       }
-      await client.writeAll(keys(), work.valueBytes, (acknowledged) => recorder.acknowledged(acknowledged));
+      await asSexton(client).writeAll(keys(), work.valueBytes, (acknowledged) =>
+        recorder.acknowledged(acknowledged),
+      );
       break;
     }
     case 'list':
-      if (!(client instanceof SextonBenchClient)) throw new Error('only Sexton is listed');
-      await Promise.all(
-        Array.from({ length: work.readers }, async () => recorder.acknowledged(await client.list())),
-      );
+      recorder.acknowledged(await asSexton(client).list());
       break;
     case 'first-write':
       await firstAnswer((nth) => client.write(keyOf(work.prefix, nth), 0, FIRST_ANSWER_CALL_MS));
       recorder.acknowledged(1);
       break;
     case 'first-read':
-      await firstAnswer(() => client.read(work.key, FIRST_ANSWER_CALL_MS));
+      await firstAnswer(() => asSexton(client).read(work.key, FIRST_ANSWER_CALL_MS));
       recorder.acknowledged(1);
       break;
   }
   return recorder.result();
+}
+
+function asSexton(client: BenchClient): SextonBenchClient {
+  if (client instanceof SextonBenchClient) return client;
+  throw new Error('this work is only for Sexton');
 }
 
 /**

@@ -7,29 +7,19 @@ export type Work =
       readonly inFlight: number;
       readonly valueBytes: number;
       readonly prefix: string;
-      /** Default: the first call that fails ends the load with an error. */
-      readonly mayFail?: boolean;
     }
-  /** Linearizable reads of the records `PREFIX-0` to `PREFIX-(count - 1)`, which must exist. */
-  | {
-      readonly kind: 'read';
-      readonly inFlight: number;
-      readonly prefix: string;
-      readonly count: number;
-      readonly mayFail?: boolean;
-    }
-  /** New records in a pipeline. `count`: stop after so many. Default: when the time is over. */
+  /** New records in a pipeline. Only for Sexton. */
   | {
       readonly kind: 'bulk';
       readonly valueBytes: number;
       readonly prefix: string;
-      readonly count?: number;
+      readonly count: number;
     }
-  /** Every reader reads the whole list once. Only for Sexton. */
-  | { readonly kind: 'list'; readonly readers: number }
+  /** Reads the whole list once. Only for Sexton. */
+  | { readonly kind: 'list' }
   /** Starts writes at short intervals until one is acknowledged. */
   | { readonly kind: 'first-write'; readonly prefix: string }
-  /** Starts reads of one record at short intervals until one is answered. */
+  /** Starts reads of one record at short intervals until one is answered. Only for Sexton. */
   | { readonly kind: 'first-read'; readonly key: string };
 
 export interface LoadRequest {
@@ -48,11 +38,6 @@ export interface LoadResult {
   /** Of single calls after the warm-up. Undefined if there were none. */
   readonly p50Ms: number | undefined;
   readonly p99Ms: number | undefined;
-  /** The warm-up included. */
-  readonly longestCallMs: number;
-  /** The longest time between two acknowledgements, the warm-up included. */
-  readonly longestGapMs: number;
-  readonly failed: number;
   /** CPU time of the load process, the warm-up included. */
   readonly cpuSeconds: number;
 }

@@ -15,7 +15,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SextonClient } from '../../../src/client/index.js';
 import { LocalCluster } from '../../../src/demo/local-cluster.js';
-import { peakMiBDuring, say } from '../audit/server.js';
+import { peakMiBDuring } from '../suite/processes.js';
+import { say } from '../suite/say.js';
 import { quantile } from '../suite/statistics.js';
 import { IMAGE_FLAGS } from '../systems/image-flags.js';
 import type { BucketAddress } from './bucket/main.js';
@@ -58,7 +59,7 @@ class Bench {
     const times: number[] = [];
     for (const number of [1, 2]) {
       const finished = this.#logged('scan.finished', number);
-      const peakMiB = await peakMiBDuring(this.#cluster.member(1).pid, async () => {
+      const peakMiB = await peakMiBDuring([this.#cluster.member(1).pid!], async () => {
         await finished;
       });
       const line = await finished;
@@ -68,7 +69,7 @@ class Bench {
       times.push(tookMs);
       say(
         `scan ${number}: ${seconds(tookMs)}, ${String(requestsMade)} requests, ${String(manifestsRead)} manifests read, ` +
-          `peak RSS ${peakMiB.toFixed(0)} MiB; ${(tookMs / countingMs).toFixed(2)} times the counting audit, ` +
+          `peak RSS ${peakMiB?.toFixed(0) ?? '?'} MiB; ${(tookMs / countingMs).toFixed(2)} times the counting audit, ` +
           `${(tookMs / plainMs).toFixed(1)} times the plain one`,
       );
       if (objectsListed !== objects || damagedStreams !== 0)

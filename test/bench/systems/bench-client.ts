@@ -11,9 +11,5 @@ export const CALL_TIMEOUT_MS = 120_000;
 export interface BenchClient {
   /** Creates a record with so many bytes of contents. The default timeout is so long that a busy machine is only slow. */
   write(key: string, valueBytes: number, timeoutMs?: number): Promise<void>;
-  /** A linearizable read. Rejects if the record does not exist. */
-  read(key: string, timeoutMs?: number): Promise<void>;
-  /** Creates all records in a pipeline. Calls `acknowledged` with the number of records that each answer confirms. */
-  writeAll(keys: Iterable<string>, valueBytes: number, acknowledged: (count: number) => void): Promise<void>;
   close(): void;
 }

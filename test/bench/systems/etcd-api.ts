@@ -5,8 +5,6 @@ import { fileURLToPath } from 'node:url';
 
 interface Messages {
   readonly Put: { request: PutRequest; response: object };
-  readonly Range: { request: { key: Buffer }; response: { readonly kvs: readonly object[] } };
-  readonly Txn: { request: { success: readonly { readonly requestPut: PutRequest }[] }; response: object };
   readonly Status: {
     request: object;
     response: {
@@ -59,7 +57,7 @@ export class EtcdApi {
     const address = `ipv4:${endpoints.join(',')}`;
     const kv = new Kv(address, credentials.createInsecure(), CHANNEL_OPTIONS);
     const maintenance = new Maintenance(address, credentials.createInsecure(), CHANNEL_OPTIONS);
-    this.#clients = { Put: kv, Range: kv, Txn: kv, Status: maintenance };
+    this.#clients = { Put: kv, Status: maintenance };
   }
 
   call<Method extends keyof Messages>(

@@ -112,10 +112,6 @@ class EtcdMember implements Member {
     return this.#child?.pid;
   }
 
-  get pingUrl(): string {
-    return `http://${this.endpoint}/version`;
-  }
-
   status(): ReturnType<typeof this.api.call<'Status'>> {
     return this.api.call('Status', {}, STATUS_TIMEOUT_MS);
   }
@@ -136,18 +132,10 @@ class EtcdMember implements Member {
   }
 
   async kill(): Promise<void> {
-    await this.#end('SIGKILL');
-  }
-
-  async stop(): Promise<void> {
-    await this.#end('SIGTERM');
-  }
-
-  async #end(signal: NodeJS.Signals): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
     const exited = once(child, 'exit');
-    child.kill(signal);
+    child.kill('SIGKILL');
     await exited;
   }
 }

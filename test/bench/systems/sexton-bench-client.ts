@@ -16,10 +16,12 @@ export class SextonBenchClient implements BenchClient {
     await this.#client.createStream(streamOf(key, valueBytes), { timeoutMs });
   }
 
+  /** A linearizable read. Rejects if the record does not exist. */
   async read(key: string, timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     await this.#client.getStream({ name: key }, { timeoutMs });
   }
 
+  /** Creates all records in a pipeline. Calls `acknowledged` with the number of records that each answer confirms. */
   async writeAll(
     keys: Iterable<string>,
     valueBytes: number,

@@ -67,10 +67,6 @@ export class SextonSystem implements System {
     return { system: 'sexton', endpoints: this.#cluster.endpoints };
   }
 
-  get dataDirectories(): readonly string[] {
-    return this.#cluster.members.map(({ options }) => options.dataDirectory);
-  }
-
   /** Adds a learner with an empty directory, and starts its process. It is not one of {@link members}. */
   async addLearner(context: Context): Promise<Member> {
     const first = this.#cluster.member(1);
@@ -149,19 +145,11 @@ class SextonMember implements Member {
     return this.#process.pid;
   }
 
-  get pingUrl(): string {
-    return `${this.#process.httpUrl}/livez`;
-  }
-
   start(): void {
     this.#process.start();
   }
 
   kill(): Promise<void> {
     return this.#process.kill();
-  }
-
-  stop(): Promise<unknown> {
-    return this.#process.stop();
   }
 }

@@ -7,13 +7,9 @@ export interface Member {
   readonly endpoint: string;
   /** Undefined while the process does not run. */
   readonly pid: number | undefined;
-  /** Answers a GET request from memory: it shows whether the process responds at all. */
-  readonly pingUrl: string;
   start(): void;
   /** SIGKILL. */
   kill(): Promise<void>;
-  /** SIGTERM, and waits for the end of the process. */
-  stop(): Promise<unknown>;
 }
 
 export interface System {
@@ -37,8 +33,4 @@ export function startAll(system: System): void {
 
 export async function killAll(system: System): Promise<void> {
   await Promise.all(system.members.map((member) => member.kill()));
-}
-
-export async function stopAll(system: System): Promise<void> {
-  await Promise.all(system.members.map((member) => member.stop()));
 }
