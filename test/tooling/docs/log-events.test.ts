@@ -29,6 +29,7 @@ describe('the events of the log', () => {
     expect(Object.keys(LOG_EVENTS).filter((event) => !isWritten(event))).toEqual([]);
   });
 
+  // oxlint-disable-next-line vitest/expect-expect -- The compiler checks it.
   it('cannot be misspelt', () => {
     // @ts-expect-error: not in the list
     silentLogger.info({ event: 'purge.bloked' }, 'purge blocked');

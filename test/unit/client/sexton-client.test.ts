@@ -304,7 +304,7 @@ describe('finding the leader', () => {
     node.stop();
     const pending = client.getStream({ name: 'app' });
     await node.listen();
-    await pending;
+    expect(await pending).toMatchObject({ revision: 1 });
   });
 });
 

@@ -161,8 +161,9 @@ describe('a new member', () => {
     const other = await follower(cluster);
     await leader.cluster.addMember(newcomer(4), call());
     const contact = { id: other.memberId, address: `host-${other.memberId}:7401`, directoryId: undefined };
-    await cluster.startNode(4, { join: true, initialMembers: [contact] });
+    const joined = await cluster.startNode(4, { join: true, initialMembers: [contact] });
     await promote(cluster, 4);
+    expect(joined.cluster.leaderHint()).toEqual(other.cluster.leaderHint());
   });
 
   it('that was wiped is refused permanently, like an initial one (S6)', async () => {

@@ -51,6 +51,7 @@ export function faultContract<S extends FaultyStore>(
 
     const under = (fault: Fault, title: string, test: (begin: () => void) => Promise<void>): void => {
       const begin = faults[fault];
+      // oxlint-disable-next-line vitest/expect-expect -- The assertions are in `test`.
       if (begin !== undefined) it(`${fault}: ${title}`, () => test(() => begin(subject)));
     };
     const list = () => store.listObjects({ prefix: 'web/' }, call);

@@ -75,7 +75,7 @@ describe('a purge over S3, when the server', () => {
   );
 
   /** Purges, and checks at every step that only an empty stream is PURGED. */
-  async function purge(requestDeadlineMs = 20_000): Promise<void> {
+  async function expectPurged(requestDeadlineMs = 20_000): Promise<void> {
     catalog.listeners.add((changed) => {
       if (changed?.state === 'PURGED') expect(bucket.keys(stream.prefix)).toEqual([]);
     });
@@ -181,7 +181,7 @@ describe('a purge over S3, when the server', () => {
     bucket.uploads.set('u', { key: `${stream.prefix}part`, uploadId: 'u', initiatedMs: 0, parts: new Map() });
     first(3, action);
     // Only this test needs a short deadline. In the others it would end requests that are slow because the machine is.
-    await purge(name.includes('does not answer') ? 1_000 : undefined);
+    await expectPurged(name.includes('does not answer') ? 1_000 : undefined);
     expect(catalog.stream(stream.incarnation)?.purge).toMatchObject({
       uploadsAborted: 1,
       lastError: undefined,
@@ -201,20 +201,20 @@ describe('a purge over S3, when the server', () => {
   ])('%s, always', async (_name, quirks) => {
     endpoint.quirks = quirks;
     fill(['.stream/.stream.json', ...parquets]);
-    await purge();
+    await expectPurged();
   });
 
   it('holds keys of every legal character', async () => {
     const keys = oddKeys();
     fill(keys);
     expect(bucket.keys(stream.prefix)).toHaveLength(new Set(keys).size);
-    await purge();
+    await expectPurged();
     expect(catalog.stream(stream.incarnation)?.purge.objectsDeleted).toBe(new Set(keys).size);
   });
 
   it('holds keys of every legal character, and does not support batches', async () => {
     endpoint.quirks = { refuseBatches: true };
     fill(oddKeys());
-    await purge();
+    await expectPurged();
   });
 });

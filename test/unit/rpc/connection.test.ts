@@ -22,10 +22,9 @@ describe('with a proxy in the environment', () => {
 
   it('a connection goes directly to its address', async () => {
     const client = openConnection(Client, node.address, {});
-    await new Promise<void>((resolve, reject) => {
-      client.waitForReady(Date.now() + 10_000, (error) => (error === undefined ? resolve() : reject(error)));
-    });
+    const error = await new Promise((resolve) => client.waitForReady(Date.now() + 10_000, resolve));
     client.close();
+    expect(error).toBeUndefined();
   });
 
   it('the calls of a client do too', async () => {

@@ -1,4 +1,5 @@
 import { getEventListeners } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { abortable, aborted, onAbort } from '../../../src/shared/abort.js';
 import { deferred } from '../../../src/shared/deferred.js';
@@ -48,6 +49,7 @@ describe('abortable', () => {
 it('aborted resolves with the first of several signals', async () => {
   const [one, other] = [new AbortController(), new AbortController()];
   const end = aborted(one.signal, other.signal);
+  expect(await Promise.race([end, nextTurn('pending')])).toBe('pending');
   other.abort();
-  await end;
+  await expect(end).resolves.toBeUndefined();
 });

@@ -144,7 +144,7 @@ function positions(seed: number): Position[] {
   });
 }
 
-async function forEach<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
+async function expectOfEach<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   const queue = [...items];
   const worker = async (): Promise<void> => {
     for (let item = queue.shift(); item !== undefined; item = queue.shift()) await run(item);
@@ -176,7 +176,7 @@ describe('a damaged directory', () => {
     const all = positions(FIRST_CASE_SEED);
     if (RUNS_ALL_CASES) expect(all.length).toBeGreaterThan(200);
     let refused = 0;
-    await forEach(all, async (position) => {
+    await expectOfEach(all, async (position) => {
       const outcome = await openDamaged((directory) => flipBit(directory, position));
       // Each record of the journal is there twice.
       if (harmless(position.file) || position.file.startsWith('journal')) expect(outcome).toBe('intact');
@@ -192,7 +192,7 @@ describe('a damaged directory', () => {
 
   test('with any file cut short anywhere', async () => {
     const some = positions(FIRST_CASE_SEED + 1).filter((_, i) => i % 3 === 0);
-    await forEach(some, async ({ file, offset }) => {
+    await expectOfEach(some, async ({ file, offset }) => {
       const outcome = await openDamaged((directory) => truncate(join(directory, file), offset));
       if (harmless(file)) expect(outcome).toBe('intact');
       if (/ldb$|identity|CURRENT|journal/.test(file))
@@ -265,7 +265,7 @@ describe('the journal of a killed node, which alone has the last entry,', () => 
 
   test('loses nothing by a run of zeros in one file, or by the same run in both', async () => {
     const half = JOURNAL_SEGMENT_BYTES / 2;
-    await forEach(offsets, async (offset) => {
+    await expectOfEach(offsets, async (offset) => {
       for (const name of JOURNAL_FILES)
         expect(await afterDamage('mirrored', [name], zeros(offset, 8 * 1024))).toBe(ENTRIES);
       expect(await afterDamage('mirrored', JOURNAL_FILES, zeros(offset, half))).toBe(ENTRIES);
@@ -279,7 +279,7 @@ describe('the journal of a killed node, which alone has the last entry,', () => 
     async (layout) => {
       expect(await afterDamage(layout, [], (contents) => contents)).toBe(ENTRIES);
       expect(await afterDamage(layout, JOURNAL_FILES, zeros(0, Infinity))).toBe('STORAGE_DAMAGED');
-      await forEach([100, ...offsets], async (length) => {
+      await expectOfEach([100, ...offsets], async (length) => {
         const outcome = await afterDamage(layout, JOURNAL_FILES, (contents) => contents.subarray(0, length));
         expect({ length, outcome }).toEqual({ length, outcome: 'STORAGE_DAMAGED' });
       });

@@ -230,7 +230,7 @@ describe('GrpcTransport', () => {
     await a.until(() => a.unreachable.length > 0);
     await b.listen(b.port);
     await connected(b, a);
-    while (!a.transport.isConnected(2)) await new Promise((resolve) => setImmediate(resolve));
+    await expect.poll(() => a.transport.isConnected(2)).toBe(true);
   });
 
   it('answers a handshake, or gives the reason for a refusal', async () => {

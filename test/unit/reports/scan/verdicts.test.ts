@@ -118,7 +118,7 @@ async function scanViews(world: ScanWorld, leader: Leader, incarnation: number) 
   };
 }
 
-async function runSeed(seed: number): Promise<void> {
+async function expectSameVerdicts(seed: number): Promise<void> {
   const prng = new Prng(seed);
   const losses = Object.keys(LOSSES) as Loss[];
   const loss = losses[seed % losses.length]!;
@@ -238,11 +238,11 @@ async function runSeed(seed: number): Promise<void> {
 }
 
 it('gives a stream the same verdict in every view, and OK only if nothing was left out', async () => {
-  for (const seed of caseSeeds(33, { atLeast: Object.keys(LOSSES).length })) await runSeed(seed);
+  for (const seed of caseSeeds(33, { atLeast: Object.keys(LOSSES).length })) await expectSameVerdicts(seed);
 });
 
 it('keeps the verdict of a sound day that has not changed, without reading its manifest', () =>
-  runSeed(1_856_348_054));
+  expectSameVerdicts(1_856_348_054));
 
 it('ends earlier damage when its day is sound again, also while a limit hides another day', async () => {
   const world = new ScanWorld();

@@ -1,4 +1,4 @@
-import { rm, utimes, writeFile } from 'node:fs/promises';
+import { symlink, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { openLevelStore } from '../../../../src/storage/level-store.js';
@@ -57,18 +57,25 @@ test('does not trust a time stamp that a second change could bear', async () => 
   expect(synced).toEqual(['000005.log']);
 });
 
-test('finds the logs that LevelDB really begins, and those that are gone already do not matter', async () => {
-  const path = join(directory.path, 'db');
-  const store = await openLevelStore({ directory: path, create: true });
-  const value = new Uint8Array(1024 * 1024);
-  for (let i = 0; i < 20; i++) {
-    await store.batch([{ kind: 'put', key: Uint8Array.of(i), value }], { sync: i % 4 === 3 });
-  }
+test('finds the log that LevelDB really begins', async () => {
+  const store = await openLevelStore({ directory: directory.path, create: true });
   await store.close();
-  await add('000001.log');
-  const real = new WriteAheadLogSync(directory.path);
+  await add('999999.log');
+  await logSync.syncOlderLogs();
+  expect(synced).toEqual(['000003.log']);
+});
+
+test('passes over a log that is listed, but gone when it is opened', async () => {
+  await symlink('gone', join(directory.path, '000001.log'));
   await add('000002.log');
-  const racing = real.syncOlderLogs();
-  await rm(join(directory.path, '000001.log'));
-  await racing;
+  await expect(new WriteAheadLogSync(directory.path).syncOlderLogs()).resolves.toBeUndefined();
+});
+
+test('a synced batch fails if an older log cannot be synced', async () => {
+  const store = await openLevelStore({ directory: directory.path, create: true });
+  await symlink('000001.log', join(directory.path, '000001.log'));
+  const put = { kind: 'put', key: Uint8Array.of(1), value: Uint8Array.of(1) } as const;
+  await store.batch([put], { sync: false });
+  await expect(store.batch([put], { sync: true })).rejects.toThrow('ELOOP');
+  await store.close();
 });
