@@ -177,8 +177,8 @@ export interface ClusterApi {
   linearizableRead(context: CallContext): Promise<{ readonly readIndex: LogIndex }>;
   /** The state that this node has applied. The caller closes the snapshot. */
   openSnapshot(): Promise<CatalogSnapshot>;
-  /** Undefined when this node does not lead. */
-  leaderView(): Promise<LeaderView | undefined>;
+  /** Undefined when this node does not lead. `checkWaitMs`: how long to wait for a rollback check that stops the purges. */
+  leaderView(options?: { readonly checkWaitMs: number }): Promise<LeaderView | undefined>;
   nodeView(): Promise<NodeView>;
   /** The leader as this node knows it; undefined: no leader is known. */
   leaderHint(): LeaderHint | undefined;

@@ -25,7 +25,6 @@ const RETRY_MS = { min: 200, max: 5_000 };
 const LAPSED_AFTER_MS = 10_000;
 /** A backup location that does not answer must not stop the uploads. */
 const UPLOADS_WAIT_MS_MAX = 5_000;
-const CREATE_WAIT_MS_MAX = 5_000;
 
 export interface HistoryCheckDeps extends Omit<MarkerDeps, 'cluster'> {
   readonly summary: () => Pick<CatalogSummary, 'bucketId' | 'streams'>;
@@ -93,13 +92,20 @@ export class HistoryCheck {
   }
 
   /** For a create in a blank catalog, because its first stream admits the writers. Rejects with STORAGE_NOT_READY. */
-  async assertMarkerReadable(signal: AbortSignal): Promise<void> {
+  async assertMarkerReadable(maxMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, store } = this.#deps;
+    const late = new Error('the bucket has not answered in time');
     try {
-      await this.#within(CREATE_WAIT_MS_MAX, signal, (limited) => readOwnerMarker(this.#deps.store, limited));
+      const limit = { clock, limitMs: maxMs, error: () => late, signal };
+      await withTimeLimit(limit, (limited) => readOwnerMarker(store, limited));
     } catch (cause) {
       if (signal.aborted || isUnrecoverable(cause)) throw cause;
       const text = `an empty catalog takes no stream until the bucket shows whether it has replaced a lost one: ${errorText(cause)}`;
-      throw new SextonError('STORAGE_NOT_READY', text, { cause });
+      // A bucket that is only slow may answer the client's next try.
+      throw new SextonError('STORAGE_NOT_READY', text, {
+        cause,
+        ...(cause === late && { retryAfterMs: RETRY_MS.min }),
+      });
     }
   }
 
@@ -136,9 +142,8 @@ export class HistoryCheck {
     const marker = { ...this.#deps, cluster };
     const look: Look = (signal) =>
       Promise.all([
-        lookAtBackups &&
-          this.#within(LOOK_MS_MAX, signal, lookAtBackups, 'the backup location in --backup-to'),
-        this.#within(LOOK_MS_MAX, signal, (limited) => lookAtMarker(marker, limited)),
+        lookAtBackups && this.#within(signal, lookAtBackups, 'the backup location in --backup-to'),
+        this.#within(signal, (limited) => lookAtMarker(marker, limited)),
       ]);
     const ownsBucket = (): void => {
       this.#isEstablished = true;
@@ -223,12 +228,11 @@ export class HistoryCheck {
   }
 
   #within<T>(
-    limitMs: number,
     signal: AbortSignal,
     work: (signal: AbortSignal) => Promise<T>,
     asked = 'the bucket',
   ): Promise<T> {
-    const error = () => new Error(`no answer within ${limitMs / 1_000} s from ${asked}`);
-    return withTimeLimit({ clock: this.#deps.clock, limitMs, error, signal }, work);
+    const error = () => new Error(`no answer within ${LOOK_MS_MAX / 1_000} s from ${asked}`);
+    return withTimeLimit({ clock: this.#deps.clock, limitMs: LOOK_MS_MAX, error, signal }, work);
   }
 }

@@ -15,6 +15,8 @@ import type { LeaveWindow } from '../admission/call-window.js';
  * DEADLINE_EXCEEDED and no details, and the caller would not learn whether its write was proposed.
  */
 const ANSWER_MARGIN_MS = 20;
+/** The helper trusts an answer for twice as long. */
+const STORE_WAIT_MS_MAX = 5_000;
 
 /** What the server calls of grpc-js have in common. */
 export interface SurfaceCall extends AccessedCall {
@@ -90,6 +92,11 @@ export class CallScope implements Caller {
   get isForwarded(): boolean {
     return this.#call.metadata.get(FORWARDED_KEY).length > 0;
   }
+}
+
+/** How long a handler may wait for the bucket. The caller must still get the answer, or it would blame this member for the bucket's silence. */
+export function storeWaitMs({ deadlineMs }: CallContext): number {
+  return Math.min(STORE_WAIT_MS_MAX, Math.floor((deadlineMs * 3) / 4));
 }
 
 export function forwardingMetadata(memberId: MemberId, principal: Principal, span?: Span): Metadata {

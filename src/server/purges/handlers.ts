@@ -11,7 +11,7 @@ import type { Clock } from '../../shared/clock.js';
 import { ALLOWED } from '../../shared/history-knowledge.js';
 import { visiblePurgeSummary } from '../cluster/visible-status.js';
 import { toTimestamp } from '../convert/time.js';
-import type { Caller, CallScope } from '../grpc/call-scope.js';
+import { type Caller, type CallScope, storeWaitMs } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { withRole } from '../guards/handlers.js';
@@ -35,9 +35,6 @@ import {
   toStoreLoad,
   waitingSessions,
 } from './messages.js';
-
-/** The helper trusts an answer for twice as long. */
-const LOOK_WAIT_MS_MAX = 5_000;
 
 export interface PurgeHandlersDeps extends Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> {
   readonly leader: LeaderRouter;
@@ -85,8 +82,8 @@ async function checkedView(
   { cluster, history }: PurgeHandlersDeps,
   caller: Caller,
 ): Promise<LeaderView | undefined> {
-  const knowledge = await history.refresh(LOOK_WAIT_MS_MAX, caller.signal);
-  const view = await cluster.leaderView();
+  const knowledge = await history.refresh(storeWaitMs(caller), caller.signal);
+  const view = await cluster.leaderView({ checkWaitMs: 0 });
   return view === undefined || ALLOWED[knowledge].destroy
     ? view
     : { ...view, purge: withoutRecentLook(view.purge) };

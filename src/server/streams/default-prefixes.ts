@@ -4,7 +4,7 @@
  * stream with any other prefix would own no objects, and deleting it would remove nothing and reach no node.
  *
  * The node checks the bucket at most once a minute, and only when a stream is created. A slow store must not
- * block creates: they wait at most two seconds, and then use the last result. Until there is a result, the
+ * block creates: they wait at most 1.5 seconds, and then use the last result. Until there is a result, the
  * prefix is `name/<incarnation>/`, and the response says that this is a guess.
  *
  * When a deployment has just started to use the bucket, two nodes may give different prefixes for up to a
@@ -25,8 +25,8 @@ import { MINUTE_MS } from '../../shared/time-units.js';
 const REFRESH_EVERY_MS = MINUTE_MS;
 /** After a failed check, if there is no result yet. */
 const RETRY_MS = 10_000;
-/** How long creates wait for a check, counted from its start. */
-const PATIENCE_MS = 2_000;
+/** How long creates wait for a check, counted from its start. The client gives a try two seconds. */
+const PATIENCE_MS = 1_500;
 /** The maximum duration of a check. */
 const REFRESH_TIMEOUT_MS = 10_000;
 

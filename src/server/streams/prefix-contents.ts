@@ -16,12 +16,14 @@ import { foreignSignOf } from '../../bucket-layout/foreign-data.js';
 import { TIME_MS_MAX } from '../../catalog/limits.js';
 import { prefixViolations } from '../../catalog/names.js';
 import { timeText } from '../../catalog/refusals.js';
+import type { CallContext } from '../../node/api/calls.js';
 import { firstItems, listPages } from '../../objectstore/lister.js';
 import type { ObjectInfo, ObjectStore } from '../../objectstore/object-store.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
+import { storeWaitMs } from '../grpc/call-scope.js';
 
 const PATIENCE_MS = 2_000;
 const PAGE_KEYS = 100;
@@ -45,23 +47,23 @@ export class PrefixContents {
 
   /**
    * For people. Undefined if nothing exists below the prefix, or if the prefix is not valid: the catalog reports
-   * that better. Rejects with PREFIX_OVERLAP, and with the reason of `signal` when it aborts.
+   * that better. Rejects with PREFIX_OVERLAP, and with the reason of the caller's signal when it aborts.
    */
-  async note(prefix: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+  async note(prefix: string | undefined, caller: CallContext): Promise<string | undefined> {
     if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
     let objects: readonly ObjectInfo[];
     try {
-      objects = await this.#patiently(signal, (limited) => this.#firstPage(prefix, limited));
+      objects = await this.#patiently(caller, (limited) => this.#firstPage(prefix, limited));
     } catch (error) {
-      signal.throwIfAborted();
+      caller.signal.throwIfAborted();
       return uncheckedNote(prefix, error);
     }
     refuseForeign(prefix, objects);
     return objects[0] && foundNote(prefix, objects[0]);
   }
 
-  /** The folders directly below `prefix` that look like incarnations. Rejects only when `signal` aborts. */
-  async numberedFolders(prefix: string, signal: AbortSignal): Promise<NumberedFolders> {
+  /** The folders directly below `prefix` that look like incarnations. Rejects only when the caller's signal aborts. */
+  async numberedFolders(prefix: string, caller: CallContext): Promise<NumberedFolders> {
     const numbers: number[] = [];
     const list = async (limited: AbortSignal): Promise<void> => {
       const options = { prefix, delimiter: '/', maxKeys: FOLDER_ENTRIES_MAX } as const;
@@ -75,17 +77,18 @@ export class PrefixContents {
     };
     let note: string | undefined;
     try {
-      if (prefixViolations(prefix).length === 0) await this.#patiently(signal, list);
+      if (prefixViolations(prefix).length === 0) await this.#patiently(caller, list);
     } catch (error) {
-      signal.throwIfAborted();
+      caller.signal.throwIfAborted();
       note = uncheckedNote(prefix, error);
     }
     return { numbers: numbers.slice(0, FOLDER_ENTRIES_MAX), note };
   }
 
-  #patiently<T>(signal: AbortSignal, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
-    const error = (): Error => new Error(`no answer within ${PATIENCE_MS / 1000} s`);
-    return withTimeLimit({ clock: this.#clock, limitMs: PATIENCE_MS, error, signal }, work);
+  #patiently<T>(caller: CallContext, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
+    const limitMs = Math.min(PATIENCE_MS, storeWaitMs(caller));
+    const error = (): Error => new Error(`no answer within ${limitMs / 1000} s`);
+    return withTimeLimit({ clock: this.#clock, limitMs, error, signal: caller.signal }, work);
   }
 
   #firstPage(prefix: string, signal: AbortSignal): Promise<readonly ObjectInfo[]> {

@@ -68,7 +68,7 @@ export async function createStream(
   } else {
     // Check before the stream exists: afterwards its own writers may already have written.
     const note =
-      contents !== undefined && request.checkPrefix ? await contents.note(prefix, caller.signal) : undefined;
+      contents !== undefined && request.checkPrefix ? await contents.note(prefix, caller) : undefined;
     created = { record: await write(streams, create, caller), note };
   }
   const { record } = created;
@@ -87,7 +87,7 @@ async function createInEmptyFolder(
   caller: Caller,
 ): Promise<Created> {
   const { tenant, name } = create.command;
-  const { numbers, note } = await contents.numberedFolders(folderOfName(tenant, name), caller.signal);
+  const { numbers, note } = await contents.numberedFolders(folderOfName(tenant, name), caller);
   const mustAvoid = numbers.length > 0 && !create.validateOnly;
   const command = { ...create.command, ...(mustAvoid && { occupiedIncarnations: numbers }) };
   for (let skipsLeft = numbers.length; ; skipsLeft--) {

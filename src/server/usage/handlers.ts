@@ -9,9 +9,12 @@ import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { type Amount, sumOf } from '../../reports/scan/history.js';
 import type { ScannedStream, Scans } from '../../reports/scan/report.js';
+import type { Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
+import { SECOND_MS } from '../../shared/time-units.js';
 import { type Verdict, VERDICTS } from '../../shared/verdict.js';
-import type { CallScope } from '../grpc/call-scope.js';
+import { type CallScope, storeWaitMs } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { SERVED_METHODS } from '../methods.js';
@@ -27,14 +30,22 @@ export interface UsageDeps {
   readonly scans?: CurrentScans | undefined;
 }
 
-export function usageHandlers(deps: UsageDeps): HandlersOf<'ListUsage' | 'StartScan'> {
+export function usageHandlers(
+  deps: UsageDeps & { readonly clock: Clock },
+): HandlersOf<'ListUsage' | 'StartScan'> {
   return {
     ListUsage: (request, call) => listUsage(deps, fromListUsage(request), call.principal),
-    StartScan: async () => {
-      const number = deps.leader.isLeader ? await scansOf(deps)?.scanNow() : undefined;
-      return number === undefined ? undefined : { number };
+    StartScan: async (_request, call) => {
+      const scans = deps.leader.isLeader ? scansOf(deps) : undefined;
+      const limit = { clock: deps.clock, limitMs: storeWaitMs(call), error: stillLoading };
+      return scans && { number: await withTimeLimit(limit, () => scans.scanNow()) };
     },
   };
+}
+
+function stillLoading(): SextonError {
+  const text = 'the leader still waits for the bucket, from which it reads the results of the last scan';
+  return new SextonError('STORAGE_NOT_READY', text, { retryAfterMs: SECOND_MS });
 }
 
 /** ListUsage on any node. */

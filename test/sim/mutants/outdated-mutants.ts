@@ -155,7 +155,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     500,
     {
       file: 'src/server/purges/handlers.ts',
-      find: 'await history.refresh(LOOK_WAIT_MS_MAX, caller.signal)',
+      find: 'await history.refresh(storeWaitMs(caller), caller.signal)',
       replace: "'recent'",
     },
   ),

@@ -27,9 +27,10 @@ function member({ isBound = true, hasBackups = true } = {}) {
     listings: 0,
     listingMs: 0,
     down: '',
+    answered: Promise.resolve(),
   };
   const reach = (part: string) =>
-    world.down === part ? Promise.reject(new Error(`the ${part} is down`)) : Promise.resolve();
+    world.down === part ? Promise.reject(new Error(`the ${part} is down`)) : world.answered;
   const summary = () => readSummary(catalog.store);
   const check = new HistoryCheck({
     clock,
@@ -64,12 +65,22 @@ it('an empty catalog waits for its bucket without a limit, and takes no stream w
   world.down = 'bucket';
   await clock.advance(100_000);
   expect(check.knowledge).toBe('awaited');
-  await expect(check.assertMarkerReadable(leading.signal)).rejects.toMatchObject({
+  await expect(check.assertMarkerReadable(1_000, leading.signal)).rejects.toMatchObject({
     reason: 'STORAGE_NOT_READY',
     message: expect.stringContaining('the bucket is down'),
+    retryAfterMs: undefined,
   });
   identity.ownsBucket();
   expect([check.isBlank, check.knowledge]).toEqual([false, 'earlier']);
+});
+
+it('an empty catalog lets a create try again if its bucket is only slow', async () => {
+  const { clock, world, check } = member({ isBound: false, hasBackups: false });
+  world.answered = new Promise(() => undefined);
+  await expect(clock.run(check.assertMarkerReadable(1_500, leading.signal))).rejects.toMatchObject({
+    reason: 'STORAGE_NOT_READY',
+    retryAfterMs: expect.any(Number),
+  });
 });
 
 it('uploads wait five seconds for a new leader with backups, and never for a follower', async () => {

@@ -75,11 +75,11 @@ describe('what a node knows about its bucket', () => {
     expect([prefixes.current.name, file.reads]).toEqual(['parseable', 2]);
   });
 
-  it('is awaited for two seconds, and is a guess until the store answers', async () => {
+  it('is awaited for less than a try of the client, and is a guess until the store answers', async () => {
     const { file, clock, prefixes } = world(silent);
     let isReady = false;
     void prefixes.ready()?.then(() => (isReady = true));
-    await clock.advance(1_999);
+    await clock.advance(1_499);
     expect(isReady).toBe(false);
     await clock.advance(1);
     expect(isReady).toBe(true);
@@ -89,7 +89,7 @@ describe('what a node knows about its bucket', () => {
     ]);
     // The next create does not wait for the same check again.
     expect(prefixes.ready()).toBeUndefined();
-    await clock.advance(8_000);
+    await clock.advance(8_500);
     expect(prefixes.note).toContain('no answer within 10 s');
     file.answer = found;
     await clock.advance(10_000);

@@ -30,7 +30,7 @@ const silent: List = (_, { signal }) =>
   });
 
 describe('objects below a prefix', () => {
-  const { signal } = new AbortController();
+  const caller = { signal: new AbortController().signal, deadlineMs: Infinity };
 
   it('are reported by the first one, on whichever page of the listing it is', async () => {
     const asked: ListOptions[] = [];
@@ -43,7 +43,7 @@ describe('objects below a prefix', () => {
         next: isLast ? 'three' : 'two',
       });
     });
-    const note = await below.note('web/', signal);
+    const note = await below.note('web/', caller);
     expect(note).toContain('"web/late.parquet", written 2026-01-02T00:00:00.000Z');
     expect(asked).toEqual([
       { prefix: 'web/', maxKeys: 100 },
@@ -59,7 +59,7 @@ describe('objects below a prefix', () => {
       next: undefined,
     };
     const { contents: below } = contents(() => Promise.resolve(page));
-    await expect(below.note('web/', signal)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
+    await expect(below.note('web/', caller)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
   });
 
   it.each([Infinity, -1])(
@@ -67,7 +67,7 @@ describe('objects below a prefix', () => {
     async (lastModifiedMs) => {
       const page = { items: [{ ...LATE, lastModifiedMs }], commonPrefixes: [], next: undefined };
       const { contents: below } = contents(() => Promise.resolve(page));
-      expect(await below.note('web/', signal)).toContain('the first is "web/late.parquet": a stream');
+      expect(await below.note('web/', caller)).toContain('the first is "web/late.parquet": a stream');
     },
   );
 
@@ -77,9 +77,9 @@ describe('objects below a prefix', () => {
       asked++;
       return Promise.resolve({ items: [], commonPrefixes: [], next: undefined });
     });
-    expect(await below.note('web/', signal)).toBeUndefined();
+    expect(await below.note('web/', caller)).toBeUndefined();
     for (const prefix of ['', 'web', '/web/', 'a//b/', '.sexton/'])
-      expect(await below.note(prefix, signal)).toBeUndefined();
+      expect(await below.note(prefix, caller)).toBeUndefined();
     expect(asked).toBe(1);
   });
 
@@ -88,16 +88,19 @@ describe('objects below a prefix', () => {
     const { contents: below } = contents(() =>
       Promise.resolve({ items: [], commonPrefixes, next: undefined }),
     );
-    const { numbers, note } = await below.numberedFolders('web/', signal);
+    const { numbers, note } = await below.numberedFolders('web/', caller);
     expect([numbers.length, note]).toEqual([1_000, expect.stringContaining('over 1000 entries')]);
   });
 
-  it('are awaited for two seconds', async () => {
+  it.each([
+    [Infinity, 2],
+    [2_000, 1.5],
+  ])('with a deadline of %d ms are awaited for %d s', async (deadlineMs, seconds) => {
     const { contents: below, clock } = contents(silent);
-    const note = below.note('web/', signal);
-    await clock.advance(2_000);
+    const note = below.note('web/', { ...caller, deadlineMs });
+    await clock.advance(seconds * 1_000);
     expect(await note).toBe(
-      'could not check whether objects already exist below "web/" (no answer within 2 s)',
+      `could not check whether objects already exist below "web/" (no answer within ${seconds} s)`,
     );
     expect(clock.pendingTimers).toBe(0);
   });
@@ -105,10 +108,12 @@ describe('objects below a prefix', () => {
   it('are no longer listed when the caller disconnects', async () => {
     const { contents: below, clock } = contents(silent);
     const over = new AbortController();
-    const note = below.note('web/', over.signal);
+    const note = below.note('web/', { ...caller, signal: over.signal });
     over.abort(new Error('the caller has left'));
     await expect(note).rejects.toThrow('the caller has left');
-    await expect(below.note('web/', over.signal)).rejects.toThrow('the caller has left');
+    await expect(below.note('web/', { ...caller, signal: over.signal })).rejects.toThrow(
+      'the caller has left',
+    );
     expect(clock.pendingTimers).toBe(0);
   });
 });
