@@ -106,7 +106,7 @@ export interface WaitingSessions {
   readonly count: number;
   /** Their nodes, furthest behind first, each once; at most 20. */
   readonly nodeIds: readonly string[];
-  /** The {@link nodeIds} with an expired lease: the node is down, cut off, or without its helper. */
+  /** The {@link nodeIds} that are down, cut off, or without their helper. A drain knows that only by an expired lease. */
   readonly silentNodeIds: readonly string[];
   /** Nodes that have released the stream and taken it up again, the latest first; at most 20. */
   readonly takenUp: readonly { readonly nodeId: string; readonly lastSeenTimeMs: number }[];

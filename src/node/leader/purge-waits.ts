@@ -38,6 +38,10 @@ export function needOf({ state, purge }: StreamRecord): Need | undefined {
   return purge.emptied === undefined ? undefined : 'confirmation';
 }
 
+function nodeIdsOf(sessions: readonly { readonly nodeId: string }[]): readonly string[] {
+  return [...new Set(sessions.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
+}
+
 /** The longest wait comes first. */
 type Waiting = Map<Incarnation, { readonly stream: StreamRecord; readonly sinceMs: number }>;
 
@@ -119,8 +123,10 @@ export class PurgeWaits {
       return isKnown ? { ...waiting, endTimeMs } : waiting;
     }
     const missing = this.#nodes.unconfirmed(stream);
-    const nodeIds = [...new Set(missing.map(({ nodeId }) => nodeId))].slice(0, NODE_IDS_MAX);
-    return { count: missing.length, nodeIds, silentNodeIds: [], takenUp: [] };
+    // A healthy node may be unable to confirm before a stalled one has, so the stalled ones come first.
+    const stalled = missing.filter((session) => this.#nodes.conditionOf(session, stream).isStalled);
+    const nodeIds = nodeIdsOf([...stalled, ...missing]);
+    return { count: missing.length, nodeIds, silentNodeIds: nodeIdsOf(stalled), takenUp: [] };
   }
 
   /** The longest waits of each kind. */

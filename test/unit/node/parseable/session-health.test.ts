@@ -221,6 +221,19 @@ describe('alarms', () => {
     expect(alarms()).toEqual([expect.stringMatching(/^GATEWAY_GONE/)]);
   });
 
+  it('mark the node that is down among those that must confirm, and name it first', async () => {
+    const ingest = world.open({ ...HELPER, nodeKind: 'INGEST' }, 'ingest');
+    const query = world.open({ ...HELPER, nodeKind: 'QUERY' }, 'query');
+    const web = world.draining('web');
+    const emptied = { revision: world.catalog.index, countsExact: true };
+    const waiting = () =>
+      world.service.waitingFor({ ...web, purge: { ...web.purge, phase: 'RUNNING', emptied } });
+    for (const id of [ingest, query]) await world.keepAlive(id, 0);
+    expect(waiting()).toMatchObject({ nodeIds: ['ingest', 'query'], silentNodeIds: [] });
+    await world.keepAlive(query, 0, { nodeDown: true });
+    expect(waiting()).toMatchObject({ nodeIds: ['query', 'ingest'], silentNodeIds: ['query'] });
+  });
+
   it('give the cause of an overdue purge, which delays no other and cannot be discarded', async () => {
     const id = world.open({ ...HELPER, uploadDeadlineMs: 300_000 }, NODE);
     const [web, api] = [world.draining('web'), world.draining('api')];
