@@ -14,7 +14,7 @@ import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';
 import { purgeSummaryText, storeLoadText } from '../purges/render.js';
-import { by, bytes, count, counted, qualifiedName, time } from '../terminal/format.js';
+import { by, bytes, count, counted, phaseText, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 import { verdictText } from './verdict.js';
@@ -166,17 +166,16 @@ function nextPurgeText(
   if (nextPurge === undefined) return "see 'sexton purge list'";
   const { stream, streamCount } = nextPurge;
   if (stream === undefined) return 'none; every deleted stream is held, paused or waits for approval';
-  const { state, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
+  const { state, purge, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
   const leftMs = purgeAfterMs - nowMs;
   const seesNothingDue =
     purges.oldestPendingAgeMs === undefined && purges.stopReason === undefined && !purges.clusterPaused;
-  let when = state === 'PURGING' ? 'in progress' : 'due now';
-  if (stream.purge?.phase === 'BLOCKED') when = 'blocked';
-  else if (state === 'DELETED' && leftMs > 0)
-    when = `in ${formatDuration(leftMs)}${isVerbose ? `, at ${time(purgeAfterMs)}` : ''}`;
-  else if (state === 'DELETED' && leftMs < -MINUTE_MS && seesNothingDue)
-    when = "due by this computer's clock, but not yet by the cluster's";
-  if (purges.stopReason !== undefined) when += ' if purges continue';
+  let when = phaseText(stream) + (purge?.phase === 'DRAINING' ? ' (waits for writers)' : '');
+  if (state === 'DELETED' && leftMs > 0)
+    when += `, due in ${formatDuration(leftMs)}${isVerbose ? `, at ${time(purgeAfterMs)}` : ''}`;
+  else if (purge?.phase === 'WAITING' && purge.lastError !== '') when += `: ${purge.lastError}`;
+  else if (purge?.phase === 'WAITING' && leftMs < -MINUTE_MS && seesNothingDue)
+    when += ", due by this computer's clock, but not yet by the cluster's";
   // The leader names a stream that can still be saved, even if the purge of another has begun.
   const purging = state === 'DELETED' ? (streamCounts.PURGING ?? 0) : 0;
   const begun = purging > 0 ? ` (${counted(purging, 'purge has', 'purges have')} begun)` : '';

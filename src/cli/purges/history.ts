@@ -17,6 +17,7 @@ const PAGE_RECEIPTS = 1_000;
 
 const HELP = `
 In the table, a count with >= is a lower bound. JSON and CSV have every field.
+LATE OBJECTS arrived after the purge. By default, Sexton checks for them an hour and a day later.
 
 Examples:
   sexton purge history acme/web
@@ -113,8 +114,8 @@ function receiptRow(receipt: PurgeReceipt): string[] {
 
 function adminsText({ approval, graceEnd }: PurgeReceipt): string {
   const names = [
-    approval && (approval.approvedBy || 'unnamed'),
-    graceEnd && `${graceEnd.endedBy || 'unnamed'} (purge now)`,
+    approval && (approval.approvedBy || 'anonymous'),
+    graceEnd && `${graceEnd.endedBy || 'anonymous'} (purge now)`,
   ];
   return names.filter(Boolean).join(', ') || '-';
 }
@@ -154,5 +155,5 @@ const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> 
 function lateObjectsText({ sweeps, lateObjectsDeleted, mayRemain }: PurgeReceipt): string {
   if (lateObjectsDeleted > 0) return count(lateObjectsDeleted);
   if (mayRemain.includes('LATE_OBJECTS_KEPT')) return 'kept';
-  return sweeps === 0 ? 'not swept' : '0';
+  return sweeps === 0 ? 'not checked' : '0';
 }

@@ -33,7 +33,8 @@ import { hasStoredPause } from './stored-pause.js';
 
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
-NEXT TRY shows when the purge should take its next step. For a DRAINING purge, that is the end of its wait for the nodes.
+NEXT TRY shows when the purge should take its next step.
+DRAINING: the delete is final, and the purge waits for the stream's writers. NEXT TRY is the end of that wait.
 STOPPED: the purge is due, but nothing is purged at the moment. JSON calls this phase HELD.
 
 Examples:

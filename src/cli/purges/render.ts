@@ -136,7 +136,7 @@ export function left({ estimate }: Purge): string {
 /** What delays the purge, as far as it is known. */
 export function reason(purge: Purge): string {
   const { hold } = purge.stream;
-  return hold === undefined ? delayOf(purge) || ownPause(purge) : `held: ${hold.reason}`;
+  return hold === undefined ? ownPause(purge) || delayOf(purge) : `held: ${hold.reason}`;
 }
 
 function ownPause({ stream: { purge } }: Purge): string {
@@ -155,7 +155,7 @@ function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: 
   const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
   const waits = [
     purge.waitingSessions > 0 &&
-      `waits for ${awaited.join(', ')}${purge.emptiedRevision === undefined ? '' : ' to confirm; the objects are removed'}`,
+      `waits for ${awaited.join(', ')}${purge.emptiedRevision === undefined ? ' to let go of the stream' : ' to confirm; the objects are removed'}`,
     sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
   ].filter((part) => part !== false);
   if (waits.length > 0) return waits.join('; ');
@@ -168,7 +168,7 @@ export function purgeSummaryText(purges: PurgeSummary): string {
   const counts =
     `${count(purges.running)} running, ${count(purges.waiting)} waiting, ${count(purges.retrying)} retrying, ` +
     `${count(purges.blocked)} blocked${purges.paused > 0 ? `, ${count(purges.paused)} paused individually` : ''}` +
-    (purges.draining > 0 ? `, ${count(purges.draining)} draining` : '') +
+    (purges.draining > 0 ? `, ${count(purges.draining)} waiting for writers` : '') +
     (purges.clientsStillSending > 0
       ? ` (${count(purges.clientsStillSending)} waiting for clients to stop sending)`
       : '') +

@@ -2,7 +2,7 @@
 import type { DeleteStreamInput, SextonClient, Stream } from '../../client/index.js';
 import { ignoreReasons, invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { printable, streamWord } from '../../shared/text.js';
+import { printable, shellWord, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { type ClientFlags, clientCommand } from '../client-command.js';
 import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
@@ -152,12 +152,18 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
   }
   // A held stream was not shown, and must stay even if it has been released since.
   let last: Stream | undefined;
+  let sinceMs = Infinity;
   const status = await changeEach(io, flags, streams, 'deleted', async (stream) => {
     if (stream.hold !== undefined)
       throw new SextonError('STREAM_HELD', `it has a hold: ${stream.hold.reason}`);
     last = await remove(stream, validateOnly);
+    sinceMs = Math.min(sinceMs, last?.deleteTimeMs ?? Infinity);
     return last;
   });
-  if (last !== undefined && !validateOnly) await tellWhatStays(io, last);
+  if (last === undefined || validateOnly) return status;
+  const selection = [`--deleted-by=${last.deletedBy}`, `--tenant=${tenant}`, `--name-prefix=${namePrefix}`];
+  const undo = `sexton stream undelete ${selection.map(shellWord).join(' ')} --since ${time(sinceMs)}`;
+  io.stderr(`to undelete them: ${printable(undo)}\n`);
+  await tellWhatStays(io, last);
   return status;
 }

@@ -23,6 +23,7 @@ const COLUMNS: readonly Column[] = [
 interface PrintFlags {
   readonly output: OutputFormat;
   readonly validateOnly?: boolean;
+  readonly showsEtag?: boolean;
 }
 
 /** Prints the answer of a command that has changed `stream`, and returns the other incarnations. `json`: the whole answer. */
@@ -57,7 +58,7 @@ export async function othersWithData(
 
 export function printWithOthers(
   io: CliIo,
-  { output, validateOnly }: PrintFlags,
+  { output, validateOnly, showsEtag }: PrintFlags,
   stream: Stream,
   others: readonly Stream[],
   json: object = stream,
@@ -67,7 +68,7 @@ export function printWithOthers(
     io.stdout(jsonDocument(whole));
     return;
   }
-  io.stdout((validateOnly === true ? validatedLine : streamDetails)(stream));
+  io.stdout(validateOnly === true ? validatedLine(stream) : streamDetails(stream, showsEtag));
   if (others.length === 0) return;
   const table = renderTable(COLUMNS, others.slice(-SHOWN_MAX).map(rowOf), { columns: tableColumns(io) });
   const more = others.length > SHOWN_MAX ? `and ${count(others.length - SHOWN_MAX)} older ones\n` : '';

@@ -1,6 +1,6 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
   allHolds,
@@ -87,23 +87,26 @@ export function validatedLine(stream: Stream): string {
   return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${stateText(stream)}${purge}`)}\n`;
 }
 
-export function streamDetails(stream: Stream): string {
+export function streamDetails(stream: Stream, showsEtag = false): string {
   const { purge } = stream;
-  const fields: [string, string][] = [
+  const fields: (readonly [string, string])[] = [
     ['stream', qualifiedName(stream)],
     ['incarnation', String(stream.incarnation)],
     ['state', stream.state],
     ['prefix', stream.prefix],
     ['revision', String(stream.revision)],
-    ['etag', stream.etag],
+    ...(showsEtag ? [['etag', stream.etag] as const] : []),
     ['created', time(stream.createTimeMs) + by(stream.createdBy)],
   ];
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
   for (const hold of allHolds(stream)) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
-  if (stream.tombstoneRevision !== undefined)
-    fields.push(['tombstone', `revision ${stream.tombstoneRevision}`]);
+  if (stream.state === 'DELETED')
+    fields.push([
+      'to undelete',
+      `sexton stream undelete ${streamWord(stream)} --incarnation ${stream.incarnation}`,
+    ]);
   if (stream.purgeAfterMs !== undefined) fields.push(['purge after', time(stream.purgeAfterMs)]);
   if (stream.purgeTimeMs !== undefined) fields.push(['purged', time(stream.purgeTimeMs)]);
   if (stream.reusableAfterMs !== undefined)

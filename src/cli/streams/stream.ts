@@ -156,7 +156,7 @@ async function get(io: CliIo, flags: GetFlags, client: SextonClient, name: strin
     if (stream === undefined) throw error;
   }
   if (!flags.local) stream = await withLivePhase(io, client, stream);
-  printWithOthers(io, flags, stream, await othersWithData(client, stream, options));
+  printWithOthers(io, { ...flags, showsEtag: true }, stream, await othersWithData(client, stream, options));
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {

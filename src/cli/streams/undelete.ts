@@ -28,6 +28,9 @@ Examples:
   sexton stream undelete web
   sexton stream undelete --deleted-by ci --since 2h`;
 
+const WRITERS_NOTE =
+  'note: check the writers, which may have refused new data or set it aside since the delete\n';
+
 const UNDELETE_FLAGS = [
   incarnationFlag(),
   ETAG,
@@ -51,6 +54,7 @@ export const undeleteCommand = clientCommand({
   run: async (io, flags, client, name) => {
     if (name === undefined) return undeleteMany(io, flags, client);
     await printChange(io, flags, client, await undeleteOne(name, flags, client));
+    if (!flags.validateOnly) io.stderr(WRITERS_NOTE);
     return EXIT_STATUS.OK;
   },
 });
@@ -117,6 +121,7 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
     io.stderr(
       "no DELETED stream matches. 'sexton status' names who deleted the next one; without access control, write --deleted-by=\n",
     );
+  else if (!validateOnly) io.stderr(WRITERS_NOTE);
   if (hasMore) io.stderr('more streams match: run this command again\n');
   const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate').catch(
     (error: unknown) => {

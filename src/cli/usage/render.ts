@@ -75,7 +75,8 @@ export function usageTable(
 /** Every verdict that the totals count is in a row. A leader of an older version sends no verdict. */
 function noteOf({ state, damaged, verdict = '' }: StreamUsage, isHeld: boolean): string {
   if (state !== 'ACTIVE' && !isHeld) return state;
-  const notes = [state === 'ACTIVE' ? '' : state, damaged ? 'DAMAGE' : verdict === 'OK' ? '' : verdict];
+  const word = verdict === 'COUNTED' ? 'size only' : verdict;
+  const notes = [state === 'ACTIVE' ? '' : state, damaged ? 'DAMAGE' : verdict === 'OK' ? '' : word];
   return `${notes.filter(Boolean).join(', ')}${isHeld ? ' (held)' : ''}`.trim();
 }
 

@@ -280,8 +280,8 @@ export class MemberServices {
       this.#named.delete(id);
       this.#deps.logger.warn(
         { peer: id },
-        `--members names member ${id}, which was removed from the cluster. That entry is ignored, and the id is never used again: ` +
-          "take it out of --members, and add a new node with 'sexton member add --address HOST:PORT'",
+        `--members names member ${id}, which was removed from the cluster. That entry is ignored, and the id is never used again. ` +
+          "To end this warning, set --members to the members that 'sexton member list' shows",
       );
     }
   }

@@ -31,6 +31,7 @@ export class HotTierAlarm {
       folders.length > NAMED_MAX ? " and more, which 'sexton purge history' shows with HOT_TIER" : '';
     const message =
       `${nodesText(reader, this.#found)} may have missed the delete of purged streams, and may keep their data in its hot tier: ${folders.slice(0, NAMED_MAX).join(', ')}${more}. ` +
+      'This is also reported if there was no time to ask the node, as when many streams are purged at once. ' +
       'If a query node has such a folder in its P_HOT_TIER_DIR, stop the node, remove the folder, and start the node again. ' +
       `The alarm ends at ${new Date(newest.purgeTimeMs + DAY_MS).toISOString()}; docs/parseable/alarms.md#hot-tiers has its causes`;
     return [{ kind: 'HOT_TIER_REMAINS', memberId: undefined, message, raisedMs: undefined }];

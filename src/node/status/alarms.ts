@@ -183,7 +183,7 @@ function alarmAbout(
   const principals = counts
     .toSorted((a, b) => b.streams - a.streams)
     .map(
-      ({ principal, streams }) => `${streams} deleted by ${principal === '' ? 'unnamed callers' : principal}`,
+      ({ principal, streams }) => `${streams} deleted by ${principal === '' ? 'unknown callers' : principal}`,
     );
   // The advice is to undelete by name, because --deleted-by would also bring back what the principal has deleted on purpose.
   const message =

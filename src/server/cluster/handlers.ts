@@ -1,8 +1,10 @@
 /** Status, leadership, membership and backups. */
-import type { ClusterApi } from '../../node/api/cluster-api.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import type { ResponseOf } from '../../rpc/methods.js';
 import type { Clock } from '../../shared/clock.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
+import { livePurgeView } from '../purges/messages.js';
 import { BackupRunner } from './backup.js';
 import {
   fromAddMember,
@@ -13,8 +15,7 @@ import {
   toNodeStatus,
 } from './messages.js';
 
-export interface ClusterHandlersDeps {
-  readonly cluster: ClusterApi;
+export interface ClusterHandlersDeps extends Pick<NodeApi, 'cluster' | 'sessions'> {
   readonly leader: LeaderRouter;
   readonly clock: Clock;
   /** Where this node saves scheduled backups, or "off". Only for its status. */
@@ -22,8 +23,19 @@ export interface ClusterHandlersDeps {
   readonly backupsShareDisk?: (() => boolean) | undefined;
 }
 
+/** Undefined when this node does not lead. The next purge has the same phase as in the list of purges. */
+export async function leaderStatus(
+  { cluster, sessions }: Pick<NodeApi, 'cluster' | 'sessions'>,
+  clock: Clock,
+): Promise<ResponseOf<'GetLeaderStatus'> | undefined> {
+  const view = await cluster.leaderView();
+  if (view === undefined) return undefined;
+  return toLeaderStatus(view, livePurgeView(view.purge, view.summary, clock.wallMs(), sessions.asLeader()));
+}
+
 export function clusterHandlers({
   cluster,
+  sessions,
   leader,
   clock,
   backupTo,
@@ -39,10 +51,7 @@ export function clusterHandlers({
 > {
   const backups = new BackupRunner(cluster, clock);
   return {
-    GetLeaderStatus: async () => {
-      const view = await cluster.leaderView();
-      return view === undefined ? undefined : toLeaderStatus(view);
-    },
+    GetLeaderStatus: () => leaderStatus({ cluster, sessions }, clock),
     GetNodeStatus: async () =>
       toNodeStatus(
         await cluster.nodeView(),

@@ -30,7 +30,7 @@ import {
   toTimestamp,
 } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
-import { toPurgeSummary, toStoreLoad } from '../purges/messages.js';
+import { type LivePurgeView, toPurgeSummary, toStoreLoad } from '../purges/messages.js';
 import { toStream, WIRE_STATE } from '../streams/messages.js';
 
 // ------------------------------------------------------------------------------------------------- requests
@@ -118,7 +118,7 @@ const WIRE_ROLE = {
   learner: 'NODE_ROLE_LEARNER',
 } as const satisfies Record<Role, string>;
 
-export function toLeaderStatus(view: LeaderView): GetLeaderStatusResponse__Output {
+export function toLeaderStatus(view: LeaderView, live?: LivePurgeView): GetLeaderStatusResponse__Output {
   const { summary, nextPurge } = view;
   const leader = view.peers.find((peer) => peer.id === view.leaderId);
   return {
@@ -139,7 +139,7 @@ export function toLeaderStatus(view: LeaderView): GetLeaderStatusResponse__Outpu
     links: view.links.map(toLink),
     featureLevelWaitsFor: [...view.featureLevelWaitsFor],
     nextPurge: nextPurge
-      ? { ...nextPurge, stream: nextPurge.stream ? toStream(nextPurge.stream) : null }
+      ? { ...nextPurge, stream: nextPurge.stream ? toStream(nextPurge.stream, live) : null }
       : null,
   };
 }

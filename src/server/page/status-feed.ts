@@ -67,6 +67,8 @@ export class StatusFeed {
     response.writeHead(200, {
       'content-type': 'text/event-stream',
       'cache-control': 'no-store',
+      // Otherwise an nginx that compresses would hold the events back.
+      'x-accel-buffering': 'no',
       // Otherwise a stop of the server would wait for the connection after the answer has ended.
       connection: 'close',
     });

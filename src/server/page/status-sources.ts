@@ -25,7 +25,8 @@ import { ignoreReasons, SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
-import { toLeaderStatus, toNodeStatus } from '../cluster/messages.js';
+import { leaderStatus } from '../cluster/handlers.js';
+import { toNodeStatus } from '../cluster/messages.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
 import { listPurges } from '../purges/handlers.js';
 import { fromListPurges } from '../purges/messages.js';
@@ -87,10 +88,7 @@ export class StatusSources {
     const { node, clock, scans } = this.#deps;
     const { purges, sessions, cluster } = node;
     const [status, purgeList, sessionList] = await Promise.all([
-      this.#askLeader(clusterServiceDefinition.GetLeaderStatus, {}, async () => {
-        const view = await cluster.leaderView();
-        return view === undefined ? undefined : toLeaderStatus(view);
-      }),
+      this.#askLeader(clusterServiceDefinition.GetLeaderStatus, {}, () => leaderStatus(node, clock)),
       this.#askLeader(storageServiceDefinition.ListPurges, PURGES, (context) =>
         listPurges({ purges, sessions, cluster, clock, scans }, fromListPurges(PURGES), {
           ...context,

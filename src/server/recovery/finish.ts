@@ -12,7 +12,7 @@ import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { SextonError } from '../../shared/errors.js';
 import { joinNotes } from '../../shared/text.js';
 import type { AuditRunner } from '../audit/audit-storage.js';
-import { toLeaderStatus } from '../cluster/messages.js';
+import { leaderStatus } from '../cluster/handlers.js';
 import { toWrite } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
@@ -29,7 +29,8 @@ const UNREAD_BACKUPS = 'unread-backups';
 
 const WHOLE_BUCKET = { prefix: '', minimumAgeMs: 0, includeUsage: false, resumeToken: undefined };
 
-type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups' | 'leader'>;
+type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> &
+  Pick<WriterDeps, 'backups' | 'leader' | 'clock'>;
 
 export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): HandlersOf<'FinishRecovery'> {
   return { FinishRecovery: (request, call) => finishRecovery(audits, deps, request, call) };
@@ -37,10 +38,11 @@ export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): Handler
 
 async function finishRecovery(
   audits: AuditRunner,
-  { purges, sessions, cluster, backups, leader }: FinishDeps,
+  deps: FinishDeps,
   request: RequestOf<'FinishRecovery'>,
   call: CallScope,
 ): Promise<ResponseOf<'FinishRecovery'>> {
+  const { purges, sessions, cluster, backups } = deps;
   await cluster.linearizableRead(call);
   const recovery = sessions.recovery();
   if (recovery === undefined) throw new SextonError('NODE_STOPPING', 'this node is stopping');
@@ -70,7 +72,7 @@ async function finishRecovery(
   const doubt = await backups?.compare(call.signal);
   const doubts = doubt === undefined ? [] : [doubt, ...(doubt.further ?? [])];
   for (const { name = UNREAD_BACKUPS, message } of doubts) object({ name, message });
-  for (const memberId of await absentMembers({ cluster, leader }, call)) object(memberObjection(memberId));
+  for (const memberId of await absentMembers(deps, call)) object(memberObjection(memberId));
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
   for await (const stream of pendingDeletes(audits, call.signal)) {
     if (!isInherited(stream, recovery) || isPausedInRecovery(stream)) {
@@ -82,7 +84,7 @@ async function finishRecovery(
   }
   if (finish.validateOnly || answer.objectionCount > 0) return answer;
   await propose(purges, finish, call);
-  await waitForBackup({ backups, leader }, call);
+  await waitForBackup(deps, call);
   return { ...answer, outdated: false, finished: true };
 }
 
@@ -104,18 +106,12 @@ async function waitForBackup(
 }
 
 /** A member that has found lost entries has exited. One that is away for another reason has not compared its log yet. */
-async function absentMembers(
-  { cluster, leader }: Pick<FinishDeps, 'cluster' | 'leader'>,
-  call: CallScope,
-): Promise<readonly number[]> {
-  const { members } = await leader.call<ResponseOf<'GetLeaderStatus'>>(
+async function absentMembers(deps: FinishDeps, call: CallScope): Promise<readonly number[]> {
+  const { members } = await deps.leader.call<ResponseOf<'GetLeaderStatus'>>(
     SERVED_METHODS.GetLeaderStatus,
     {},
     call,
-    async () => {
-      const view = await cluster.leaderView();
-      return view && toLeaderStatus(view);
-    },
+    () => leaderStatus(deps, deps.clock),
   );
   // A new leader takes every member for reachable at first.
   return members.flatMap(({ member, reachable, matchIndex }) =>

@@ -54,6 +54,23 @@ describe('status', () => {
     expect(stdout).toMatch(/^next purge +web, .*; 2 more pending \(2 purges have begun\)$/m);
   });
 
+  it.each([
+    ['BLOCKED', 'new objects', 'BLOCKED'],
+    ['HELD', '', 'STOPPED'],
+    ['DRAINING', '', 'DRAINING (waits for writers)'],
+    ['WAITING', 'ingest-1 is down', 'WAITING: ingest-1 is down'],
+    ['WAITING', '', "WAITING, due by this computer's clock, but not yet by the cluster's"],
+  ])('shows a due purge in the phase %s with the error %j as %s', async (phase, lastError, text) => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const stream = {
+      name: 'web',
+      state: 'STREAM_STATE_DELETED',
+      purge: { phase: `PURGE_PHASE_${phase}`, lastError },
+    };
+    node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, nextPurge: { stream, streamCount: 1 } }));
+    expect((await ask([node], ['status'])).stdout).toContain(` web, ${text}\n`);
+  });
+
   it('shows leader, members, streams, purges and alarms', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);

@@ -19,7 +19,7 @@ export function historySection({ history, leader, timeMs }) {
       `${counted(leader.purges.objectsDeleted, 'object')} so far, ${bytes(leader.purges.bytesDeleted)}`,
     rateChart(history, timeMs),
     hourChart(history, 'Purged, last 24 h', 'objectsPurged', 'bar'),
-    hourChart(history, 'Swept after purges, last 24 h', 'lateObjects', 'bar late'),
+    hourChart(history, 'Late objects removed, last 24 h', 'lateObjects', 'bar late'),
     leader !== null &&
       leader.purges.lateObjects > 0 &&
       h(

@@ -15,7 +15,7 @@ const COLUMNS = [
   { title: 'Last heard', class: 'number' },
   { title: 'Round trip', class: 'number' },
   { title: 'Clock offset', class: 'number' },
-  { title: 'Sync p50 / p99', class: 'number' },
+  { title: 'Disk write, usual / slow', class: 'number' },
   { title: 'Disk free', class: 'number' },
 ];
 

@@ -144,7 +144,7 @@ function reasonOf(row, nowMs) {
   if (row.isHeld) return 'The purge waits until an admin releases the hold';
   if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
-  if (phase === 'WAITING') return ['begins ', next];
+  if (phase === 'WAITING') return row.lastError || ['begins ', next];
   if (takenUp.length > 0) {
     const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
     return `Clients still send to it, last seen on ${seen}`;

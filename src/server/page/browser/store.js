@@ -42,7 +42,7 @@ export function storeSection({ leader, timeMs }) {
         : `${offset(store.clockOffsetMs)} ± ${milliseconds(store.clockErrorMs)}`,
     ],
     [
-      'Probed',
+      'Last tested',
       probeTimeMs === 0
         ? 'not yet'
         : h('span', { title: exactTime(probeTimeMs) }, `${duration(timeMs - probeTimeMs)} ago`),

@@ -166,7 +166,7 @@ function findingCard(finding) {
 /** @param {StreamFacts} stream @param {number} nowMs */
 function recordSections(stream, nowMs) {
   const { state, labels, deleteTimeMs, purgeAfterMs, purgeTimeMs } = stream;
-  const due = purgeAfterMs > nowMs ? `begins in ${duration(purgeAfterMs - nowMs)}` : 'is due';
+  const due = purgeAfterMs > nowMs ? `due in ${duration(purgeAfterMs - nowMs)}` : 'see the list of purges';
   const purge = stream.isHeld ? 'not while it is held' : stream.awaitsApproval ? 'waits for approval' : due;
   return [
     section(

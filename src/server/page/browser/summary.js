@@ -179,13 +179,12 @@ function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
         { title: exactTime(purgeAfterMs) },
         `It can be undeleted for another ${duration(purgeAfterMs - nowMs)}.`,
       )
-    : row?.phase === 'BLOCKED'
-      ? 'Its purge is blocked.'
-      : 'Its grace period is over.';
+    : 'Its grace period is over.';
   return {
     value: streamLink(stream),
     sentences: [
       when,
+      row?.phase === 'BLOCKED' && 'Its purge is blocked.',
       row?.willFree && `Its purge frees about ${bytes(row.willFree.bytes)}.`,
       deletedBy !== '' && `It was deleted by ${deletedBy}.`,
       stopMessage !== '' && 'At present no purge runs.',

@@ -186,6 +186,24 @@ it('the rehearsal of an undelete of many restores one incarnation of a name, lik
   expect([rehearsed.status, rehearsed.stdout.replace('would be ', '')]).toEqual([done.status, done.stdout]);
 });
 
+it.each(['test-b', '--name-prefix test- --yes'])(
+  'the delete of %s prints the command that undoes it',
+  async (selection) => {
+    const before = await listed();
+    const { stdout, stderr } = await sexton(`stream delete ${selection}`);
+    expect(await listed()).not.toContain('test-b');
+    const undo = /sexton (stream undelete .*)/.exec(stdout + stderr)![1]!;
+    expect((await sexton(`${undo} --dry-run`)).stderr).not.toContain('set it aside');
+    expect((await sexton(undo)).stderr).toContain('set it aside');
+    expect(await listed()).toEqual(before);
+  },
+);
+
+it('stream get shows the etag that a delete accepts', async () => {
+  const etag = /^etag +(.*)/m.exec((await sexton('stream get web')).stdout)![1]!;
+  expect(await sexton(`stream delete web --etag ${etag}`)).toMatchObject({ status: 0 });
+});
+
 it('an undelete of many says so if nothing matches', async () => {
   await sexton('stream delete web');
   expect((await sexton('stream undelete --deleted-by bob')).stderr).toContain('no DELETED stream matches');
@@ -222,15 +240,15 @@ it('status says what is destroyed next, when, and on whose order', async () => {
   const web = readCurrent(world.node.catalog, '', 'web')!;
   const stream = { ...web, deletedBy: 'bob', deleteTimeMs: 1_000, purgeAfterMs: Date.UTC(2999, 0) };
   world.node.cluster.nextPurge = { stream, streamCount: 20 };
-  expect(await line()).toMatch(/^web, in \d+d[^,]*; deleted by bob; 19 more pending$/);
+  expect(await line()).toMatch(/^web, WAITING, due in \d+d[^,]*; deleted by bob; 19 more pending$/);
   expect(await line(' --verbose')).toMatch(
-    /^web, in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
+    /^web, WAITING, due in \d+d.*, at 2999-01-01T00:00:00Z; deleted by bob at 1970-01-01T00:00:01Z; 19 more pending$/,
   );
   world.node.cluster.nextPurge = { stream: { ...stream, purgeAfterMs: 2_000 }, streamCount: 1 };
-  expect(await line()).toMatch(/^web, due by this computer's clock, but not yet by the cluster's;/);
+  expect(await line()).toMatch(/^web, QUEUED;/);
   const blocked = { ...stream, state: 'PURGING', purge: { ...web.purge, phase: 'BLOCKED' } } as const;
   world.node.cluster.nextPurge = { stream: blocked, streamCount: 1 };
-  expect(await line()).toMatch(/^web, blocked;/);
+  expect(await line()).toMatch(/^web, BLOCKED;/);
   world.node.cluster.nextPurge = { stream: undefined, streamCount: 0 };
   expect(await line()).toMatch(/^none; every deleted stream is held/);
 });

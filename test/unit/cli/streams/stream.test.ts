@@ -36,7 +36,6 @@ describe('stream', () => {
       state        ACTIVE
       prefix       app/7/
       revision     7
-      etag         e7
       created      2026-01-01T00:00:00Z
       label team   core
       "
@@ -89,11 +88,10 @@ describe('stream', () => {
       state        DELETED
       prefix       app/7/
       revision     7
-      etag         e7
       created      2026-01-01T00:00:00Z
       label team   core
       deleted      2026-01-01T00:01:00Z
-      tombstone    revision 9
+      to undelete  sexton stream undelete acme/web --incarnation 7
       purge after  2026-01-02T00:01:00Z
       purge        WAITING, no object deleted yet
       "

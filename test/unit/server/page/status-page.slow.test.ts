@@ -18,6 +18,7 @@ function withGetters(node: FakeNode): FakeNode {
 /** Resolves when the viewer is admitted. */
 async function watch(url: string, signal: AbortSignal): Promise<AsyncGenerator<StatusDocument, undefined>> {
   const response = await fetch(`${url}status/events`, { signal });
+  expect(response.headers.get('x-accel-buffering')).toBe('no');
   expect(response.status).toBe(200);
   return statusesOf(response.body!);
 }

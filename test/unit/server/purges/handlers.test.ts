@@ -1,9 +1,11 @@
 /** StorageService over real gRPC: the purge list as the leader sees it, and the operators' commands. */
 import { status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { CALM_PURGES } from '../../../support/fake-node/status.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 
 let leader: FakeNode;
 let follower: FakeNode;
@@ -112,6 +114,32 @@ describe('ListPurges', () => {
         String(stream!.purge?.phase).replace('PURGE_PHASE_', ''),
       ]),
     );
+
+  it('agrees with the status about each purge', async () => {
+    populate();
+    const { purges } = await list({});
+    expect(purges).toHaveLength(8);
+    for (const { stream } of purges) {
+      const record = readStreamByIncarnation(leader.catalog, stream!.incarnation);
+      leader.cluster.nextPurge = { stream: record, streamCount: 1 };
+      const { nextPurge } = await unary(atFollower.cluster, atFollower.cluster.GetLeaderStatus, {});
+      expect(nextPurge?.stream).toEqual(stream);
+    }
+  });
+
+  it('leaves time for its answer if the bucket is silent, and then reports a pause', async () => {
+    let waitMs = Infinity;
+    const refresh = (maxMs: number) => {
+      waitMs = maxMs;
+      return Promise.resolve('earlier' as const);
+    };
+    const { storage, close } = await startGrpc(leader, { history: { ...NO_ROLLBACKS, refresh } });
+    onTestFinished(close);
+    const { summary } = await unary(storage, storage.ListPurges, {}, { deadline: Date.now() + 4_000 });
+    expect(waitMs).toBeLessThanOrEqual(3_000);
+    expect(summary).toMatchObject({ clusterPaused: true, stopMessage: expect.stringContaining('bucket') });
+    expect((await list({})).summary?.clusterPaused).toBe(false);
+  });
 
   it('shows each purge in its phase, more precisely than committed, from any node', async () => {
     populate();
