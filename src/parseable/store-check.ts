@@ -20,7 +20,7 @@ const ANSWER_VALID_MS = 1_000;
 
 /** A bucket of AWS is the same at all of these hosts. */
 const AWS_HOST =
-  /(^|\.)s3(-fips|-accelerate|-[a-z]+-[a-z]+-\d)?(\.dualstack)?(\.[a-z0-9-]+)?(\.vpce)?\.amazonaws\.com$/;
+  /(^|\.)s3(-fips|-accelerate|-[a-z]+-[a-z]+-\d)?(\.dualstack)?(\.[a-z0-9-]+)?(\.vpce)?\.amazonaws\.(com|com\.cn|eu)$/;
 
 export interface StoreCheckDeps {
   readonly client: Pick<SextonClient, 'leaderStatus'>;
@@ -105,7 +105,7 @@ function normalUrl({ hostname, port, pathname }: URL, isBucket: boolean): string
   const path = pathname.split('/').filter((part) => part !== '');
   const bucketLabel = `${path.at(-1)}.`;
   let host = isBucket && hostname.startsWith(bucketLabel) ? hostname.slice(bucketLabel.length) : hostname;
-  if (AWS_HOST.test(hostname.replace(/\.cn$/, ''))) host = 's3.amazonaws.com';
+  if (AWS_HOST.test(hostname)) host = 's3.amazonaws.com';
   else if (host === '127.0.0.1' || host === '[::1]') host = 'localhost';
   return [`${host}:${port}`, ...path].join('/');
 }

@@ -29,6 +29,7 @@ describe('the store of a node', () => {
     ['http://logs.minio:9000/logs', MINIO],
     ['http://localhost:9000/logs', 's3://logs?endpoint=http://127.0.0.1:9000'],
     ['https://s3.amazonaws.com/logs', 's3://logs'],
+    ['https://s3.eusc-de-east-1.amazonaws.eu/logs', 's3://logs'],
     ['https://logs.s3.eu-west-1.amazonaws.com/logs', 's3://logs'],
     ['https://storage.googleapis.com/logs', 's3://logs?endpoint=https://storage.googleapis.com'],
     ['https://acme.blob.core.windows.net/', 'azure://logs?account=acme'],
