@@ -12,7 +12,7 @@
  * - Once the prefix is emptied, a node's memory may be stale, and only the bucket shows a later incarnation.
  */
 import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
-import type { SextonClient, Stream } from '../../client/index.js';
+import type { PurgeSummary, SextonClient, Stream } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
 import { readName } from '../catalog-access.js';
@@ -20,6 +20,9 @@ import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';
 import { NodeProblem, StreamProblem, type ParseableNode } from '../parseable-node.js';
 import type { ReceiptAmender } from './receipt-amender.js';
+
+/** Each waits up to 1.5 s for the leader's rollback check, so together they last about as long as their answer is valid. */
+const PAUSE_READS_MAX = 6;
 
 /**
  * A clearance: the delete may be sent now. `absent`: the node does not hold this incarnation. `over`: the node need not
@@ -161,9 +164,9 @@ export class ForgetPermission {
   async #readCatalog(tombstone: Tombstone, signal: AbortSignal): Promise<CatalogFacts> {
     const { client, clock, holdsSession } = this.#deps;
     const [askedMs, askedWallMs] = [clock.monotonicMs(), clock.wallMs()];
-    const [{ inParseable: latest }, { summary }, isHolder] = await Promise.all([
+    const [{ inParseable: latest }, summary, isHolder] = await Promise.all([
       readName(client, tombstone, signal),
-      client.listPurgesPage({ tenant: tombstone.tenant, pageSize: 1 }, { signal }),
+      this.#readPause(tombstone, signal),
       holdsSession(signal),
     ]);
     if (!isHolder) throw new StreamProblem("the helper's session for this node has ended");
@@ -175,6 +178,15 @@ export class ForgetPermission {
       clusterTimeMs: latest?.clusterTimeMs,
       isClusterPaused: summary.clusterPaused,
     };
+  }
+
+  /** A leader whose rollback check outlasts one call reports a pause without a reason. The check counts only briefly, so ask again at once. */
+  async #readPause({ tenant }: Tombstone, signal: AbortSignal): Promise<PurgeSummary> {
+    for (let tries = 1; ; tries++) {
+      const { summary } = await this.#deps.client.listPurgesPage({ tenant, pageSize: 1 }, { signal });
+      const isChecking = summary.clusterPaused && (summary.pauseReason ?? summary.stopReason) === undefined;
+      if (!isChecking || tries === PAUSE_READS_MAX) return summary;
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 /** The complete helper at the gate: pauses, holds, later incarnations, names that are never listed, and tenants. */
-import { describe, expect, it } from 'vitest';
-import type { Stream } from '../../../../src/client/index.js';
+import { describe, expect, it, vi } from 'vitest';
+import type { PurgePage, Stream } from '../../../../src/client/index.js';
 import { VIRTUAL_EPOCH_MS } from '../../../support/clocks.js';
 import type { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { findingOf, purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
@@ -60,6 +60,16 @@ describe('a later incarnation with another prefix', () => {
     await clock.advance(1_000);
     expect(fake.deletes).toHaveLength(1);
   });
+});
+
+it('does not back off while the leader is still checking for a rollback', async () => {
+  const fake = await holding('Distributed (Ingest)');
+  const checking = { summary: { clusterPaused: true } } as PurgePage;
+  vi.spyOn(catalog.client, 'listPurgesPage').mockResolvedValueOnce(checking).mockResolvedValueOnce(checking);
+  catalog.drain('web');
+  help(fake);
+  await clock.advance(400);
+  expect(fake.deletes).toHaveLength(1);
 });
 
 describe.each(Object.entries(GUARDS))('%s', (_name, guard) => {
