@@ -130,7 +130,7 @@ export interface Capabilities {
   readonly multipartUploads: boolean;
   /** The store's clock minus ours, from the Date header. Undefined if there is no such header. */
   readonly clockOffsetMs: number | undefined;
-  /** The possible error of the offset: half of the round trip, plus half of the possible lag of the header. Absent: no error. */
+  /** The possible error of the offset: half of the round trip, plus half of the range that the header leaves open. Absent: no error. */
   readonly clockErrorMs?: number;
   /** Why the probe could not write. The features that only an object can show then count as absent. Absent: it could. */
   readonly writeProblem?: string;

@@ -1,7 +1,7 @@
 /** The rules of a {@link PreparedDelete} that are the same for every store: when it expires, and that it is sent only once. */
 import type { Clock } from '../shared/clock.js';
 import { ObjectStoreError, type PreparedDelete } from './object-store.js';
-import type { StoreTime } from './store-time.js';
+import { DATE_RANGE_MS, type StoreTime } from './store-time.js';
 
 /** A signed request expires by the store's clock, so that the store itself refuses a late delete (P11). */
 export interface DeleteExpiry {
@@ -12,6 +12,8 @@ export interface DeleteExpiry {
   readonly expiresAtMs: number;
   /** By either of our clocks, because a wall clock may be set back. */
   readonly isExpired: () => boolean;
+  /** By the latest time that the store may have. Its refusal then counts as an expiry, and not as a missing permission. */
+  readonly mayBeExpiredAtStore: () => boolean;
 }
 
 /** For a request that is signed now. `backdatedMs`: another date, with which a probe makes an expired request. */
@@ -29,7 +31,8 @@ export function deleteExpiry(
   const expiresAtMs = clock.wallMs() + (diesAtMs - storeNowMs);
   const isExpired = (): boolean =>
     clock.wallMs() >= expiresAtMs || clock.monotonicMs() - preparedAtMs >= expiryMs;
-  return { signedAtMs, diesAtMs, expiresAtMs, isExpired };
+  const mayBeExpiredAtStore = (): boolean => time.nowMs() + DATE_RANGE_MS >= diesAtMs;
+  return { signedAtMs, diesAtMs, expiresAtMs, isExpired, mayBeExpiredAtStore };
 }
 
 /** Every call after the first rejects with INVALID. */

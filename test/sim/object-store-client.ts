@@ -55,7 +55,7 @@ export class BucketClient implements ObjectStore {
       signal,
       doing,
       isMutation,
-      serve: () => ({ answer: serve(), date: new Date(this.#bucket.wallMs()).toUTCString() }),
+      serve: () => ({ answer: serve(), date: new Date(this.#bucket.shownMs()).toUTCString() }),
     });
     this.#time.answered(date, sentMs);
     return answer;

@@ -155,7 +155,7 @@ export class SimulatedBucket {
 
   /** Creates an object immediately, without the network. */
   seed(key: string, body: Uint8Array): void {
-    this.contents.put({ key, body, lastModifiedMs: this.#fileTimeMs() });
+    this.contents.put({ key, body, lastModifiedMs: this.shownMs() });
   }
 
   /** Creates an unfinished upload immediately. */
@@ -208,9 +208,13 @@ export class SimulatedBucket {
     return Math.floor(this.#epochMs + this.#scheduler.nowMs + this.faults.clockOffsetMs);
   }
 
-  /** File systems report fractions of a millisecond, and a store can be implemented on top of one. */
-  #fileTimeMs(): number {
-    return this.wallMs() + 0.784;
+  /**
+   * The time in `Date` and on new objects. A bucket with both fences of Amazon S3 rounds it up, as Amazon does. The others report
+   * fractions of a millisecond, as a store on top of a file system may.
+   */
+  shownMs(): number {
+    const roundsUp = this.#fixed.requestExpiry && this.#fixed.conditionalDelete;
+    return roundsUp ? Math.ceil(this.wallMs() / 1_000) * 1_000 : this.wallMs() + 0.784;
   }
 
   moment(): { readonly atMs: number; readonly event: number } {
@@ -290,7 +294,7 @@ export class SimulatedBucket {
   beginUpload(key: string, expiresMs = Infinity): StoredUpload {
     checkKey(key);
     this.#refuseExpired(key, expiresMs);
-    return this.contents.beginUpload(key, this.#fileTimeMs());
+    return this.contents.beginUpload(key, this.shownMs());
   }
 
   abortUpload(record: DeleteRecord, upload: UploadInfo): void {
@@ -350,7 +354,7 @@ export class SimulatedBucket {
       throw failure('PRECONDITION_FAILED', 'PreconditionFailed', `uploading ${key}: it is there already`);
     if (uploadId !== undefined && this.contents.endUpload({ key, uploadId }) === undefined)
       throw failure('INVALID', 'NoSuchUpload', `uploading ${key}: the upload was aborted`);
-    this.contents.put({ key, body, lastModifiedMs: this.#fileTimeMs(), upload: record });
+    this.contents.put({ key, body, lastModifiedMs: this.shownMs(), upload: record });
     record.appliedMs ??= this.nowMs;
     this.onUploadApplied(record);
   }

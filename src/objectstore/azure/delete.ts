@@ -34,8 +34,6 @@ export const BATCH_KEYS_MAX = 256;
 const SINGLE_DELETES = 16;
 /** The SDK builds the requests for so many keys in about 10 ms. */
 const KEYS_PER_TURN = 32;
-/** The store's time is known in whole seconds, so a refusal this close to the expiry is taken for it. */
-const EXPIRY_ERROR_MS = 2_000;
 
 export interface DeletePlan {
   readonly account: AzureAccount;
@@ -67,7 +65,7 @@ export async function prepareDelete(
   const { account, sign, expiryMs } = plan;
   const { clock, time } = account;
   assert(time.hasAnswer, 'a delete is prepared before the store has reported its time');
-  const { diesAtMs, expiresAtMs, isExpired } = deleteExpiry(clock, time, expiryMs);
+  const { diesAtMs, expiresAtMs, isExpired, mayBeExpiredAtStore } = deleteExpiry(clock, time, expiryMs);
   const container =
     sign?.(plan.isSignedExpired === true ? diesAtMs - 2 * expiryMs : diesAtMs) ?? account.container;
   const steps: Step[] = [];
@@ -87,9 +85,7 @@ export async function prepareDelete(
   };
   // The service has no code of its own for an expired SAS.
   const meansExpiry = (error: unknown): boolean =>
-    isStoreError(error, 'BAD_CREDENTIALS', 'ACCESS_DENIED') &&
-    sign !== undefined &&
-    time.nowMs() >= diesAtMs - EXPIRY_ERROR_MS;
+    isStoreError(error, 'BAD_CREDENTIALS', 'ACCESS_DENIED') && sign !== undefined && mayBeExpiredAtStore();
 
   const send = async (call: CallOptions): Promise<readonly DeleteOutcome[]> => {
     const outcomes: DeleteOutcome[] = targets.map(() => ({ kind: 'deleted' }));

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clockAlarms } from '../../../src/node/status/alarms.js';
 import type { Capabilities } from '../../../src/objectstore/object-store.js';
+import { deleteExpiry } from '../../../src/objectstore/prepared-delete.js';
 import { StoreTime } from '../../../src/objectstore/store-time.js';
 import { VirtualClock } from '../../support/clocks.js';
 
@@ -15,7 +16,9 @@ function alarmsOf(time: StoreTime): readonly string[] {
   return clockAlarms([], store, ALARM_BOUND_MS).map(({ message }) => message);
 }
 
-const dateOf = (ms: number): string => new Date(ms).toUTCString();
+const ROUNDINGS = ['floor', 'ceil'] as const;
+const dateOf = (ms: number, rounding: (typeof ROUNDINGS)[number] = 'floor'): string =>
+  new Date(Math[rounding](ms / 1_000) * 1_000).toUTCString();
 
 describe('the time of the store', () => {
   it('is our own time before the first response, and while responses have no date', () => {
@@ -38,18 +41,19 @@ describe('the time of the store', () => {
     const midnightMs = Date.UTC(2026, 0, 1);
     time.answered(dateOf(midnightMs), clock.monotonicMs());
     clock.advanceSync(5_000);
-    expect(time.nowMs()).toBe(midnightMs + 5_000);
+    expect(time.nowMs()).toBe(midnightMs + 4_000);
     time.answered(dateOf(midnightMs - 3_600_000), clock.monotonicMs());
     clock.advanceSync(1_500);
-    expect(time.nowMs()).toBe(midnightMs - 3_600_000 + 1_500);
+    expect(time.nowMs()).toBe(midnightMs - 3_600_000 + 500);
   });
 
-  it('is never later than the time of the store, and earlier by less than a second plus the age of the header and the way back', () => {
+  it('is never later than the time of the store, and earlier by less than two seconds plus the age of the header and the way back', () => {
     const exchange = fc.record({
       idleMs: fc.nat(60_000),
       thereMs: fc.nat(20_000),
       // A server that renews its header by a timer sends a header of that age.
       cachedMs: fc.nat(1_500),
+      rounding: fc.constantFrom(...ROUNDINGS),
       backMs: fc.nat(20_000),
       laterMs: fc.nat(60_000),
     });
@@ -58,16 +62,16 @@ describe('the time of the store', () => {
         const clock = new VirtualClock();
         const time = new StoreTime(clock);
         const truthMs = (): number => clock.wallMs() + skewMs;
-        for (const { idleMs, thereMs, cachedMs, backMs, laterMs } of exchanges) {
+        for (const { idleMs, thereMs, cachedMs, rounding, backMs, laterMs } of exchanges) {
           clock.advanceSync(idleMs);
           const sentMs = clock.monotonicMs();
           clock.advanceSync(thereMs);
-          const date = dateOf(truthMs() - cachedMs);
+          const date = dateOf(truthMs() - cachedMs, rounding);
           clock.advanceSync(backMs);
           time.answered(date, sentMs);
           clock.advanceSync(laterMs);
           expect(time.nowMs()).toBeLessThanOrEqual(truthMs());
-          expect(time.nowMs()).toBeGreaterThan(truthMs() - backMs - cachedMs - 1_000);
+          expect(time.nowMs()).toBeGreaterThan(truthMs() - backMs - cachedMs - 2_000);
           const { offsetMs = NaN, errorMs } = time;
           expect(Math.abs(offsetMs - skewMs)).toBeLessThanOrEqual(errorMs + 1);
         }
@@ -92,13 +96,32 @@ describe('the time of the store', () => {
     }
   });
 
-  it.each([1_600, -3_200])('causes an alarm for a clock that is %i ms off', (skewMs) => {
+  it.each([
+    [0, 0],
+    [3_000, 1],
+    [-4_100, 1],
+  ])('that is %i ms off causes %i alarms, however and whenever it is rounded', (skewMs, alarms) => {
+    const clock = new VirtualClock();
+    for (const rounding of ROUNDINGS)
+      for (let starts = 0; starts < 50; starts++) {
+        const time = new StoreTime(clock);
+        const sentMs = clock.monotonicMs();
+        clock.advanceSync(20);
+        time.answered(dateOf(clock.wallMs() + skewMs, rounding), sentMs);
+        expect(alarmsOf(time)).toHaveLength(alarms);
+      }
+  });
+
+  it.each(ROUNDINGS)('tells an expiry from a denial if it is rounded by %s', (rounding) => {
     const clock = new VirtualClock();
     const time = new StoreTime(clock);
-    const sentMs = clock.monotonicMs();
-    clock.advanceSync(20);
-    time.answered(dateOf(clock.wallMs() + skewMs), sentMs);
-    expect(alarmsOf(time)).toHaveLength(1);
+    time.answered(dateOf(clock.wallMs(), rounding), clock.monotonicMs());
+    const { diesAtMs, mayBeExpiredAtStore } = deleteExpiry(clock, time, 10_000);
+    expect(diesAtMs).toBeLessThanOrEqual(clock.wallMs() + 10_000);
+    expect(mayBeExpiredAtStore()).toBe(false);
+    clock.advanceSync(diesAtMs - clock.wallMs());
+    time.answered(dateOf(diesAtMs - 1_500, rounding), clock.monotonicMs());
+    expect(mayBeExpiredAtStore()).toBe(true);
   });
 });
 
