@@ -1,4 +1,5 @@
 /** The IAM policy that allows exactly the requests that Sexton sends to S3. `test/system/policy/main.ts` runs every feature under it. */
+import { partition } from '@aws-sdk/core/client';
 import { invalidArgument } from '../shared/errors.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from './object-store-url.js';
 import { ACKNOWLEDGED_PREFIX, OWNERSHIP_MARKER_KEY, SCAN_PREFIX } from './reserved-keys.js';
@@ -56,8 +57,7 @@ interface Statement {
 
 /** Throws INVALID_ARGUMENT. */
 function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSetup): string {
-  const partition = region.startsWith('cn-') ? 'aws-cn' : region.startsWith('us-gov-') ? 'aws-us-gov' : 'aws';
-  const arn = (path: string): string => `arn:${partition}:s3:::${path}`;
+  const arn = (path: string): string => `arn:${partition(region).name}:s3:::${path}`;
   const below = (keys: readonly string[]): string[] => keys.map((key) => arn(`${bucket}/${key}`));
   const list = allow(
     'ListBucket',

@@ -55,7 +55,7 @@ export async function inspectBucket(
     commandToShow: (setting: BucketSetting) => store.commandToShow?.(setting),
   };
   // Every other request would fail in the same way.
-  if (isStoreError(probe, 'TRANSIENT', 'BAD_CREDENTIALS', 'NO_SUCH_BUCKET'))
+  if (isStoreError(probe, 'TRANSIENT', 'BAD_CREDENTIALS', 'NO_SUCH_BUCKET', 'INVALID'))
     return { ...known, readErrors: [], marker: undefined, markerExpiresBy: [], copies: undefined };
   const reads = [];
   for (const key of [OWNERSHIP_MARKER_KEY, ...keys]) reads.push(await step(() => store.getObject(key, call)));

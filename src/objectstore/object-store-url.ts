@@ -46,6 +46,7 @@ export function parseObjectStoreUrl(text: string, flag = '--object-store'): Obje
   }
   if (!URL.canParse(text)) throw configError(flag, `is not a URL; it must be ${FORMS}`);
   const url = new URL(text);
+  if (url.port !== '') throw configError(flag, `names a server in place of the bucket; it must be ${FORMS}`);
   if (url.username !== '' || url.password !== '') {
     const variables = isAzure ? 'P_AZR_ACCESS_KEY' : 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
     throw configError(flag, `contains credentials; use ${variables} instead`);

@@ -182,7 +182,7 @@ function readEndpoint(options: S3Options, env: Environment): string | undefined 
     );
   }
   if (url.search !== '' || url.hash !== '')
-    throw configError(found.name, 'must not have a query or a fragment');
+    throw configError(found.name, 'must not have a query or a fragment; put & between parameters');
   return url.href.replace(/\/+$/, '');
 }
 
@@ -191,6 +191,9 @@ function readRegion(options: S3Options, env: Environment, endpoint: string | und
     options.region === undefined
       ? (variable(env, 'P_S3_REGION') ?? variable(env, 'AWS_REGION') ?? variable(env, 'AWS_DEFAULT_REGION'))
       : { name: '--object-store region', value: options.region };
+  // The SDK refuses other characters, even beside an endpoint.
+  if (region !== undefined && !/^[a-z0-9*-]+$/i.test(region.value.trim()))
+    throw configError(region.name, 'must be a code such as eu-central-1, of letters, digits and hyphens');
   if (region !== undefined) return signable(region);
   // Other servers than AWS have one region, and most accept this name for it.
   const isAws = endpoint === undefined || /\.amazonaws\.com(\.cn)?$/.test(new URL(endpoint).hostname);

@@ -24,7 +24,7 @@ import {
 } from '../object-store.js';
 import { deleteExpiry, onlyOnce } from '../prepared-delete.js';
 import { parseDeleteAnswer } from './delete-answer.js';
-import { classifyS3Error, isGone, s3Error, type S3Failure } from './errors.js';
+import { classifyS3Error, isGone, s3Error, withoutNames, type S3Failure } from './errors.js';
 import { permissionToDelete } from './permissions.js';
 import type { S3Request, S3Response, S3Transport } from './transport.js';
 import { checksumHeader } from './write-headers.js';
@@ -76,7 +76,7 @@ export async function prepareDelete(
   assert(transport.time.hasAnswer, 'a delete is prepared before the store has reported its time');
   // Before the request gets its date: the wait must not shorten its lifetime.
   if (targets.length > FEW_KEYS) await transport.turns.take();
-  const { signedAtMs, expiresAtMs, isExpired } = deleteExpiry(
+  const { signedAtMs, expiresAtMs, isExpired, mayBeExpiredAtStore } = deleteExpiry(
     clock,
     transport.time,
     expiryMs,
@@ -153,11 +153,10 @@ export async function prepareDelete(
   const wrongTimeOf = ({ status, code, message }: S3Failure): string | undefined => {
     // rclone refuses an expired request with 400 and AccessDenied.
     const isRefusal =
-      status === 403 || (status === 400 && /expired|AccessDenied/i.test(`${code} ${message}`));
+      status === 403 || (status === 400 && /expired|AccessDenied/i.test(withoutNames(code, message)));
     if (!isRefusal) return undefined;
-    const storeAgeMs = transport.time.nowMs() - signedAtMs;
-    if (isExpired() || storeAgeMs >= expiryMs) return 'the request had expired';
-    return storeAgeMs <= -expiryMs ? "the store's clock was set back" : undefined;
+    if (isExpired() || mayBeExpiredAtStore()) return 'the request had expired';
+    return transport.time.nowMs() <= signedAtMs - expiryMs ? "the store's clock was set back" : undefined;
   };
 
   const wholeFailure = (failure: S3Failure, doing: string): ObjectStoreError => {
@@ -182,12 +181,11 @@ export async function prepareDelete(
 }
 
 /** Learns from a refusal what the server does not support. True: another attempt will use a different form. */
-function adaptDialect(failure: S3Failure, dialect: DeleteDialect): boolean {
-  const { status, code, message } = failure;
+function adaptDialect({ status, code, message }: S3Failure, dialect: DeleteDialect): boolean {
+  const said = withoutNames(code, message);
   const wantsMd5 =
-    code === 'MissingContentMD5' ||
-    (/content-?md5/i.test(message) && status >= 400) ||
-    (code === 'NotImplemented' && /header/i.test(message));
+    /^MissingContentMD5|^NotImplemented .*header/i.test(said) ||
+    (/content-?md5/i.test(said) && status >= 400);
   if (dialect.batches && dialect.checksum === 'crc32' && wantsMd5) {
     dialect.checksum = 'md5';
     return true;

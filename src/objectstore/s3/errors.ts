@@ -70,7 +70,8 @@ const KIND_BY_CODE: Readonly<Record<string, StoreErrorKind>> = {
 
 /** Servers have no separate code for a lock: AWS and MinIO return AccessDenied or InvalidRequest. */
 const LOCK_CODES = new Set(['', 'AccessDenied', 'InvalidRequest', 'InvalidObjectState', 'MethodNotAllowed']);
-const LOCK_MESSAGE = /object[ -]?lock|\bworm\b|retention|legal hold|immutable/i;
+const LOCK_MESSAGE =
+  /object lock|worm protected|retention (period|policy|rule)|under retention|legal hold|is immutable/i;
 
 /** The codes with which a 404 means a missing bucket, besides NoSuchBucket. */
 const NOT_FOUND_CODES = new Set(['', 'NotFound', 'NoSuchKey']);
@@ -86,13 +87,18 @@ const OLD_CREDENTIALS_HINT =
   'check the credentials; a running program reads a credentials file again, but needs a restart for new variables';
 
 /** Alibaba OSS and Tencent COS refuse a bucket in the path with a 403. */
-const PATH_STYLE_REFUSED = /SecondLevelDomainForbidden|PathStyleDomainForbidden|virtual[ -]hosted style/i;
+const PATH_STYLE_REFUSED = /^(SecondLevel|PathStyle)DomainForbidden|virtual[ -]hosted style/i;
 
 export const MFA_REMEDY =
   'the bucket has MFA Delete, and a program cannot delete versions there: the root user of the account must disable it';
+const FULL_REMEDY = 'the store is full: free space, or raise its quota';
+const KMS_REMEDY =
+  "allow kms:Decrypt and kms:GenerateDataKey on the bucket's key to Sexton's identity, as 'sexton permissions --kms-key ARN' does, and check that the key is enabled";
+export const ENDPOINT_REMEDY =
+  "check that the endpoint has the scheme (http or https) and the port of the store's S3 API, and not those of its web console";
 
-/** Servers have no common code for it. Ceph answers 403, and MinIO 400 or 507. */
-const FULL = /QuotaExceeded|StorageFull|InsufficientStorage|quota is reached|no space left/i;
+/** Other refusals may name the region too, although it is not their cause. */
+const WRONG_REGION_CODE = /Redirect$|^AuthorizationHeaderMalformed|^IllegalLocationConstraint|^InvalidRegion/;
 
 /** Refusals that no permission of S3 resolves, by the code and the message of the server. */
 const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
@@ -100,12 +106,11 @@ const REMEDY_BY_TEXT: readonly (readonly [RegExp, string])[] = [
     PATH_STYLE_REFUSED,
     'the store needs the bucket in the host name: add path-style=false to the URL of the bucket',
   ],
-  [/\bMFA\b/i, MFA_REMEDY],
-  [FULL, 'the store is full: free space, or raise its quota'],
-  [
-    /\bkms[:.]/i,
-    "allow kms:Decrypt and kms:GenerateDataKey on the bucket's key to Sexton's identity, and check that the key is enabled",
-  ],
+  [/\bMFA (authentication|delete)/i, MFA_REMEDY],
+  // Servers have no common code for it. Ceph answers 403, and MinIO 400 or 507.
+  [/^\w*(QuotaExceeded|StorageFull|InsufficientStorage)|quota is reached|no space left/i, FULL_REMEDY],
+  [/^KMS\.|\bkms:\w|customer master key/i, KMS_REMEDY],
+  [/made to API port/, ENDPOINT_REMEDY],
   [
     /stored using a form of Server Side Encryption|must provide the correct secret key/i,
     'the object is encrypted with a customer-provided key (SSE-C): set P_S3_SSEC_ENCRYPTION_KEY to the value that Parseable uses',
@@ -117,9 +122,6 @@ const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
   ExpiredToken: OLD_CREDENTIALS_HINT,
   InvalidToken: OLD_CREDENTIALS_HINT,
   TokenRefreshRequired: OLD_CREDENTIALS_HINT,
-  PermanentRedirect: 'the bucket is in another region or at another endpoint',
-  TemporaryRedirect: 'the bucket is in another region or at another endpoint',
-  AuthorizationHeaderMalformed: 'the configured region may be wrong',
   SignatureDoesNotMatch: 'the secret key is wrong, or a proxy changes the requests',
   AllAccessDisabled: 'ask the provider of the store why it has blocked the bucket',
   AccountProblem: 'ask the provider of the store why it has blocked the account',
@@ -133,11 +135,35 @@ const OTHER_REMEDY_BY_PERMISSION: Readonly<Record<string, string>> = {
     ', or also withhold s3:GetObject below .sexton/probe/, so that deletes have no condition',
 };
 
+const NETWORK_REMEDY_BY_CODE: readonly (readonly [RegExp, string])[] = [
+  [
+    /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/,
+    'trust its certificate with AWS_CA_BUNDLE or NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true',
+  ],
+  [/ALTNAME_INVALID/, 'give the endpoint a host name that is in its certificate'],
+  [/EPROTO|WRONG_VERSION_NUMBER/, 'if the server has no TLS, begin the endpoint with http://'],
+  [/ECONNREFUSED/, 'check that the store is running, and the port of its endpoint'],
+  [/ENOTFOUND/, "check the endpoint's host name; at AWS, the region must be a code such as eu-central-1"],
+];
+
+/**
+ * The text to which patterns are applied. A message may quote the role, the bucket and the key, and those names must decide nothing.
+ * A bare name cannot be recognised, so a pattern must match the code at the start, or a phrase that no such name can contain.
+ */
+export function withoutNames(code: string, message: string): string {
+  const words = message
+    .replace(/ on resource\b.*/s, '')
+    .replace(/\B(["'`]).*\1\B/s, '')
+    .split(' ');
+  return [code, ...words.filter((word) => !/arn:|[/@]/.test(word))].join(' ');
+}
+
 /** `status` 0: the error of one key inside a batch response. */
 export function classifyS3Error(status: number, code: string, message: string): StoreErrorKind {
-  if (LOCK_CODES.has(code) && (status === 0 || status >= 400) && LOCK_MESSAGE.test(message))
+  const said = withoutNames(code, message);
+  if (LOCK_CODES.has(code) && (status === 0 || status >= 400) && LOCK_MESSAGE.test(said))
     return 'OBJECT_LOCKED';
-  if (PATH_STYLE_REFUSED.test(`${code} ${message}`)) return 'NO_SUCH_BUCKET';
+  if (PATH_STYLE_REFUSED.test(said)) return 'NO_SUCH_BUCKET';
   const kind = KIND_BY_CODE[code];
   if (kind !== undefined) return kind;
   if ([401, 403, 404].includes(status) && UNKNOWN_KEY_CODE.test(code)) return 'BAD_CREDENTIALS';
@@ -182,7 +208,11 @@ export function isRefusal(
 }
 
 export function isFull(error: unknown): boolean {
-  return error instanceof ObjectStoreError && FULL.test(error.problem);
+  return error instanceof ObjectStoreError && error.remedy === FULL_REMEDY;
+}
+
+export function isFromKms(error: ObjectStoreError): boolean {
+  return error.remedy === KMS_REMEDY;
 }
 
 export function isWrongDate(code: string): boolean {
@@ -199,6 +229,8 @@ export interface S3Failure {
   readonly code: string;
   readonly message: string;
   readonly requestId: string;
+  /** The region of the bucket, if the response names it. */
+  readonly region?: string | undefined;
   /** What the request needs. */
   readonly permission?: string | undefined;
 }
@@ -220,12 +252,23 @@ export function s3Error(
 }
 
 function adviceFor(
-  { code, message, permission }: S3Failure,
+  { status, code, message, region, permission }: S3Failure,
   kind: StoreErrorKind,
 ): Partial<Pick<ObjectStoreError, 'remedy' | 'permission'>> {
   if (isWrongDate(code)) return { remedy: WRONG_DATE_HINT };
-  const known = REMEDY_BY_TEXT.find(([text]) => text.test(`${code} ${message}`))?.[1] ?? REMEDY_BY_CODE[code];
-  if (known !== undefined || kind !== 'ACCESS_DENIED' || permission === undefined) return { remedy: known };
+  if (WRONG_REGION_CODE.test(code))
+    return {
+      remedy: `set ${region ? `region=${region}` : 'the right region'} in the bucket's URL, and use no endpoint of another region`,
+    };
+  const said = withoutNames(code, message);
+  const known = REMEDY_BY_TEXT.find(([text]) => text.test(said))?.[1] ?? REMEDY_BY_CODE[code];
+  if (known !== undefined) return { remedy: known };
+  if (code === '' && (status === 400 || kind === 'NO_SUCH_BUCKET')) return { remedy: ENDPOINT_REMEDY };
+  if (kind === 'NO_SUCH_BUCKET')
+    return {
+      remedy: 'check the name of the bucket, and that the endpoint names only the server, without the bucket',
+    };
+  if (kind !== 'ACCESS_DENIED' || permission === undefined) return {};
   const remedy = `allow ${permission} to Sexton's identity${OTHER_REMEDY_BY_PERMISSION[permission] ?? ''}`;
   // S3 names each of its own refusals.
   if (code === '') return { remedy: `check whether a proxy has refused the request; otherwise ${remedy}` };
@@ -233,11 +276,12 @@ function adviceFor(
 }
 
 /** The contents of an `<Error>` element. */
-export function readErrorElement(element: XmlElement): { code: string; message: string; requestId: string } {
+export function readErrorElement(element: XmlElement): Omit<S3Failure, 'status'> {
   return {
     code: childText(element, 'Code') ?? '',
     message: childText(element, 'Message') ?? '',
     requestId: childText(element, 'RequestId') ?? '',
+    region: childText(element, 'Region'),
   };
 }
 
@@ -255,16 +299,7 @@ export function findErrorElement(body: string): XmlElement | undefined {
 /** An error of a socket, a name or a certificate. The request may have been applied. */
 export function networkError(error: unknown, doing: string, where: string, host = ''): ObjectStoreError {
   const code = (error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined) ?? '';
-  const isIssuerUnknown = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/.test(code);
-  const hint = isIssuerUnknown
-    ? '; trust its certificate with AWS_CA_BUNDLE or NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true'
-    : '';
-  return new ObjectStoreError(
-    'TRANSIENT',
-    unlessEmpty(code),
-    `${doing} at ${where}: ${nameLookups.delayOf(host) ?? errorText(error)}${hint}`,
-    {
-      cause: error,
-    },
-  );
+  const remedy = NETWORK_REMEDY_BY_CODE.find(([codes]) => codes.test(code))?.[1];
+  const problem = `${doing} at ${where}: ${nameLookups.delayOf(host) ?? errorText(error)}`;
+  return new ObjectStoreError('TRANSIENT', unlessEmpty(code), problem, { cause: error, remedy });
 }

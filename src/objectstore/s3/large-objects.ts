@@ -6,6 +6,7 @@
  */
 import type { Readable } from 'node:stream';
 import { DeleteObjectCommand, GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
+import type { S3ServiceException } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { onAbort } from '../../shared/abort.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
@@ -23,6 +24,8 @@ const PART_BYTES = 16 * 1024 * 1024;
 const PARTS_AT_ONCE = 2;
 const CONNECT_MS_MAX = 10_000;
 const SILENCE_MS_MAX = 60_000;
+
+type SdkError = Partial<S3ServiceException> & { readonly Region?: string };
 
 export class S3LargeObjects implements LargeObjects {
   readonly #config: S3Config;
@@ -149,21 +152,10 @@ export class S3LargeObjects implements LargeObjects {
 
   #toStoreError(error: unknown, doing: string, permission: string): ObjectStoreError {
     if (error instanceof ObjectStoreError) return error;
-    const {
-      name = '',
-      message = '',
-      $metadata,
-    } = error as {
-      readonly name?: string;
-      readonly message?: string;
-      readonly $metadata?: { readonly httpStatusCode?: number; readonly requestId?: string };
-    };
-    const status = $metadata?.httpStatusCode ?? 0;
+    const { name: code = '', message = '', $metadata, $response, Region } = error as SdkError;
+    const { httpStatusCode: status = 0, requestId = '' } = $metadata ?? {};
     if (status === 0) return networkError(error, doing, this.#where, this.#firstHost);
-    return s3Error(
-      { status, code: name, message, requestId: $metadata?.requestId ?? '', permission },
-      doing,
-      this.#where,
-    );
+    const region = $response?.headers['x-amz-bucket-region'] ?? Region;
+    return s3Error({ status, code, message, requestId, region, permission }, doing, this.#where);
   }
 }

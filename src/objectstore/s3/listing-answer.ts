@@ -8,6 +8,7 @@
 import { unlessEmpty } from '../../shared/absent.js';
 import { ObjectStoreError, type CallOptions, type ObjectInfo } from '../object-store.js';
 import { storeTimeMs } from '../store-numbers.js';
+import { ENDPOINT_REMEDY } from './errors.js';
 import type { S3Transport } from './transport.js';
 import { childText, parseXml, textOf, XmlError, type XmlElement } from './xml.js';
 
@@ -31,14 +32,16 @@ export async function requestPage(
   call: CallOptions,
 ): Promise<Answer> {
   const { listings, where } = transport;
-  const malformed = (what: string): ObjectStoreError =>
-    new ObjectStoreError('TRANSIENT', 'MalformedAnswer', `${doing} at ${where}: ${what}`);
+  const malformed = (what: string, remedy?: string): ObjectStoreError =>
+    new ObjectStoreError('TRANSIENT', 'MalformedAnswer', `${doing} at ${where}: ${what}`, { remedy });
   const read = async (asked: Query, hasInteropHeader: boolean): Promise<XmlElement> => {
     const headers = hasInteropHeader ? INTEROP_HEADER : {};
     const response = await transport.call({ method: 'GET', query: asked, headers }, doing, call);
     if (response.body.length > SHORT_PAGE_BYTES) await transport.turns.take();
+    const body = textOf(response);
+    if (/^\s*<(!doctype )?html/i.test(body)) throw malformed('the response is a web page', ENDPOINT_REMEDY);
     try {
-      return parseXml(textOf(response));
+      return parseXml(body);
     } catch (error) {
       if (error instanceof XmlError) throw malformed(`the response is not complete XML: ${error.message}`);
       throw error;

@@ -26,7 +26,7 @@ import { LOCK_NOTE_KEY, OWNERSHIP_MARKER_KEY, SCRATCH_PREFIX } from '../reserved
 import type { S3Calls } from './client.js';
 import { ENCRYPTIONS, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect, type PrepareOptions } from './delete.js';
-import { isFull, isRefusal, MFA_REMEDY } from './errors.js';
+import { isFromKms, isFull, isRefusal, MFA_REMEDY } from './errors.js';
 import {
   listObjects,
   listUploads,
@@ -91,7 +91,7 @@ async function checkAccess(options: ProbeOptions, call: CallOptions): Promise<Ac
 }
 
 export async function probe(options: ProbeOptions, call: CallOptions): Promise<Capabilities> {
-  const { transport, dialect, scratch, config } = options;
+  const { transport, dialect, scratch, config, calls } = options;
   const [access] = await allInOrder([checkAccess(options, call), scratch.findLock(call)]);
   const { multipartUploads } = access;
   const first = await findEncryption(options, call);
@@ -108,6 +108,10 @@ export async function probe(options: ProbeOptions, call: CallOptions): Promise<C
   ]);
   const conditionalDelete = hasConditions && mayRead;
   limits.push(...uploadLimits);
+  if (calls.sse !== config.sse)
+    limits.push(
+      `Sexton writes with sse=${calls.sse}, because the bucket refuses plain writes; this overrides its default key, so set sse-kms-key-id if it has one`,
+    );
   if (!mayRead) limits.push('deletes have no condition, because that needs s3:GetObject for all objects');
   const { writeProblem } = scratch;
   const needsUncheckedConditions =
@@ -253,7 +257,8 @@ async function findEncryption(options: ProbeOptions, call: CallOptions): Promise
       calls.sse = config.sse;
       return findEncryption(options, call);
     }
-    if (!isStoreError(denial, 'ACCESS_DENIED') || config.sse !== undefined) throw denial;
+    // Another encryption would only bypass the key that the owner of the bucket has chosen.
+    if (!isStoreError(denial, 'ACCESS_DENIED') || isFromKms(denial) || config.sse !== undefined) throw denial;
     for (const [index, sse] of ENCRYPTIONS.entries()) {
       if (sse === 'customer' && config.customerKey === undefined) continue;
       try {
@@ -261,7 +266,7 @@ async function findEncryption(options: ProbeOptions, call: CallOptions): Promise
         calls.sse = sse;
         return key;
       } catch (error) {
-        if (!isRefusal(error)) throw error;
+        if (!isRefusal(error) || isFromKms(error)) throw error;
       }
     }
     throw denial;

@@ -1,4 +1,5 @@
 /** Finds out what an S3 server may keep of deleted objects. It needs `s3:GetReplicationConfiguration`, and works without it. */
+import { partition } from '@aws-sdk/core/client';
 import { isStoreError, ObjectStoreError, type CallOptions, type RetainedCopies } from '../object-store.js';
 import type { S3Config } from './config.js';
 import type { UploadDialect } from './listing.js';
@@ -8,21 +9,21 @@ import { childText, parseXml, XmlError, type XmlElement } from './xml.js';
 /** A failure of the store is an answer here: only an abort rejects. */
 export async function retainedCopies(
   transport: S3Transport,
-  { endpoint, softDelete }: S3Config,
+  { endpoint, region, softDelete }: S3Config,
   uploads: UploadDialect,
   call: CallOptions,
 ): Promise<RetainedCopies> {
   return {
     ...(await replication(transport, call)),
-    softDelete: softDelete === undefined ? softDeleteAt(endpoint) : softDelete ? 'enabled' : 'never',
+    softDelete: softDelete === undefined ? softDeleteAt(endpoint, region) : softDelete ? 'enabled' : 'never',
     hidesUploads: !uploads.isComplete,
   };
 }
 
-export function softDeleteAt(endpoint: string | undefined): RetainedCopies['softDelete'] {
+export function softDeleteAt(endpoint: string | undefined, region: string): RetainedCopies['softDelete'] {
   if (endpoint === undefined) return 'never';
   const { hostname } = new URL(endpoint);
-  if (hostname.endsWith('.amazonaws.com')) return 'never';
+  if (hostname.endsWith(`.${partition(region).dnsSuffix}`)) return 'never';
   return hostname.endsWith('.googleapis.com') ? 'default' : 'unknown';
 }
 

@@ -297,7 +297,8 @@ export class S3Transport {
       status >= 300 || beginsWithError(response) ? findErrorElement(textOf(response)) : undefined;
     if (status < 300 && element === undefined) return undefined;
     const said = element === undefined ? { code: '', message: '', requestId: '' } : readErrorElement(element);
-    return { status, ...said, permission, requestId: said.requestId || headers['x-amz-request-id'] || '' };
+    const requestId = said.requestId || headers['x-amz-request-id'] || '';
+    return { status, ...said, permission, requestId, region: headers['x-amz-bucket-region'] ?? said.region };
   }
 
   throwIfFailed(response: S3Response, doing: string): void {

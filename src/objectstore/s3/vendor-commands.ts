@@ -8,11 +8,11 @@ const OPERATION = { lifecycle: 'get-bucket-lifecycle-configuration', replication
 
 /** The name of a bucket has no character that a shell interprets. */
 export function commandToShow(
-  { bucket, endpoint }: S3Config,
+  { bucket, endpoint, region }: S3Config,
   setting: BucketSetting,
 ): VendorCommand | undefined {
   if (setting === 'softDelete')
-    return softDeleteAt(endpoint) === 'default'
+    return softDeleteAt(endpoint, region) === 'default'
       ? `gcloud storage buckets describe gs://${bucket}`
       : undefined;
   return `aws s3api ${OPERATION[setting]} --bucket '${bucket}'${at(endpoint)}`;

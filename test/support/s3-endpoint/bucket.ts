@@ -35,15 +35,20 @@ const NO_BYTES = new Uint8Array();
 export class Bucket {
   readonly name: string;
   versioning: Versioning = '';
+  /** Requests that are signed for another region are redirected. Undefined: any region is right. */
+  region: string | undefined;
+  /** The ARN of a default key that the caller may not use. A write that asks for another encryption bypasses it. */
+  deniedKmsKey: string | undefined;
   /** Newest first. */
   readonly objects = new SortedMap<StoredVersion[]>();
   readonly uploads = new Map<string, Upload>();
-  readonly #now: () => number;
+  /** The time that a new object or upload gets. */
+  readonly now: () => number;
   #counter = 0;
 
   constructor(name: string, now: () => number) {
     this.name = name;
-    this.#now = now;
+    this.now = now;
   }
 
   current(key: string): StoredVersion | undefined {
@@ -65,7 +70,7 @@ export class Bucket {
 
   #push(key: string, content: Pick<StoredVersion, 'body' | 'etag' | 'isDeleteMarker'>): StoredVersion {
     const versionId = this.versioning === 'Enabled' ? this.#nextVersionId() : 'null';
-    const version: StoredVersion = { ...content, versionId, lastModifiedMs: this.#now(), locked: false };
+    const version: StoredVersion = { ...content, versionId, lastModifiedMs: this.now(), locked: false };
     const older = (this.objects.get(key) ?? []).filter((other) => other.versionId !== versionId);
     this.objects.set(key, [version, ...older]);
     return version;

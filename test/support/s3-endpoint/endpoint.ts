@@ -2,6 +2,7 @@
  * An S3 server in the process, for tests and for tools that want a bucket without a service: path style,
  * SigV4 checked, listings, versions, multipart uploads, conditional and batch deletes. It keeps everything in
  * memory, misbehaves on request (`quirks`, `onRequest`) and remembers every delete (`deletes`).
+ * Without quirks it follows Amazon S3: it rounds times up, and its denials quote names.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,7 +14,7 @@ import type { Action, Quirks, RequestHook } from './faults.js';
 import { readTargets } from './objects.js';
 import { operationOf, perform } from './operations.js';
 import type { DeleteRecord } from './request-log.js';
-import { S3Error } from './s3-error.js';
+import { S3Error, usualMessage } from './s3-error.js';
 import { verifySignature, type Credentials } from './signature.js';
 import { document, element, errorDocument, fields } from './xml-out.js';
 
@@ -95,7 +96,7 @@ export class S3Endpoint {
   }
 
   createBucket(name: string, versioning: Versioning = ''): Bucket {
-    const bucket = new Bucket(name, this.#now);
+    const bucket = new Bucket(name, () => this.#shownMs());
     bucket.versioning = versioning;
     this.buckets.set(name, bucket);
     return bucket;
@@ -108,6 +109,10 @@ export class S3Endpoint {
         resolve();
       });
     });
+  }
+
+  #shownMs(): number {
+    return this.quirks.exactTimes === true ? this.#now() : Math.ceil(this.#now() / 1_000) * 1_000;
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -142,7 +147,7 @@ export class S3Endpoint {
   ): Promise<Answer> {
     switch (action?.kind) {
       case 'error':
-        throw new S3Error(action.status, action.code, action.message ?? action.code);
+        throw new S3Error(action.status, action.code, action.message ?? usualMessage(action.code, request));
       case 'error-in-200':
         return { status: 200, body: errorDocument(action.code, action.message ?? action.code) };
       case 'answer':
@@ -292,7 +297,7 @@ export class S3Endpoint {
       typeof answer.body === 'string' ? Buffer.from(answer.body) : (answer.body ?? Buffer.alloc(0));
     response.sendDate = false;
     response.writeHead(answer.status, {
-      ...(this.quirks.omitDate === true ? {} : { date: new Date(this.#now()).toUTCString() }),
+      ...(this.quirks.omitDate === true ? {} : { date: new Date(this.#shownMs()).toUTCString() }),
       'x-amz-request-id': `TEST${this.requestCount}`,
       ...(typeof answer.body === 'string' ? { 'content-type': 'application/xml' } : {}),
       ...(answer.status === 204 ? {} : { 'content-length': String(body.length) }),

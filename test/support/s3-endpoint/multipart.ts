@@ -16,7 +16,7 @@ export function createUpload({ bucket, request }: Context): Answer {
   const upload: Upload = {
     uploadId: randomUUID(),
     key: request.key,
-    initiatedMs: request.receivedMs,
+    initiatedMs: bucket.now(),
     parts: new Map(),
   };
   bucket.uploads.set(upload.uploadId, upload);

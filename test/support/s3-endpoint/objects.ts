@@ -3,10 +3,13 @@ import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { childText, parseXml, XmlError } from '../../../src/objectstore/s3/xml.js';
 import type { Answer, Context } from './exchange.js';
-import { S3Error } from './s3-error.js';
+import { denialText, S3Error, usualMessage } from './s3-error.js';
 import { document, element, fields } from './xml-out.js';
 
 export function putObject({ bucket, request, quirks }: Context): Answer {
+  const sse = String(request.headers['x-amz-server-side-encryption'] ?? 'aws:kms');
+  if (bucket.deniedKmsKey !== undefined && sse.startsWith('aws:kms'))
+    throw new S3Error(403, 'AccessDenied', denialText('kms:GenerateDataKey', bucket.deniedKmsKey));
   const current = bucket.current(request.key);
   const createOnly = request.headers['if-none-match'] === '*' && quirks.ignoreCreateOnly !== true;
   if (createOnly && current !== undefined) throw preconditionFailed();
@@ -137,7 +140,12 @@ export function deleteObjects(context: Context): Answer {
   const results = targets.map((target) => {
     const forced = action?.kind === 'key-errors' ? action.errorOf(target.key) : undefined;
     try {
-      if (forced !== undefined) throw new S3Error(500, forced.code, forced.message ?? forced.code);
+      if (forced !== undefined)
+        throw new S3Error(
+          500,
+          forced.code,
+          forced.message ?? usualMessage(forced.code, { ...request, key: target.key }),
+        );
       const marker = removeOne(
         context,
         target,

@@ -4,8 +4,8 @@ import type { Answer, Context, Operation } from './exchange.js';
 import { listMultipartUploads, listObjectsV1, listObjectsV2, listObjectVersions } from './listings.js';
 import { abortUpload, completeUpload, createUpload, listParts, uploadPart } from './multipart.js';
 import { deleteObject, deleteObjects, getObject, putObject } from './objects.js';
-import { S3Error } from './s3-error.js';
-import { document, fields } from './xml-out.js';
+import { S3Error, usualMessage } from './s3-error.js';
+import { document, errorDocument, fields } from './xml-out.js';
 
 export function operationOf(
   method: string,
@@ -59,6 +59,11 @@ function bucketOperation(method: string, query: ReadonlyMap<string, string>): Op
 /** Everything that works inside an existing bucket. Throws S3Error. */
 export function perform(context: Context): Answer {
   const { quirks, bucket, request } = context;
+  const scope = request.query.get('X-Amz-Credential') ?? request.headers.authorization ?? '';
+  if (bucket.region !== undefined && !scope.includes(`/${bucket.region}/s3/`)) {
+    const body = errorDocument('PermanentRedirect', 'This bucket has another endpoint.');
+    return { status: 301, headers: { 'x-amz-bucket-region': bucket.region }, body };
+  }
   switch (request.operation) {
     case 'HeadBucket':
       return { status: 200 };
@@ -66,7 +71,8 @@ export function perform(context: Context): Answer {
       return { status: 200, body: document('LocationConstraint', '') };
     case 'GetBucketVersioning':
       if (quirks.refuseVersioning === true) throw notImplemented();
-      if (quirks.denyGetVersioning === true) throw new S3Error(403, 'AccessDenied', 'Access Denied');
+      if (quirks.denyGetVersioning === true)
+        throw new S3Error(403, 'AccessDenied', usualMessage('AccessDenied', request));
       return {
         status: 200,
         body: document('VersioningConfiguration', fields([['Status', bucket.versioning || undefined]])),
@@ -84,7 +90,8 @@ export function perform(context: Context): Answer {
       return listObjectsV1(context);
     case 'ListObjectVersions':
       if (quirks.refuseVersioning === true) throw notImplemented();
-      if (quirks.denyListVersions === true) throw new S3Error(403, 'AccessDenied', 'Access Denied');
+      if (quirks.denyListVersions === true)
+        throw new S3Error(403, 'AccessDenied', usualMessage('AccessDenied', request));
       return listObjectVersions(context);
     case 'ListMultipartUploads':
       if (quirks.refuseMultipart === true) throw notImplemented();

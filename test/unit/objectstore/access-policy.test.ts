@@ -42,6 +42,7 @@ it.each<[string, Partial<AccessSetup>, string[]]>([
   ],
   ['s3:ListBucket', { backupTo: 's3://safe' }, ['arn:aws:s3:::logs', 'arn:aws:s3:::safe']],
   ['s3:GetObject', { objectStore: 's3://logs?region=cn-north-1' }, ['arn:aws-cn:s3:::logs/*']],
+  ['s3:GetObject', { objectStore: 's3://logs?region=eusc-de-east-1' }, ['arn:aws-eusc:s3:::logs/*']],
   ['s3:DeleteObjectVersion', { versioning: false }, []],
   ['kms:Decrypt', { kmsKeys: [KMS_KEY] }, [KMS_KEY]],
   ['kms:Decrypt', { backupTo: `s3://safe?sse=aws:kms&sse-kms-key-id=${KMS_KEY}` }, [KMS_KEY]],

@@ -105,6 +105,7 @@ describe('what may remain', () => {
 
   it('knows soft delete by the provider', () => {
     const endpoints = [undefined, 'https://storage.googleapis.com', 'http://127.0.0.1:9000'];
-    expect(endpoints.map(softDeleteAt)).toEqual(['never', 'default', 'unknown']);
+    expect(endpoints.map((each) => softDeleteAt(each, 'us-east-1'))).toEqual(['never', 'default', 'unknown']);
+    expect(softDeleteAt('https://s3.cn-north-1.amazonaws.com.cn', 'cn-north-1')).toBe('never');
   });
 });

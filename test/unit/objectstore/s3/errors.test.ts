@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { STORE_ERROR_KINDS, type StoreErrorKind } from '../../../../src/objectstore/object-store.js';
 import { parseDeleteAnswer } from '../../../../src/objectstore/s3/delete-answer.js';
-import { classifyS3Error, networkError, s3Error } from '../../../../src/objectstore/s3/errors.js';
+import { classifyS3Error, isFull, networkError, s3Error } from '../../../../src/objectstore/s3/errors.js';
 
 describe('an S3 error', () => {
   it.each<[number, string, string, StoreErrorKind]>([
@@ -30,6 +30,8 @@ describe('an S3 error', () => {
     [403, 'AccessDenied', 'Access Denied because object protected by object lock.', 'OBJECT_LOCKED'],
     [400, 'InvalidRequest', 'Object is WORM protected and cannot be overwritten', 'OBJECT_LOCKED'],
     [0, 'AccessDenied', 'forbidden by retention period', 'OBJECT_LOCKED'],
+    [400, 'InvalidRequest', "Object 'web/a b' is WORM protected", 'OBJECT_LOCKED'],
+    [403, 'AccessDenied', "'a' falls under the bucket's retention policy and can't go", 'OBJECT_LOCKED'],
     [400, 'ObjectLocked', '', 'OBJECT_LOCKED'],
     [404, 'NoSuchBucket', '', 'NO_SUCH_BUCKET'],
     [301, 'PermanentRedirect', '', 'NO_SUCH_BUCKET'],
@@ -53,6 +55,42 @@ describe('an S3 error', () => {
   ])('%i %s "%s" is %s', (status, code, message, kind) => {
     expect(STORE_ERROR_KINDS).toContain(kind);
     expect(classifyS3Error(status, code, message)).toBe(kind);
+  });
+
+  const denial = { status: 403, code: 'AccessDenied', requestId: '', permission: 's3:DeleteObject' };
+  const NAMES = [
+    'retention',
+    'immutable',
+    'worm',
+    'object-lock',
+    'mfa',
+    'kms.logs',
+    'QuotaExceeded',
+    'PathStyleDomainForbidden',
+  ];
+  const KEYS = ['my legal hold', 'a" object lock "b', 'a kms:Decrypt', 'has no space left'];
+
+  it.each([
+    ...NAMES.flatMap((name) => [`User: arn:aws:iam::1:role/${name} may not`, `No access to ${name}`]),
+    ...KEYS.flatMap((key) => [`Denied on resource: arn:aws:s3:::logs/${key}`, `No access to "${key}".`]),
+    'Role arn:aws:iam::1:role/worm protected by a boundary',
+  ])('is not decided by a name: %s', (message) => {
+    const error = s3Error({ ...denial, message }, 'deleting', 'bucket storagefull');
+    expect(error).toMatchObject({ kind: 'ACCESS_DENIED', permission: 's3:DeleteObject' });
+    expect(isFull(error)).toBe(false);
+  });
+
+  it.each([
+    [400, 'AuthorizationHeaderMalformed', '', 'set region=eu-west-1'],
+    [400, 'InvalidArgument', 'S3 API Requests must be made to API port.', 'web console'],
+    [400, '', '', 'http or https'],
+    [404, 'NoSuchKey', '', 'without the bucket'],
+    [404, 'NoSuchBucket', '', 'name of the bucket'],
+    [400, 'KMS.DisabledException', 'arn:aws:kms:eu-west-1:1:key/1 is disabled.', 'key is enabled'],
+    [403, 'AccessDenied', 'Mfa Authentication is required', 'MFA Delete'],
+  ])('%i %s "%s" says what to change', (status, code, message, remedy) => {
+    const failure = { ...denial, status, code, message, region: 'eu-west-1' };
+    expect(s3Error(failure, 'listing', 'here').remedy).toContain(remedy);
   });
 
   it('forms one sentence, with a helpful hint', () => {
@@ -79,11 +117,16 @@ describe('an S3 error', () => {
 
   it.each([
     ['CERT_HAS_EXPIRED', 'certificate has expired', /has expired$/],
-    ['ERR_TLS_CERT_ALTNAME_INVALID', "Hostname/IP does not match certificate's altnames", /altnames$/],
-    ['ERR_SSL_WRONG_VERSION_NUMBER', 'wrong version number', /number$/],
+    [
+      'ERR_TLS_CERT_ALTNAME_INVALID',
+      "Hostname/IP does not match certificate's altnames",
+      /altnames; give the endpoint/,
+    ],
+    ['ERR_SSL_WRONG_VERSION_NUMBER', 'wrong version number', /with http:/],
+    ['EPROTO', 'wrong version number', /with http:/],
     ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unable to verify the first certificate', /AWS_CA_BUNDLE/],
-    ['ENOTFOUND', 'getaddrinfo ENOTFOUND minio.example', /minio\.example/],
-    ['ECONNREFUSED', '', /ECONNREFUSED/],
+    ['ENOTFOUND', 'getaddrinfo ENOTFOUND minio.example', /minio\.example; check.*host name.*region/],
+    ['ECONNREFUSED', '', /ECONNREFUSED.*port/],
     ['DEPTH_ZERO_SELF_SIGNED_CERT', 'self-signed certificate', /NODE_EXTRA_CA_CERTS/],
   ])('of the network, %s, is transient and names the endpoint', (code, message, expected) => {
     const error = networkError(

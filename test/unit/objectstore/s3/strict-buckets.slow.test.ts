@@ -50,10 +50,10 @@ function refuse(
   isRefused: (request: EndpointRequest) => boolean,
   status = 403,
   code = 'AccessDenied',
-  message = code,
+  message?: string,
 ): void {
   endpoint.onRequest = (request) =>
-    isRefused(request) ? { kind: 'error', status, code, message } : undefined;
+    isRefused(request) ? { kind: 'error', status, code, ...(message && { message }) } : undefined;
 }
 
 async function expectDeletes(store: S3Store): Promise<void> {
@@ -178,6 +178,21 @@ it('deletes in batches without conditions if the store answers those with 501', 
   await expectDeletes(store);
 });
 
+it('names the region of a redirect, also for backups', async () => {
+  bucket.region = 'eu-west-1';
+  await expect(open().probe(call)).rejects.toThrow('set region=eu-west-1');
+  await expect(saveBackup()).rejects.toThrow('set region=eu-west-1');
+  expect(await open('&region=eu-west-1').probe(call)).toMatchObject({ limits: [] });
+});
+
+it.each([
+  [400, '<Error><Code>AuthorizationHeaderMalformed</Code><Region>home</Region></Error>', 'set region=home'],
+  [200, '<!DOCTYPE html><html><br></html>', 'web console'],
+])('says what to change in the URL after %i %s', async (status, body, remedy) => {
+  endpoint.onRequest = () => ({ kind: 'answer', status, body });
+  await expect(open().probe(call)).rejects.toThrow(remedy);
+});
+
 describe('permissions', () => {
   it('that exclude log data from reads end conditions', async () => {
     refuse(({ operation, key }) => operation === 'GetObject' && !key.startsWith('.sexton/'));
@@ -244,6 +259,18 @@ describe('encryption', () => {
     await expect(store.getObject('theirs', call)).rejects.toThrow('check that P_S3_SSEC_ENCRYPTION_KEY');
   });
 
+  it.each([false, true])(
+    'never bypasses a key that KMS denies; a header is demanded: %s',
+    async (isDemanded) => {
+      bucket.deniedKmsKey = 'arn:aws:kms:eu-west-1:111122223333:key/1';
+      refuse(
+        (request) =>
+          isDemanded && isWrite(request) && request.headers['x-amz-server-side-encryption'] !== 'aws:kms',
+      );
+      await expect(open().probe(call)).rejects.toThrow('--kms-key');
+    },
+  );
+
   it.each(['AES256', 'aws:kms', 'customer'])(
     '%s is found if the bucket demands it, and can be set for backups',
     async (sse) => {
@@ -251,7 +278,9 @@ describe('encryption', () => {
         (sendsKey(request) ? 'customer' : request.headers['x-amz-server-side-encryption']) === sse;
       refuse((request) => isWrite(request) && !isEncrypted(request));
       const store = open('', WITH_KEY);
-      expect(await store.probe(call)).toMatchObject({ limits: [] });
+      expect(await store.probe(call)).toMatchObject({
+        limits: [expect.stringContaining(`writes with sse=${sse},`)],
+      });
       await store.putObject('marker', Buffer.from('x'), {}, call);
       await expect(saveBackup()).rejects.toThrow('set the parameter sse');
       await saveBackup(`&sse=${sse}`, WITH_KEY);
