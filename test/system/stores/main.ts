@@ -88,6 +88,8 @@ async function startAndPlay(
   recipe: ServerRecipe,
   directory: string,
 ): Promise<Pick<Row, 'result' | 'isFailure'>> {
+  // The clients of this process read their credentials there.
+  process.env = { ...BASE_ENV, ...recipe.credentials };
   const [port = 0, ...ports] = await freePorts('127.0.0.1', PORTS);
   const programs = new Programs(directory, { ...BASE_ENV, HOME: directory });
   const isRunning = (): boolean => programs.areRunning;
@@ -113,7 +115,7 @@ async function startAndPlay(
       await bucket.create();
       await bucket.put('ready', 'ready');
     });
-    return await play(server, BASE_ENV);
+    return await play(server, process.env);
   } finally {
     await programs.stop();
   }
@@ -141,10 +143,9 @@ async function testServer(recipe: ServerRecipe): Promise<Row> {
   }
 }
 
-// The clients of this process read their credentials there.
-process.env = BASE_ENV;
 const known = SERVERS.map(({ name }) => name);
-const chosen = (process.argv.length > 2 ? process.argv.slice(2) : known).map((name) => {
+const usual = SERVERS.filter(({ runsOnlyByName }) => !runsOnlyByName).map(({ name }) => name);
+const chosen = (process.argv.length > 2 ? process.argv.slice(2) : usual).map((name) => {
   const recipe = SERVERS.find((each) => each.name === name);
   if (recipe === undefined) throw new Error(`unknown server '${name}'; there are ${known.join(', ')}`);
   return recipe;

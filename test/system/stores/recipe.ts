@@ -1,4 +1,4 @@
-/** What a recipe for starting an object store consists of, and the credentials that all servers accept. */
+/** What a recipe for starting an object store consists of, and the credentials that the servers get. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -42,6 +42,9 @@ export interface ServerRecipe {
   /** Finds the version, if the output has other numbers before it. */
   readonly versionPattern?: RegExp;
   readonly api: 's3' | 'azure';
+  readonly runsOnlyByName?: true;
+  /** For a server that accepts only its own. */
+  readonly credentials?: Partial<typeof CREDENTIALS>;
   /** Of the endpoint. */
   readonly path?: string;
   readonly launch: (place: Place) => Promise<Launch> | Launch;

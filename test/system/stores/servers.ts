@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CEPH } from './ceph.js';
+import { LOCALSTACK } from './localstack.js';
 import { ACCESS_KEY, at, AZURE_ACCOUNT, AZURE_KEY, folder, SECRET_KEY, type ServerRecipe } from './recipe.js';
 
 export const SERVERS: readonly ServerRecipe[] = [
@@ -126,6 +127,7 @@ jclouds.filesystem.basedir=${await folder(directory, 'objects')}
     },
   },
   CEPH,
+  LOCALSTACK,
   {
     name: 'azurite',
     program: 'azurite-blob',
