@@ -6,7 +6,7 @@
  *   SEXTON_TEST_S3_ENDPOINT=http://127.0.0.1:9000 AWS_ACCESS_KEY_ID=… AWS_SECRET_ACCESS_KEY=… npm run test:s3
  *   SEXTON_TEST_S3_API=azure                    Azure Blob Storage, with P_AZR_ACCOUNT and P_AZR_ACCESS_KEY
  *   SEXTON_TEST_S3_CASES=plain,versioned        kinds of bucket; each scenario is played on each
- *   SEXTON_TEST_S3_SCENARIOS=sessions,reuse     only these
+ *   SEXTON_TEST_S3_SCENARIOS=sessions,adoption  only these
  *   SEXTON_TEST_S3_OBJECTS=100000               objects of `leader-killed`, over all streams (default)
  *   SEXTON_TEST_S3_AT_ONCE=3                    scenarios side by side (default)
  */
@@ -70,6 +70,9 @@ async function playAll(settings: Settings, scenarios: readonly Scenario[]): Prom
   return verdicts;
 }
 
+// The nodes must not inherit the settings of the user's own cluster, such as its backup location.
+for (const name of Object.keys(process.env))
+  if (/^SEXTON_(?!TEST_)/.test(name)) Reflect.deleteProperty(process.env, name);
 const settings = readSettings(
   process.env,
   SCENARIOS.map(({ name }) => name),
