@@ -4,11 +4,12 @@
  *
  * The formats are in `json-file.ts` and `pem-file.ts`. `watched-files.ts` reads a file again while the process runs.
  */
-import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { closeSync, fstatSync, lstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { errorText } from './error-text.js';
 import { invalidArgument } from './errors.js';
 import { threadShares } from './thread-share.js';
+import { tryDecode } from './try-decode.js';
 
 const MIB = 1024 * 1024;
 /** The largest ordinary file is a system's bundle of certificate authorities, with less than 1 MiB. */
@@ -47,6 +48,13 @@ export function aboutFile<T>(file: UserFile, work: () => T): T {
   } catch (error) {
     throw named(file, error);
   }
+}
+
+/** For a path that a new file will be renamed to. That would destroy a link, a pipe or a device, and their reader would get nothing. */
+export function requireReplaceable(field: string, path: string, advice: string): void {
+  // If the path cannot be examined, its first use reports why.
+  if (tryDecode(() => lstatSync(path))?.isFile() === false)
+    throw invalidArgument(field, `${path} is a link, a pipe, a device or a directory; ${advice}`);
 }
 
 /** The bytes of the file, without blocking the event loop. Rejects as {@link readUserFile} throws. */

@@ -8,6 +8,7 @@ import { dirname } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { tryDecode } from '../../shared/try-decode.js';
+import { requireReplaceable } from '../../shared/user-file.js';
 
 /** The settings that the token belongs to. Resuming with other settings would mix two audits. */
 export interface AuditSettings {
@@ -33,6 +34,7 @@ export class AuditState {
    * another audit, cannot be read, or could not be written later.
    */
   async load(): Promise<string | undefined> {
+    requireReplaceable('--resume', this.#file, 'name a regular file');
     let text: string;
     try {
       text = await readFile(this.#file, 'utf8');

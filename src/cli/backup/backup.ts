@@ -1,7 +1,7 @@
 /** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and checks such a backup. */
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { Argument } from 'commander';
 import type { BackupFile } from '../../backup/backup-place.js';
 import type { BackupSummary } from '../../backup/backup-verifier.js';
@@ -10,6 +10,7 @@ import { errorText } from '../../shared/error-text.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
 import { printable } from '../../shared/text.js';
+import { requireReplaceable } from '../../shared/user-file.js';
 import {
   CLIENT_FLAGS,
   clientHelp,
@@ -63,10 +64,14 @@ const saveCommand = localCommand({
   ),
   flags: SAVE_FLAGS,
   help: clientHelp(SAVE_HELP),
-  run: (io, flags, file: string) =>
-    flags.fromDataDir === undefined
+  run: async (io, flags, file: string) => {
+    const { localPath } = await import('../../backup/backup-place.js');
+    const path = file === STDOUT || file.includes('://') ? undefined : localPath(file);
+    if (path !== undefined) requireReplaceable('file', path, "name a regular file, or '-' for stdout");
+    return flags.fromDataDir === undefined
       ? saveOnline(io, file, flags)
-      : saveOffline(io, file, flags, flags.fromDataDir),
+      : saveOffline(io, file, flags, flags.fromDataDir, path === undefined ? tmpdir() : dirname(path));
+  },
 });
 
 const verifyCommand = localCommand({
@@ -121,11 +126,15 @@ async function mostAdvanced(client: SextonClient): Promise<string | undefined> {
     .sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.endpoint;
 }
 
-async function saveOffline(io: CliIo, file: string, flags: SaveFlags, directory: string): Promise<number> {
+async function saveOffline(
+  io: CliIo,
+  file: string,
+  flags: SaveFlags,
+  directory: string,
+  workDirectory: string,
+): Promise<number> {
   try {
     const { openStoppedMember } = await import('../../backup/stopped-member.js');
-    const isLocal = file !== STDOUT && !file.includes('://');
-    const workDirectory = isLocal ? dirname(resolve(file)) : tmpdir();
     const member = await withStepProgress(io, { name: 'copying the directory' }, (report) =>
       openStoppedMember(directory, workDirectory, Date.now(), silentLogger, (name, remaining) =>
         report({ name, remaining }),

@@ -2,7 +2,7 @@
  * Writes the lines of the access log in the background, to stdout or to a file that it rotates. While the output fails or hangs,
  * lines wait in a bounded queue and are tried again. Lines that do not fit are lost and counted.
  */
-import { open, rename, stat } from 'node:fs/promises';
+import { lstat, open, rename } from 'node:fs/promises';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
@@ -143,7 +143,8 @@ export class LineOutput {
     } finally {
       await file.close();
     }
-    if ((await stat(path)).size < fileBytesMax) return;
+    // A link such as /dev/stdout must never be renamed, however large the file behind it is.
+    if ((await lstat(path)).size < fileBytesMax) return;
     for (let at = OLD_FILES - 1; at >= 1; at--)
       await rename(`${path}.${at}`, `${path}.${at + 1}`).catch(ignoreMissing);
     await rename(path, `${path}.1`);

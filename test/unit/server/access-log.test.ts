@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -81,6 +81,15 @@ it('keeps the five newest files', async () => {
   expect(readdirSync(directory).sort()).toEqual([1, 2, 3, 4, 5].map((at) => `access.log.${at}`));
   expect(lines(`${path}.1`)).toMatchObject([{ name: 's7' }]);
   expect(lines(`${path}.5`)).toMatchObject([{ name: 's3' }]);
+});
+
+it('never renames a link, such as /dev/stdout', async () => {
+  symlinkSync('output', path);
+  const log = open(50);
+  log.record('StreamService/CreateStream', '', alice, { name: 'web' });
+  await log.close();
+  expect(readdirSync(directory).sort()).toEqual(['access.log', 'output']);
+  expect(lines()).toMatchObject([{ name: 'web' }]);
 });
 
 it('shortens and escapes what a caller has sent', async () => {
