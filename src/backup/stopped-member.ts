@@ -19,7 +19,7 @@ import { readIdentity, writeIdentity } from '../storage/files/identity-file.js';
 import { LocalDurableFiles } from '../storage/files/local-durable-files.js';
 import { openNodeStorage } from '../storage/directory/open-node-storage.js';
 import { DATABASE } from '../storage/directory/recovery.js';
-import { isHeldByAnother, lockedError } from '../storage/level-store.js';
+import { refuseIfHeld } from '../storage/level-store.js';
 
 const APPLIED_AT_ONCE_BYTES = 4 * 1024 * 1024;
 /** The data in such a directory is complete. It is only not safe for a member to continue from it. */
@@ -58,7 +58,7 @@ export async function openStoppedMember(
   const { clusterId, memberId, condemned } = identity;
   if (condemned !== undefined && !USABLE.has(condemned.as))
     throw new FatalError('WRONG_DATA_DIRECTORY', `${directory}: ${condemned.what}`);
-  if (await isHeldByAnother(join(directory, DATABASE))) throw lockedError(directory);
+  await refuseIfHeld(join(directory, DATABASE), directory);
 
   const copy = await mkdtemp(join(workDirectory, '.sexton-backup-'));
   let storage: NodeStorage | undefined;

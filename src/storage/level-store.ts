@@ -10,6 +10,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KEY_SPACE } from '../catalog/keys.js';
 import { assert, assertDefined } from '../shared/assert.js';
+import { errorText } from '../shared/error-text.js';
 import { FatalError } from '../shared/fatal.js';
 import type { MemberId } from '../shared/ids.js';
 import { ignoreMissing } from '../shared/volume.js';
@@ -57,7 +58,7 @@ export interface LevelStoreOptions {
   readonly memberId?: MemberId;
 }
 
-/** Throws FatalError DATA_DIRECTORY_LOCKED, or LevelDB's own error. */
+/** Throws {@link lockedError}, or LevelDB's own error. */
 export async function openLevelStore(options: LevelStoreOptions): Promise<LevelStore> {
   const { directory, create, memberId = 0 } = options;
   const database: Database = new Level(directory, {
@@ -80,18 +81,17 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
 }
 
 /**
- * Whether a process, this one included, has the database open. Asks LevelDB to create a database where
- * one is: it takes its lock first, then refuses, and has changed nothing but its info log.
+ * Throws {@link lockedError} if a process, this one included, has the database open. Asks LevelDB to create
+ * a database where one is: it takes its lock first, then refuses, and has changed nothing but its info log.
  */
-export async function isHeldByAnother(directory: string): Promise<boolean> {
-  const database = new Level(directory, { createIfMissing: false, errorIfExists: true });
+export async function refuseIfHeld(path: string, dataDirectory: string): Promise<void> {
+  const database = new Level(path, { createIfMissing: false, errorIfExists: true });
   try {
     await database.open();
   } catch (error) {
-    return isLocked(error);
+    if (isLocked(error)) throw lockedError(dataDirectory, error);
   }
   await database.close();
-  return false;
 }
 
 /** LevelDB could not take its lock at open. */
@@ -108,7 +108,13 @@ function causeCode(error: unknown): unknown {
   return (error as { readonly cause?: { readonly code?: unknown } }).cause?.code;
 }
 
+/** LevelDB has one code for every failure of its lock. Only the system's text says whether somebody holds it. */
 export function lockedError(directory: string, cause?: unknown): FatalError {
+  const why = cause instanceof Error ? errorText(cause.cause) : '';
+  if (/(no locks available|not supported|not implemented)$/i.test(why)) {
+    const advice = 'its file system must support locks: use a local disk';
+    return new FatalError('DATA_DIRECTORY_UNUSABLE', `${directory}: ${why}; ${advice}`, { cause });
+  }
   return new FatalError(
     'DATA_DIRECTORY_LOCKED',
     `${directory} is in use by another process; stop that node first, or give this one its own directory`,

@@ -63,8 +63,9 @@ function remedyFor(error: unknown, kind: StoreErrorKind): string | undefined {
   if (errnoOf(error) === 'EROFS') return volumeAdvice(error);
   if (errnoOf(error) === 'EXDEV')
     return 'the folder is on another file system or subvolume than the store: remove its files yourself';
-  if (errnoOf(error) === 'EPERM')
-    return "check that Sexton's user owns the files, that none is immutable, and that the file system has hard links";
+  if ((error as NodeJS.ErrnoException).syscall === 'link' && /EPERM|ENOTSUP|ENOSYS/.test(errnoOf(error)))
+    return 'check that the file system supports hard links, and that the user of this node owns the file';
+  if (errnoOf(error) === 'EPERM') return "check that Sexton's user owns the files, and none is immutable";
   return kind === 'ACCESS_DENIED'
     ? "run Sexton as the owner of the directory, or allow Sexton's user to read and write it"
     : undefined;

@@ -14,7 +14,7 @@ import { isLocked, lockedError } from '../level-store.js';
 /** One try finds the remains of a crash. A second process that clears them at the same moment can spoil another. */
 const TRIES_MAX = 3;
 
-/** Throws FatalError DATA_DIRECTORY_LOCKED, an error of LevelDB or of the file system, and what `create` throws. */
+/** Throws {@link lockedError}, an error of LevelDB or of the file system, and what `create` throws. */
 export async function withCreationLock<T>(directory: string, create: () => Promise<T>): Promise<T> {
   const lock = await takeLock(directory);
   try {

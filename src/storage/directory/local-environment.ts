@@ -17,7 +17,7 @@ import { volumeAdvice } from '../../shared/volume.js';
 import { LocalDurableFiles, makeDirectory, syncDirectory } from '../files/local-durable-files.js';
 import { damageError, type Damage } from '../files/rejoin-advice.js';
 import type { KeyValueStore } from '../key-value-store.js';
-import { isCorrupt, isHeldByAnother, lockedError, openLevelStore } from '../level-store.js';
+import { isCorrupt, openLevelStore, refuseIfHeld } from '../level-store.js';
 import { LevelDbDamage } from '../leveldb/damage.js';
 import { suspiciousLine } from '../leveldb/info-log.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
@@ -143,8 +143,7 @@ class LocalEnvironment implements StorageEnvironment {
   }
 
   async #refuseIfLocked(): Promise<void> {
-    if (!(await this.databaseExists())) return;
-    if (await isHeldByAnother(this.#database)) throw lockedError(this.#options.directory);
+    if (await this.databaseExists()) await refuseIfHeld(this.#database, this.#options.directory);
   }
 
   #damaged(damage: { file: string; offset?: number | undefined; what: string }, cause?: unknown): FatalError {

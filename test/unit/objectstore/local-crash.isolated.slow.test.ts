@@ -207,12 +207,16 @@ it('passes the probe on a full disk, and says that it is full', async () => {
   );
 });
 
-it('fails the probe on a file system without hard links, which could not give a file its name back', async () => {
+it.each([
+  ['ENOTSUP', 'UNSUPPORTED'],
+  ['EPERM', 'ACCESS_DENIED'],
+])('fails the probe on a file system without hard links, and names them (%s)', async (code, kind) => {
   root = mkdtempSync(join(base, 'bucket-'));
   const process = new Process();
-  const error = Object.assign(new Error('ENOTSUP: operation not supported'), { code: 'ENOTSUP' });
+  const error = Object.assign(new Error(code), { code, syscall: 'link' });
   process.beforeCall = (name) => (name === 'link' ? Promise.reject(error) : Promise.resolve());
-  await process.run(() => expect(openStore().probe(call)).rejects.toMatchObject({ kind: 'UNSUPPORTED' }));
+  const message = expect.stringContaining('supports hard links') as string;
+  await process.run(() => expect(openStore().probe(call)).rejects.toMatchObject({ kind, message }));
 });
 
 it("skips the volume's unreadable lost+found, and no other unreadable folder", async () => {

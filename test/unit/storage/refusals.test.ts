@@ -3,6 +3,7 @@ import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
+import { lockedError } from '../../../src/storage/level-store.js';
 import { append, commands, nodeFixture, nodeOptions } from './node-fixture.js';
 import type { NodeFixture } from './node-fixture.js';
 import { NO_CRASH, SimulatedEnvironment } from './simulated-environment.js';
@@ -55,6 +56,16 @@ describe('a directory that cannot be used', () => {
       message: expect.stringContaining('in use by another process') as string,
     });
     await append(storage, commands(11, 10, 1));
+  });
+
+  test.each([
+    ['No locks available', 'DATA_DIRECTORY_UNUSABLE'],
+    ['Operation not supported', 'DATA_DIRECTORY_UNUSABLE'],
+    ['Function not implemented', 'DATA_DIRECTORY_UNUSABLE'],
+    ['Resource temporarily unavailable', 'DATA_DIRECTORY_LOCKED'],
+  ])('cannot be locked: "%s" is %s', (text, kind) => {
+    const cause = new Error(`IO error: lock /data/db/LOCK: ${text}`);
+    expect(lockedError('/data', new Error('Database failed to open', { cause })).kind).toBe(kind);
   });
 
   test('has lost the first configuration, which only a member that has joined may lack', async () => {
