@@ -19,12 +19,14 @@ const {
   SEXTON_ENDPOINTS = '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403',
   SEXTON_TLS_CA_FILE,
   SEXTON_TOKEN_FILE,
+  AWS_CA_BUNDLE,
   AWS_REGION = 'us-east-1',
 } = process.env;
 
-const FILES_AT_ONCE_MAX = 8;
+const BATCHES_AT_ONCE_MAX = 4;
+const BATCH_FILES_MAX = 8;
 /** A third of the time that the guard allows for a request. */
-const SLOW_ROUND_MS = 15_000;
+const SLOW_BATCH_MS = 15_000;
 const PART_BYTES = 8 * 1024 * 1024;
 const PAUSE_MS = 1_000;
 const ABORT_TIMEOUT_MS = 10_000;
@@ -32,14 +34,6 @@ const CLAIMED = /^[\da-f]{16}_/;
 
 /** Runs one request to the store inside `session.guard`. */
 type Guard = <T>(request: (abortSignal: AbortSignal, context: UploadContext) => Promise<T>) => Promise<T>;
-
-/** The progress through the folder of one stream. */
-interface Backlog {
-  /** The folder is listed again only when all of these have had a try. Files that always fail therefore hide no others. */
-  files: string[];
-  filesAtOnce: number;
-  pausedUntilMs: number;
-}
 
 // On Node 20 the SDK warns about its own future versions.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
@@ -49,8 +43,11 @@ if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
   throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
 // One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
 const S3_OPTIONS = { region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 };
-const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, new S3(S3_OPTIONS));
-const backlogs = new Map<string, Backlog>();
+// Unlike boto3, this SDK does not read AWS_CA_BUNDLE.
+const httpsAgent = AWS_CA_BUNDLE ? { ca: await readFile(AWS_CA_BUNDLE) } : {};
+const store = new S3({ ...S3_OPTIONS, requestHandler: { httpsAgent } });
+const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, store);
+const turns = { wanted: 0, waiting: [] as (() => void)[] };
 
 const stopping = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
@@ -80,52 +77,55 @@ async function runSession(client: SextonClient): Promise<void> {
   console.log(`session ${session.sessionId} is open; waiting for files in ${INGEST_SPOOL}/STREAM/`);
   let isOver = false;
   void session.ended.then(() => (isOver = true));
+  const mayContinue = (): boolean => !isOver && !signal.aborted;
+  // Each stream has its own task, so that a busy or failing stream does not stop the others.
+  const tasks = new Map<string, Promise<unknown>>();
   try {
-    while (!isOver && !signal.aborted) if (!(await ingestSome(session))) await sleep(PAUSE_MS);
+    while (mayContinue()) {
+      for (const name of await namesIn(INGEST_SPOOL, 'isDirectory')) {
+        if (tasks.has(name) || name === 'lost+found') continue; // The spool may be the root of a volume.
+        const task = ingestFolder(session, name, mayContinue)
+          .catch((error: unknown) => console.error(`skipped the folder ${name}: ${String(error)}`))
+          .finally(() => tasks.delete(name));
+        tasks.set(name, task);
+      }
+      await sleep(PAUSE_MS);
+    }
   } finally {
+    isOver = true;
+    await Promise.all(tasks.values());
     await session.close(); // Otherwise purges wait until the lease has expired.
   }
 }
 
-/** Takes a few files of each stream, so that a busy or failing stream does not stop the others. False: no file has left the spool. */
-async function ingestSome(session: IngestSession): Promise<boolean> {
-  let hasProgressed = false;
-  const names = new Set(await namesIn(INGEST_SPOOL, 'isDirectory'));
-  names.delete('lost+found'); // The spool may be the root of a volume.
-  for (const name of backlogs.keys()) if (!names.has(name)) backlogs.delete(name);
-  for (const name of names) {
-    const backlog = backlogs.get(name) ?? { files: [], filesAtOnce: FILES_AT_ONCE_MAX, pausedUntilMs: 0 };
-    backlogs.set(name, backlog);
-    if (stopping.signal.aborted || performance.now() < backlog.pausedUntilMs) continue;
-    if (await ingestBatch(session, name, backlog)) hasProgressed = true;
-    else backlog.pausedUntilMs = performance.now() + PAUSE_MS;
+/** Gives each file of one stream a single try. Files that always fail therefore hide no others. */
+async function ingestFolder(session: IngestSession, name: string, mayContinue: () => boolean): Promise<void> {
+  const files = await namesIn(join(INGEST_SPOOL, name), 'isFile');
+  let count = 1;
+  while (files.length > 0 && mayContinue()) {
+    // The streams take turns, which limits the memory and the load on the link.
+    if (++turns.wanted > BATCHES_AT_ONCE_MAX) await new Promise<void>((begin) => turns.waiting.push(begin));
+    const startMs = performance.now();
+    const batch = mayContinue() ? files.splice(0, count) : [];
+    const results = await Promise.all(batch.map((file) => tryFile(session, name, file)));
+    turns.wanted--;
+    turns.waiting.shift()?.();
+    // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
+    const isSlow = performance.now() - startMs > SLOW_BATCH_MS;
+    count = isSlow ? Math.ceil(count / 2) : Math.min(count + 1, BATCH_FILES_MAX);
+    if (!results.includes(true)) await sleep(PAUSE_MS);
   }
-  return hasProgressed;
 }
 
-/** Tries the next files of one stream. False: none of them has left the spool. */
-async function ingestBatch(session: IngestSession, name: string, backlog: Backlog): Promise<boolean> {
-  if (backlog.files.length === 0)
-    backlog.files = await namesIn(join(INGEST_SPOOL, name), 'isFile').catch((error: unknown) => {
-      console.error(`skipped the folder ${name}: ${String(error)}`);
-      return [];
-    });
-  if (backlog.files.length === 0) return false;
-  const startMs = performance.now();
-  const tries = backlog.files.splice(0, backlog.filesAtOnce).map(async (file) => {
-    try {
-      await ingest(session, name, await claim(name, file));
-      return true;
-    } catch (error) {
-      console.error(`kept ${name}/${file} for another try: ${String(error)}`);
-      return false;
-    }
-  });
-  const results = await Promise.all(tries);
-  // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
-  const next = performance.now() - startMs > SLOW_ROUND_MS ? Math.ceil(tries.length / 2) : tries.length + 1;
-  backlog.filesAtOnce = Math.min(next, FILES_AT_ONCE_MAX);
-  return results.includes(true);
+/** Never rejects. False: the file has not left the spool. */
+async function tryFile(session: IngestSession, name: string, file: string): Promise<boolean> {
+  try {
+    await ingest(session, name, await claim(name, file));
+    return true;
+  } catch (error) {
+    console.error(`kept ${name}/${file} for another try: ${String(error)}`);
+    return false;
+  }
 }
 
 /** If this rejects, for whatever reason, the file stays in the spool and is tried again. */
@@ -152,7 +152,7 @@ async function discard(name: string, file: string): Promise<void> {
   const folder = join(INGEST_SPOOL, '.discarded', name);
   await mkdir(folder, { recursive: true });
   await rename(join(INGEST_SPOOL, name, file), join(folder, file));
-  console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}`);
+  console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}; move it back after an undelete`);
 }
 
 /** Each request has its own guard. The upload deadline therefore limits the time for a part, not for the file. */

@@ -22,7 +22,7 @@ import zlib
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from time import monotonic, time
 from xml.etree import ElementTree
@@ -60,7 +60,8 @@ FRAME_GAP_S = 0.1
 PAUSE_S = 1
 STOP_WAIT_S = 10
 SLOW_BATCH_S = 15  # A third of the time that a permit allows for a request.
-FILES_AT_ONCE_MAX = 8
+BATCHES_AT_ONCE_MAX = 4
+BATCH_FILES_MAX = 8
 PART_BYTES = 8 * 1024 * 1024
 UID_HEADER = "sexton-cluster-uid"
 LASTING = {"INVALID_ARGUMENT", "PERMISSION_DENIED"}
@@ -75,6 +76,7 @@ S3_METHODS = {
 }
 
 log = logging.getLogger("ingest")
+stopping = asyncio.Event()
 
 
 class StreamGoneError(Exception):
@@ -148,10 +150,13 @@ class Session:
         self._lease_timers: set[asyncio.Timeout] = set()
         self.is_over = False
 
-    async def open(self, stopping: asyncio.Event) -> None:
+    def may_continue(self) -> bool:
+        return not self.is_over and not stopping.is_set()
+
+    async def open(self) -> None:
         """Rules 1 and 2. Tries for as long as it takes, because a restore can last hours."""
         request = OpenSessionRequest(node_id=NODE_ID, request_id=str(uuid.uuid4()))
-        while not (self._opened.session_id or self.is_over or stopping.is_set()):
+        while not self._opened.session_id and self.may_continue():
             try:
                 with self._node() as (channel, headers):
                     sent_s, stub = lease_time(), IngestServiceStub(channel)
@@ -299,13 +304,12 @@ class Session:
 
 async def run_sessions(work: Callable[[Session], Coroutine[None, None, None]]) -> None:
     """Calls `work` again and again, under one session after another, until SIGINT or SIGTERM."""
-    stopping = asyncio.Event()
 
     async def run(session: Session) -> None:
-        await session.open(stopping)
+        await session.open()
         async with asyncio.TaskGroup() as tasks:
             keeper = tasks.create_task(session.keep_alive())
-            while not session.is_over and not stopping.is_set():
+            while session.may_continue():
                 await work(session)
             keeper.cancel()
 
@@ -451,15 +455,6 @@ async def copy_to_directory(session: Session, name: str, path: Path) -> str:
 # --------------------------------------------------------------------------------------------------- spool
 
 
-@dataclass
-class Backlog:
-    """The progress through the folder of one stream."""
-
-    files: deque[str] = field(default_factory=deque)
-    files_at_once: int = FILES_AT_ONCE_MAX
-    paused_until_s: float = 0
-
-
 def names_in(folder: Path, is_wanted: Callable[[os.DirEntry[str]], bool]) -> list[str]:
     """Skips names with a leading dot: a producer writes under such a name, and renames the complete file."""
     with os.scandir(folder) as entries:
@@ -470,38 +465,39 @@ def names_in(folder: Path, is_wanted: Callable[[os.DirEntry[str]], bool]) -> lis
 class Spool:
     def __init__(self, upload: Upload) -> None:
         self._upload = upload
-        self._backlogs: dict[str, Backlog] = {}
+        self._turns = asyncio.Semaphore(BATCHES_AT_ONCE_MAX)  # Limits the memory and the load on the link.
 
-    async def ingest_some(self, session: Session) -> None:
-        """Takes a few files of each stream, so that a busy or failing stream does not stop the others."""
-        names = names_in(SPOOL, lambda entry: entry.is_dir() and entry.name != "lost+found")
-        self._backlogs = {name: self._backlogs.get(name, Backlog()) for name in names}
-        has_progressed = False
-        for name, backlog in self._backlogs.items():
-            if monotonic() < backlog.paused_until_s:
-                continue
-            if await self._ingest_batch(session, name, backlog):
-                has_progressed = True
-            else:
-                backlog.paused_until_s = monotonic() + PAUSE_S
-        if not has_progressed:
-            await asyncio.sleep(PAUSE_S)
+    async def ingest_all(self, session: Session) -> None:
+        """Each stream has its own task, so that a busy or failing stream does not stop the others."""
+        tasks: dict[str, asyncio.Task[None]] = {}
+        async with asyncio.TaskGroup() as group:
+            while session.may_continue():
+                tasks = {name: task for name, task in tasks.items() if not task.done()}
+                for name in names_in(SPOOL, lambda entry: entry.is_dir() and entry.name != "lost+found"):
+                    if name not in tasks:
+                        tasks[name] = group.create_task(self._ingest_folder(session, name))
+                await asyncio.sleep(PAUSE_S)
 
-    async def _ingest_batch(self, session: Session, name: str, backlog: Backlog) -> bool:
-        """Tries the next files of one stream. False: none of them has left the spool."""
+    async def _ingest_folder(self, session: Session, name: str) -> None:
+        """Gives each file of one stream a single try. Files that always fail therefore hide no others."""
         try:
-            if not backlog.files:  # Every file has had its try, so those that always fail hide no others.
-                backlog.files += await asyncio.to_thread(names_in, SPOOL / name, os.DirEntry.is_file)
+            files = deque(await asyncio.to_thread(names_in, SPOOL / name, os.DirEntry.is_file))
         except OSError as error:
             log.warning("skipped the folder %s: %s", name, error)
-        if not (count := min(len(backlog.files), backlog.files_at_once)):
-            return False
-        start_s, paths = monotonic(), [SPOOL / name / backlog.files.popleft() for _ in range(count)]
-        results = await asyncio.gather(*(self._try(session, name, path) for path in paths))
-        # On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
-        is_slow = monotonic() - start_s > SLOW_BATCH_S
-        backlog.files_at_once = math.ceil(count / 2) if is_slow else min(count + 1, FILES_AT_ONCE_MAX)
-        return any(results)
+            return
+        count = 1
+        while files:
+            async with self._turns:
+                if not session.may_continue():
+                    return
+                start_s = monotonic()
+                batch = [SPOOL / name / files.popleft() for _ in range(min(count, len(files)))]
+                results = await asyncio.gather(*(self._try(session, name, path) for path in batch))
+            # On a slow link, too many uploads at once would all time out, and none would be stored.
+            is_slow = monotonic() - start_s > SLOW_BATCH_S
+            count = math.ceil(count / 2) if is_slow else min(count + 1, BATCH_FILES_MAX)
+            if not any(results):
+                await asyncio.sleep(PAUSE_S)
 
     async def _try(self, session: Session, name: str, path: Path) -> bool:
         try:
@@ -521,7 +517,8 @@ class Spool:
             folder = SPOOL / ".discarded" / name
             folder.mkdir(parents=True, exist_ok=True)
             path.rename(folder / path.name)
-            log.warning("no stream %s is ACTIVE: moved %s to %s", name, path.name, folder)
+            advice = "move it back after an undelete"
+            log.warning("no stream %s is ACTIVE: moved %s to %s; %s", name, path.name, folder, advice)
         else:
             path.unlink()
             log.info("stored %s", key)
@@ -536,7 +533,7 @@ def main() -> None:
     SPOOL.mkdir(parents=True, exist_ok=True)
     log.info("waiting for files in %s/STREAM/", SPOOL)
     spool = Spool(S3Store(s3_url[1]).upload if s3_url else copy_to_directory)
-    asyncio.run(run_sessions(spool.ingest_some))
+    asyncio.run(run_sessions(spool.ingest_all))
 
 
 if __name__ == "__main__":

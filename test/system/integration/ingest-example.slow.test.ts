@@ -1,12 +1,17 @@
 /** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { deferred } from '../../../src/shared/deferred.js';
 import { startProcess } from '../../support/run-process.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { Action } from '../../support/s3-endpoint/faults.js';
+import { pemPath } from '../../support/tls/files.js';
 import { runProgram, testCluster, type TestCluster } from './processes.js';
 
 const TYPESCRIPT = {
@@ -162,6 +167,57 @@ it.each(EXAMPLES)(
     expect((await example.ran).stderr).not.toContain('Warning');
   },
 );
+
+it.each(EXAMPLES)('$name serves the other streams while an upload takes long', async (language) => {
+  const running = await oneMember();
+  running.cluster.start();
+  // They are more than may upload at once.
+  const others = ['a', 'b', 'c', 'd', 'e', 'f'];
+  for (const name of ['slow', ...others]) await running.client.createStream({ name });
+  const answer = deferred<undefined>();
+  let slowTries = 0;
+  const s3 = await S3Endpoint.start({
+    onRequest: ({ key }) => {
+      if (!key.startsWith('slow/')) return undefined;
+      slowTries++;
+      return answer.promise;
+    },
+  });
+  onTestFinished(() => s3.stop());
+  s3.createBucket('logs');
+  const env = { INGEST_BUCKET: 's3://logs', AWS_ENDPOINT_URL: s3.url, ...s3.environment };
+  const example = startExample(running, env, language);
+  await example.add('slow', '1', 'x');
+  await expect.poll(() => slowTries).toBe(1);
+
+  for (const name of others) await example.add(name, '1', 'x');
+  for (const name of others) await expect.poll(() => example.waiting(name)).toEqual([]);
+
+  const stopped = example.stop('SIGTERM');
+  answer.resolve(undefined);
+  expect(await stopped).toBe(0);
+  expect(await example.waiting('slow')).toEqual([]);
+  expect(slowTries).toBe(1);
+});
+
+it('trusts the certificate authority in AWS_CA_BUNDLE', async () => {
+  const running = await oneMember();
+  running.cluster.start();
+  await running.client.createStream({ name: 'web' });
+  const tls = { cert: await readFile(pemPath('member')), key: await readFile(pemPath('member-key')) };
+  const store = createServer(tls, (request, response) => request.resume().on('end', () => response.end()));
+  await once(store.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void store.close());
+  const example = startExample(running, {
+    INGEST_BUCKET: 's3://logs',
+    AWS_ENDPOINT_URL: `https://127.0.0.1:${(store.address() as AddressInfo).port}`,
+    AWS_CA_BUNDLE: pemPath('authority'),
+    AWS_ACCESS_KEY_ID: 'id',
+    AWS_SECRET_ACCESS_KEY: 'secret',
+  });
+  await example.add('web', '1', 'x');
+  await expect.poll(() => example.waiting('web')).toEqual([]);
+});
 
 it('keeps the files of a stream that the backup lacks, and stores them after the restore', async () => {
   const old = await oneMember();
