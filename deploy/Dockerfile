@@ -40,6 +40,7 @@ RUN apt-get update \
 WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY LICENSE ./
+COPY deploy/health-check.cjs deploy/
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/proto proto
 COPY --from=build /app/src/server/page/browser src/server/page/browser
@@ -64,7 +65,7 @@ EXPOSE 7401 7411
 # SIGTERM stops the node in an orderly way: it first transfers leadership, then finishes calls in flight.
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
-  CMD ["node", "dist/cli/main.js", "health", "--endpoints", "127.0.0.1:7401"]
+  CMD ["node", "deploy/health-check.cjs", "127.0.0.1:7411", "127.0.0.1:7401"]
 
 # V8's memory reducer frees some memory in an idle node, and makes the next burst of writes a quarter slower.
 ENTRYPOINT ["tini", "--", "node", "--no-memory-reducer", "/app/dist/cli/main.js"]

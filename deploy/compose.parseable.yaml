@@ -61,8 +61,8 @@ services:
         - CMD
         - node
         - -e
-        - "fetch('http://127.0.0.1:8080/api/v1/readiness').then((answer) => process.exit(Number(!answer.ok)))"
-      interval: 5s
+        - "http.get('http://127.0.0.1:8080/api/v1/readiness', (answer) => process.exit(Number(answer.statusCode !== 200)))"
+      interval: 10s
       timeout: 5s
       start_period: 60s
       retries: 3

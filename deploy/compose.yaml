@@ -32,8 +32,8 @@ x-node: &node
     create-bucket:
       condition: service_completed_successfully
   healthcheck:
-    test: [CMD, node, dist/cli/main.js, health, --endpoints, '127.0.0.1:7401']
-    interval: 5s
+    test: [CMD, node, deploy/health-check.cjs, '127.0.0.1:7411', '127.0.0.1:7401']
+    interval: 10s
     timeout: 5s
     start_period: 60s
     retries: 3

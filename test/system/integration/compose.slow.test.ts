@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { startProcess } from '../../support/run-process.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { readYaml, root } from '../../tooling/deploy/deploy-files.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
@@ -94,9 +95,18 @@ it.runIf(hasOpenssl)(
 
       await expect.poll(() => backups.keys('sexton/')).toContainEqual(expect.stringMatching(/\.backup$/));
 
-      const [, , , ...health] = services['sexton-1']!.healthcheck.test;
-      const check = health.map((argument) => argument.replace('127.0.0.1:7401', cluster.endpoints[0]!));
-      expect(await runProgram(check, env)).toMatchObject({ code: 0 });
+      const [, , script = ''] = services['sexton-1']!.healthcheck.test;
+      const { endpoint, httpUrl } = members[0]!;
+      const check = (variables: NodeJS.ProcessEnv) =>
+        startProcess(process.execPath, [script, new URL(httpUrl).host, endpoint], undefined, {
+          ...env,
+          ...variables,
+        }).ran;
+      await expect.poll(() => check({ SEXTON_TOKEN_FILE: '' })).toMatchObject({ code: 0, stdout: 'ok\n' });
+      // If only flags name the certificate, /readyz does not answer, and `sexton health` decides.
+      const unnamed = { SEXTON_TLS_CERT_FILE: '', SEXTON_TLS_KEY_FILE: '' };
+      expect(await check(unnamed)).toMatchObject({ code: 0 });
+      expect(await check({ ...unnamed, SEXTON_TOKEN_FILE: '' })).toMatchObject({ code: 1 });
 
       const stranger = await runProgram(['status'], { ...user, SEXTON_TOKEN_FILE: '' });
       expect(stranger.stderr).toContain('UNAUTHENTICATED');

@@ -106,9 +106,8 @@ describe('deploy/Dockerfile', () => {
     const [, command = ''] = /CMD (\[.*\])$/.exec(last(runtime, 'HEALTHCHECK')) ?? [];
     expect(execForm(command)).toEqual([
       'node',
-      'dist/cli/main.js',
-      'health',
-      '--endpoints',
+      'deploy/health-check.cjs',
+      '127.0.0.1:7411',
       '127.0.0.1:7401',
     ]);
     expect(last(runtime, 'WORKDIR')).toBe('/app');
