@@ -1,6 +1,6 @@
 /**
- * Writes src/generated from the proto files: the types of all messages and services, by proto-loader-gen-types, and the plain
- * forms that the client returns, by generate-plain.js.
+ * Writes src/generated from the proto files: the types of all messages and services, by proto-loader-gen-types, the plain
+ * forms that the client returns, by generate-plain.js, and the parsed definitions.
  *
  *   node proto/generate-types.js
  *
@@ -36,6 +36,13 @@ const TOOL = join(
 const PUBLIC_SERVICES = ['stream', 'ingest', 'cluster', 'storage'].map(
   (name) => `sexton/v1/${name}_service.proto`,
 );
+const FILES = [
+  ...PUBLIC_SERVICES,
+  'sexton/raft/v1/raft_service.proto',
+  'sexton/raft/v1/relay_service.proto',
+  'google/rpc/status.proto',
+  'google/rpc/error_details.proto',
+];
 
 /**
  * The loader options of src/rpc/proto.ts. `--longs=Number`: every 64-bit field of Sexton stays below 2^53. One that does not
@@ -54,11 +61,7 @@ async function generateInto(folder) {
       '--importFileExtension=.js',
       '--includeDirs=proto',
       `--outDir=${folder}`,
-      ...PUBLIC_SERVICES,
-      'sexton/raft/v1/raft_service.proto',
-      'sexton/raft/v1/relay_service.proto',
-      'google/rpc/status.proto',
-      'google/rpc/error_details.proto',
+      ...FILES,
     ],
     { cwd: ROOT, stdio: 'inherit' },
   );
@@ -69,6 +72,19 @@ async function generateInto(folder) {
   const { types, conversions } = plainSources(PROTO, PUBLIC_SERVICES);
   writeFileSync(join(folder, 'plain-types.ts'), types);
   writeFileSync(join(folder, 'to-plain.ts'), conversions);
+  writeFileSync(join(folder, 'definitions.ts'), await definitionsSource());
+}
+
+/** With these, no program has to find and parse the proto files when it starts. */
+async function definitionsSource() {
+  const { default: protobuf } = await import('protobufjs');
+  const root = new protobuf.Root();
+  root.resolvePath = (_origin, file) => join(PROTO, file);
+  const json = JSON.stringify(root.loadSync(FILES).toJSON().nested);
+  return `// Generated from proto/ by generate-types.js. Do not edit.
+import type { AnyNestedObject } from 'protobufjs';
+export const DEFINITIONS: Record<string, AnyNestedObject> = JSON.parse(${JSON.stringify(json)});
+`;
 }
 
 /** Relative paths, sorted. */

@@ -1,6 +1,6 @@
 /**
  * Builds the client as a package of its own, `sexton-client`: the compiled files that `src/client/index.ts` reaches, their types,
- * and the API definitions. An ingest node that installs it gets two dependencies and neither the database nor the server.
+ * and the API definitions. An ingest node that installs it gets three dependencies and neither the database nor the server.
  * Their versions are those of package.json, which pins grpc-js: the client uses its experimental parts and the texts of its errors.
  *
  *   npm run client-package [DIRECTORY]     default: dist/client-package
@@ -9,7 +9,15 @@
  * `npm run client-reference` writes the reference of the API, from the comments of the same files (typedoc.json). TypeDoc does not
  * support the compiler of this project. Therefore the script gets both from the registry, in versions that fit together.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { argv } from 'node:process';
 import { fileURLToPath } from 'node:url';
@@ -44,7 +52,7 @@ export function buildClientPackage(directory = join(DIST, 'client-package')): re
     files.push(to);
   };
   for (const file of modules.files) copy(file, relative(ROOT, file));
-  // `rpc/proto.ts` loads these at start, from the same relative place.
+  // The Python example and clients in other languages need these.
   for (const file of protoFiles()) copy(join(ROOT, 'proto', file), join('proto', file));
   for (const [from, to] of Object.entries(DOCUMENTS)) {
     copy(join(ROOT, from), to);
@@ -101,18 +109,8 @@ function withoutComments(text: string): string {
 }
 
 function protoFiles(): string[] {
-  const list =
-    /const FILES = (\[[\s\S]*?\]);/.exec(readFileSync(join(DIST, 'rpc/proto.js'), 'utf8'))?.[1] ?? '[]';
-  const loaded = [...list.matchAll(/'([^']+\.proto)'/g)].map(([, file = '']) => file);
-  const all = new Set<string>();
-  for (let file = loaded.pop(); file !== undefined; file = loaded.pop()) {
-    // Those of protobuf itself come with the loader.
-    if (all.has(file) || !existsSync(join(ROOT, 'proto', file))) continue;
-    all.add(file);
-    const text = readFileSync(join(ROOT, 'proto', file), 'utf8');
-    for (const [, imported = ''] of text.matchAll(/^import "([^"]+)";/gm)) loaded.push(imported);
-  }
-  return [...all].sort();
+  const names = readdirSync(join(ROOT, 'proto'), { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => name.endsWith('.proto')).sort();
 }
 
 function missing(name: string): never {

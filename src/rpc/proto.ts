@@ -1,12 +1,19 @@
 /**
- * The API definitions, loaded from proto/ once at start. Their types are generated from the same files
- * (`src/generated`, made by the build). The options here are the flags in proto/generate-types.js.
+ * The codecs of the API. The build parses proto/ into `src/generated`, and each codec is compiled at its first use.
+ * proto-loader would also make a descriptor of every message, which slows the start of every command.
  *
  * 64-bit fields are JavaScript numbers. They are exact below 2^53. A larger number never becomes a safe
  * integer, so `Number.isSafeInteger` detects every one that was rounded.
  */
-import { type ChannelCredentials, type ClientOptions, makeClientConstructor } from '@grpc/grpc-js';
-import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
+import {
+  type ChannelCredentials,
+  type ClientOptions,
+  makeClientConstructor,
+  type MethodDefinition,
+  type ServiceDefinition,
+} from '@grpc/grpc-js';
+import protobuf from 'protobufjs';
+import { DEFINITIONS } from '../generated/definitions.js';
 import type { RaftServiceDefinition as RaftProto } from '../generated/sexton/raft/v1/RaftService.js';
 import type { RelayServiceDefinition } from '../generated/sexton/raft/v1/RelayService.js';
 import type {
@@ -19,38 +26,50 @@ import type {
   StorageServiceDefinition,
 } from '../generated/sexton/v1/StorageService.js';
 import type { StreamServiceClient, StreamServiceDefinition } from '../generated/sexton/v1/StreamService.js';
-import { assertDefined } from '../shared/assert.js';
-import { packagePath } from '../shared/package-path.js';
 
-const PROTO_DIRECTORY = packagePath('proto/');
+/** These are also the flags in proto/generate-types.js. */
+const DECODING = { longs: Number, enums: String, defaults: true, oneofs: true };
 
-const FILES = [
-  'sexton/v1/stream_service.proto',
-  'sexton/v1/ingest_service.proto',
-  'sexton/v1/cluster_service.proto',
-  'sexton/v1/storage_service.proto',
-  'sexton/raft/v1/raft_service.proto',
-  'sexton/raft/v1/relay_service.proto',
-  'google/rpc/status.proto',
-  'google/rpc/error_details.proto',
-];
+const root = protobuf.Root.fromJSON({ nested: DEFINITIONS });
 
-/** All definitions, for reflection. */
-export const packageDefinition: PackageDefinition = loadSync(FILES, {
-  longs: Number,
-  enums: String,
-  defaults: true,
-  oneofs: true,
-  includeDirs: [PROTO_DIRECTORY],
-});
-
-function definition(name: string): unknown {
-  return assertDefined(packageDefinition[name], `${name} is not in ${PROTO_DIRECTORY}`);
+export interface MessageType<Input, Output> {
+  readonly fields: readonly protobuf.Field[];
+  readonly serialize: (message: Input) => Buffer;
+  readonly deserialize: (bytes: Buffer) => Output;
 }
 
-/** The codec of a single message, for messages that are embedded in others as bytes. */
-export function messageType<Input, Output>(name: string): MessageTypeDefinition<Input, Output> {
-  return definition(name) as MessageTypeDefinition<Input, Output>;
+/** The codec of a single message. `name` is looked up from `scope`. */
+export function messageType<Input extends object, Output>(
+  name: string,
+  scope: protobuf.NamespaceBase = root,
+): MessageType<Input, Output> {
+  const type = scope.lookupType(name);
+  return {
+    fields: type.fieldsArray,
+    serialize: (message) => type.encode(type.fromObject(message)).finish() as Buffer,
+    deserialize: (bytes) => type.toObject(type.decode(bytes), DECODING) as Output,
+  };
+}
+
+/** A service as grpc-js takes it. Its methods lack the descriptors and options that their generated types list. */
+function definition(name: string): unknown {
+  const service = root.lookupService(name);
+  const methods: Record<string, MethodDefinition<object, object>> = {};
+  for (const method of service.methodsArray) {
+    const request = messageType<object, object>(method.requestType, service);
+    const response = messageType<object, object>(method.responseType, service);
+    methods[method.name] = {
+      path: `/${name}/${method.name}`,
+      originalName: protobuf.util.lcFirst(method.name),
+      requestStream: method.requestStream === true,
+      responseStream: method.responseStream === true,
+      requestSerialize: request.serialize,
+      requestDeserialize: request.deserialize,
+      responseSerialize: response.serialize,
+      responseDeserialize: response.deserialize,
+    };
+  }
+  return methods;
 }
 
 export const STREAM_SERVICE = 'sexton.v1.StreamService';
@@ -77,26 +96,18 @@ export type ClientConstructor<Client> = new (
   options?: ClientOptions,
 ) => Client;
 
-export const StreamClient = makeClientConstructor(
-  streamServiceDefinition,
-  STREAM_SERVICE,
-) as unknown as ClientConstructor<StreamServiceClient>;
+function clientOf<Client>(methods: ServiceDefinition, name: string): ClientConstructor<Client> {
+  return makeClientConstructor(methods, name) as unknown as ClientConstructor<Client>;
+}
+
+export const StreamClient = clientOf<StreamServiceClient>(streamServiceDefinition, STREAM_SERVICE);
 export type StreamClient = StreamServiceClient;
 
-export const IngestClient = makeClientConstructor(
-  ingestServiceDefinition,
-  INGEST_SERVICE,
-) as unknown as ClientConstructor<IngestServiceClient>;
+export const IngestClient = clientOf<IngestServiceClient>(ingestServiceDefinition, INGEST_SERVICE);
 export type IngestClient = IngestServiceClient;
 
-export const ClusterClient = makeClientConstructor(
-  clusterServiceDefinition,
-  CLUSTER_SERVICE,
-) as unknown as ClientConstructor<ClusterServiceClient>;
+export const ClusterClient = clientOf<ClusterServiceClient>(clusterServiceDefinition, CLUSTER_SERVICE);
 export type ClusterClient = ClusterServiceClient;
 
-export const StorageClient = makeClientConstructor(
-  storageServiceDefinition,
-  STORAGE_SERVICE,
-) as unknown as ClientConstructor<StorageServiceClient>;
+export const StorageClient = clientOf<StorageServiceClient>(storageServiceDefinition, STORAGE_SERVICE);
 export type StorageClient = StorageServiceClient;

@@ -18,6 +18,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import { build } from 'esbuild';
 import { publint } from 'publint';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildClientPackage } from '../../../deploy/client-package/build.js';
@@ -49,8 +50,8 @@ beforeAll(async () => {
   tarball = join(directory, readdirSync(directory).find((name) => name.endsWith('.tgz')) ?? '');
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
-  // The cache is empty. Therefore the install fails if the package needs anything except these two folders.
-  const dependencies = ['@grpc/grpc-js', '@grpc/proto-loader'].map(withoutScripts);
+  // The cache is empty. Therefore the install fails if the package needs anything except these folders.
+  const dependencies = ['@grpc/grpc-js', '@grpc/proto-loader', 'protobufjs'].map(withoutScripts);
   const flags = ['--offline', `--cache=${join(directory, 'cache')}`, '--install-links=false', '--no-audit'];
   await run('npm', ['install', ...flags, tarball, ...dependencies], { cwd: project });
   // The copies find their own dependencies here.
@@ -76,6 +77,18 @@ it('has entry points and types that every tool finds', async () => {
   });
   const problems = checked.types === false ? ['no types'] : checked.problems;
   expect(problems.filter((problem) => !isForCommonJs(problem))).toEqual([]);
+});
+
+it('runs in a bundle, away from its files', async () => {
+  const server = await startGrpc(new FakeNode({ memberId: 1 }));
+  onTestFinished(() => server.close());
+  const contents = `import { SextonClient } from 'sexton-client';
+const client = new SextonClient({ endpoints: '${server.address}' });
+client.createStream({ name: 'web' }).then(({ state }) => console.log(state)).finally(() => client.close());`;
+  const outfile = join(directory, 'bundle.cjs');
+  await build({ stdin: { contents, resolveDir: project }, outfile, bundle: true, platform: 'node' });
+
+  expect((await run(process.execPath, [outfile])).stdout).toBe('ACTIVE\n');
 });
 
 /** What the examples use without declaring it, because an earlier example has done so. */

@@ -17,7 +17,7 @@ import type { MultiplexCallsResponse__Output } from '../../../src/generated/sext
 import type { MultiplexedAnswer__Output } from '../../../src/generated/sexton/v1/MultiplexedAnswer.js';
 import type { MultiplexedCall } from '../../../src/generated/sexton/v1/MultiplexedCall.js';
 import { CertificateFiles } from '../../../src/rpc/certificate-files.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
+import { packageDefinition } from '../../support/package-definition.js';
 import { errorDetails, fromRpcStatus } from '../../../src/rpc/status.js';
 import { setForwarding } from '../../../src/server/security/call-access.js';
 import { createHttpServer, type HttpServer } from '../../../src/server/http/http-server.js';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { parseAccessRules } from '../../../src/access/access-rules.js';
 import type { Status__Output } from '../../../src/generated/google/rpc/Status.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
+import { packageDefinition } from '../../support/package-definition.js';
 import { fromRpcStatus } from '../../../src/rpc/status.js';
 import { authorize, METHOD_PERMISSION, SERVED_METHODS } from '../../../src/server/methods.js';
 import { definitionOf, securedCluster } from './secured-cluster.js';

@@ -10,7 +10,7 @@ import type { ClusterServiceDefinition } from '../../../src/generated/sexton/v1/
 import type { IngestServiceDefinition } from '../../../src/generated/sexton/v1/IngestService.js';
 import type { StorageServiceDefinition } from '../../../src/generated/sexton/v1/StorageService.js';
 import type { StreamServiceDefinition } from '../../../src/generated/sexton/v1/StreamService.js';
-import { packageDefinition } from '../../../src/rpc/proto.js';
+import { packageDefinition } from '../../support/package-definition.js';
 import { errorDetails } from '../../../src/rpc/status.js';
 import type { GrpcServerOptions } from '../../../src/server/grpc/grpc-server.js';
 import { systemClock } from '../../../src/shared/clock.js';
