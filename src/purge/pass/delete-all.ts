@@ -52,7 +52,7 @@ export async function deleteAll(deletion: PrefixDeletion): Promise<void> {
       throw new PurgeFailure(
         'retrying',
         `${JSON.stringify(left.key)} is still there after ${round} rounds of deleting everything: ` +
-          'a writer is still active below the prefix, or the store still lists keys whose deletes it has confirmed',
+          'the store still lists keys whose deletes it has confirmed, as MinIO does with tiers, or a writer is still active below the prefix',
         { noProgress: true },
       );
     }

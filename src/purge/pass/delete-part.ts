@@ -137,7 +137,7 @@ function retryingFailure(
     'retrying',
     `${found === 1 ? '1 key is' : `${found} keys are`} still listed in ${store} after ${pass} passes; ` +
       `the store reported ${deleted} of them as deleted and did not mention ${unaccounted}. ` +
-      `A writer is still active below the prefix, or the store keeps or still lists deleted keys: ${someKeys(tally)}`,
+      `The store keeps or still lists deleted keys, as MinIO does with tiers, or a writer is still active below the prefix: ${someKeys(tally)}`,
     { noProgress: !madeProgress },
   );
 }

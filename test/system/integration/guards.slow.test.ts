@@ -66,7 +66,10 @@ it('no object is lost, an alarm names the principal, and one command brings ever
   expect(status).toMatch(/GRACE_PERIOD_RAISED.*30 deleted by ci/);
 
   const rescue = await as('alice', 'stream', 'undelete', '--deleted-by=ci', '--since=1h');
-  expect(rescue).toMatchObject({ code: 0, stderr: '30 of 30 streams undeleted\n' });
+  expect(rescue).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^30 of 30 streams undeleted\nnote: .*\n$/),
+  });
   expect(await collect(admin.listStreams())).toHaveLength(STREAMS);
   expect(objects.filter((path) => !existsSync(path))).toEqual([]);
   expect((await admin.leaderStatus()).alarms.filter(({ message }) => message.includes(' by ci'))).toEqual([]);
