@@ -45,7 +45,7 @@ export function purgeHeader({ summary, storeLoad }: Pick<PurgePage, 'summary' | 
   return `purges: ${printable(purgeSummaryText(summary))}\n${load}\n`;
 }
 
-/** `stopMessage`: why all purges are stopped, for a purge that has no other reason. */
+/** `stopMessage`: why all purges are stopped, for a purge that would run otherwise. */
 export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[] {
   const { stream, objectsPerSecond } = purge;
   const { purge: status } = stream;
@@ -59,15 +59,17 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
     objectsPerSecond > 0 ? `${count(Math.round(objectsPerSecond))}/s` : '-',
     left(purge),
     String(status?.attempts ?? 0),
-    nextMs === undefined || nextMs <= nowMs ? '-' : `in ${formatDuration(nextMs - nowMs)}`,
-    reason(purge) || (status?.phase === 'HELD' ? stopMessage : ''),
+    nextMs === undefined || nextMs <= nowMs || status?.phase === 'PAUSED'
+      ? '-'
+      : `in ${formatDuration(nextMs - nowMs)}`,
+    (status?.phase === 'HELD' && stopMessage) || reason(purge),
   ];
 }
 
 /** One purge, with its whole reason: a table would cut it. */
 export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number): string {
   const { stream, waitEndTimeMs: endMs = 0 } = purge;
-  const nextMs = stream.purge?.nextAttemptTimeMs;
+  const nextMs = stream.purge?.phase === 'PAUSED' ? undefined : stream.purge?.nextAttemptTimeMs;
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
     ['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)],
@@ -135,8 +137,9 @@ export function left({ estimate }: Purge): string {
 
 /** What delays the purge, as far as it is known. */
 export function reason(purge: Purge): string {
-  const { hold } = purge.stream;
-  return hold === undefined ? ownPause(purge) || delayOf(purge) : `held: ${hold.reason}`;
+  const { hold, purge: status } = purge.stream;
+  if (hold !== undefined) return `held: ${hold.reason}`;
+  return ownPause(purge) || (status?.phase === 'PAUSED' ? 'all purges are paused' : delayOf(purge));
 }
 
 function ownPause({ stream: { purge } }: Purge): string {

@@ -55,6 +55,15 @@ describe('purge', () => {
     `);
   });
 
+  it('list shows a pause instead of the failure before it, and no next try', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const purge = { phase: 'PURGE_PHASE_PAUSED', lastError: 'SlowDown', nextAttemptTime: { seconds: 32e9 } };
+    node.on('ListPurges', () => ({ purges: [{ stream: { name: 'a', purge } }], summary: {}, storeLoad: {} }));
+    expect((await ask([node], ['purge', 'list'])).stdout).toMatch(
+      /^a .* PAUSED .* - +all purges are paused$/m,
+    );
+  });
+
   it('list shows what a purge waits for: sessions first, then clients that still send', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     const draining = (name: string, waitingSessions: number, more: object): object => ({
