@@ -222,36 +222,23 @@ class AuditRun {
 }
 
 function toFinding(wire: Received<AuditFinding__Output>): AuditFinding {
-  const {
-    prefix,
-    tenant,
-    name,
-    objectCount,
-    byteCount,
-    sampleKeys,
-    writerNodeIds,
-    tooYoung,
-    adoptable,
-    leftover,
-    note,
-  } = wire;
   return {
     kind: 'finding',
     finding: toAuditFindingKind(wire.kind),
-    prefix,
-    tenant,
-    name,
+    prefix: wire.prefix,
+    tenant: wire.tenant,
+    name: wire.name,
     stream: wire.stream ? toStream(wire.stream) : undefined,
-    objectCount,
-    byteCount,
+    objectCount: wire.objectCount,
+    byteCount: wire.byteCount,
     oldestWriteTimeMs: timeMs(wire.oldestWriteTime),
     newestWriteTimeMs: timeMs(wire.newestWriteTime),
-    sampleKeys,
-    writerNodeIds,
-    tooYoung,
-    adoptable,
-    leftover,
-    note,
+    sampleKeys: wire.sampleKeys,
+    writerNodeIds: wire.writerNodeIds,
+    tooYoung: wire.tooYoung,
+    adoptable: wire.adoptable,
+    leftover: wire.leftover,
+    note: wire.note,
     ...(wire.linkKey ? { linkKey: wire.linkKey } : {}),
   };
 }
