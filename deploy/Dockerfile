@@ -6,7 +6,7 @@
 # Settings are SEXTON_* variables (see sexton.env.example). The data directory is a volume and belongs to
 # uid 1000 and group 0. Any other uid works too, with group 0. What you mount there must have one of these owners.
 
-# Debian instead of Alpine: the LevelDB binding is prebuilt for glibc, so no compiler is needed.
+# Debian instead of Alpine, because the tests run with glibc.
 ARG NODE_IMAGE=node:26-bookworm-slim
 
 # --- build: the compiler and the development dependencies stay in this stage ---------------------
