@@ -15,7 +15,7 @@ const COLUMNS = [
   { title: 'Last heard', class: 'number' },
   { title: 'Round trip', class: 'number' },
   { title: 'Clock offset', class: 'number' },
-  { title: 'Disk write, usual / slow', class: 'number' },
+  { title: 'Disk write time', class: 'number' },
   { title: 'Disk free', class: 'number' },
 ];
 
@@ -104,7 +104,7 @@ function cells(member, nowMs) {
       ? '-'
       : h(
           'span',
-          { title: 'Median and 99th percentile of the last minute' },
+          { title: 'A usual and a slow write: the median and the 99th percentile of the last minute' },
           `${milliseconds(member.diskSyncP50Ms)} / ${milliseconds(member.diskSyncP99Ms)}`,
         ),
     member.diskFreeBytes === null
