@@ -2,7 +2,7 @@
  * An S3 server in the process, for tests and for tools that want a bucket without a service: path style,
  * SigV4 checked, listings, versions, multipart uploads, conditional and batch deletes. It keeps everything in
  * memory, misbehaves on request (`quirks`, `onRequest`) and remembers every delete (`deletes`).
- * Without quirks it follows Amazon S3: it rounds times up, and its denials quote names.
+ * Like Amazon S3, it rounds times up, and its denials quote names.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -112,7 +112,7 @@ export class S3Endpoint {
   }
 
   #shownMs(): number {
-    return this.quirks.exactTimes === true ? this.#now() : Math.ceil(this.#now() / 1_000) * 1_000;
+    return Math.ceil(this.#now() / 1_000) * 1_000;
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {

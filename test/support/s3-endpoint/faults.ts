@@ -55,8 +55,6 @@ export interface Quirks {
   versionEncodingElement?: string;
   /** Listings of versions are empty. */
   omitVersions?: boolean;
-  /** `Date` is rounded down, and objects have exact times (MinIO). By default both are rounded up, as at Amazon. */
-  exactTimes?: boolean;
   /** No `Date` header. */
   omitDate?: boolean;
 }
