@@ -3,18 +3,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Deployment } from '../parseable/deployment/deployment.js';
 import type { Machine } from '../parseable/deployment/machine.js';
 import type { World } from '../parseable/world.js';
+import type { Traffic } from './traffic.js';
+
+export interface Outcome {
+  readonly gatewayAwayMs?: number;
+  /** Parseable had taken the events up to this number, and no others, when it was killed. */
+  readonly acknowledgedBeforeKill?: number;
+}
 
 export interface Incident {
   readonly name: string;
   readonly kind: Deployment['kind'];
-  /** Each shipper has a second stream, which is deleted for a while. */
-  readonly deletes?: true;
-  /** Parseable dies with requests in flight. */
-  readonly kills?: true;
+  /** Each shipper has a second stream, which is deleted. */
+  readonly deletes?: 'for a while' | 'for good';
+  /** No shipper bypasses the gateway, which halves Parseable's work. */
+  readonly isHeavy?: true;
   /** Runs before the shippers start. */
   readonly prepare?: (world: World, deleted: readonly string[]) => Promise<void>;
-  /** Resolves to the time for which the gateway was away, if it was. */
-  readonly run: (world: World, deleted: readonly string[]) => Promise<number | void>;
+  readonly run: (world: World, deleted: readonly string[], traffic: Traffic) => Promise<Outcome | void>;
 }
 
 /** Longer than the one retry of Fluent Bit. */
@@ -23,15 +29,55 @@ const OUTAGE_MS = 15_000;
 const LONG_OUTAGE_MS = 390_000;
 /** Longer than the gateway trusts its last view of the catalog. */
 const NO_MAJORITY_MS = 45_000;
+/** Every shipper sends a batch within this time. */
+const FLUSHED_WITHIN_MS = 5_000;
 
-const outage =
-  (end: (machine: Machine) => Promise<void>, durationMs: number) =>
-  async (world: World): Promise<void> => {
-    const machine = world.machine(world.deployment.ingestUrls.at(-1) ?? '');
-    await end(machine);
-    await sleep(durationMs);
-    await machine.start();
+const lastIngestNode = (world: World): Machine => world.machine(world.deployment.ingestUrls.at(-1) ?? '');
+
+async function outage(world: World, durationMs: number): Promise<void> {
+  await lastIngestNode(world).stop();
+  await sleep(durationMs);
+  await lastIngestNode(world).start();
+}
+
+/** The node is frozen first, so that it dies with requests in flight, and certainly has acknowledged none of them. */
+async function crash(world: World, _deleted: readonly string[], traffic: Traffic): Promise<Outcome> {
+  const machine = lastIngestNode(world);
+  traffic.log.stopTrickle();
+  await traffic.untilAllHaveArrived();
+  const acknowledgedBeforeKill = traffic.log.written;
+  machine.freeze();
+  traffic.log.startTrickle();
+  await sleep(FLUSHED_WITHIN_MS);
+  await machine.kill();
+  await sleep(OUTAGE_MS);
+  await machine.start();
+  return { acknowledgedBeforeKill };
+}
+
+/** One outage with a backlog, a rotation and a restart of the shippers, beside a deleted stream. */
+async function realLogs(world: World, deleted: readonly string[], traffic: Traffic): Promise<void> {
+  const { log } = traffic;
+  const trickle = async (): Promise<void> => {
+    log.startTrickle();
+    await sleep(FLUSHED_WITHIN_MS);
+    log.stopTrickle();
+    await log.untilReadersRest();
   };
+  await remove(world, deleted);
+  await lastIngestNode(world).stop();
+  await trickle();
+  log.writeBacklog();
+  await trickle();
+  log.rotate();
+  traffic.reloadShippers();
+  await trickle();
+  log.startTrickle();
+  await traffic.restartShippers();
+  await trickle();
+  await lastIngestNode(world).start();
+  log.startTrickle();
+}
 
 async function remove({ client }: World, streams: readonly string[]): Promise<void> {
   await Promise.all(streams.map((name) => client.deleteStream({ name })));
@@ -45,23 +91,14 @@ async function undeleteLater({ client }: World, streams: readonly string[]): Pro
 export const LONG_OUTAGE: Incident = {
   name: 'long-outage',
   kind: 'standalone',
-  run: outage((machine) => machine.stop(), LONG_OUTAGE_MS),
+  run: (world) => outage(world, LONG_OUTAGE_MS),
 };
 
 export const INCIDENTS: readonly Incident[] = [
-  { name: 'parseable-restarts', kind: 'standalone', run: outage((machine) => machine.stop(), OUTAGE_MS) },
-  {
-    name: 'parseable-killed',
-    kind: 'standalone',
-    kills: true,
-    run: outage((machine) => machine.kill(), OUTAGE_MS),
-  },
-  {
-    name: 'one-node-dies',
-    kind: 'distributed',
-    kills: true,
-    run: outage((machine) => machine.kill(), OUTAGE_MS),
-  },
+  { name: 'real-logs', kind: 'standalone', deletes: 'for good', isHeavy: true, run: realLogs },
+  { name: 'parseable-restarts', kind: 'standalone', run: (world) => outage(world, OUTAGE_MS) },
+  { name: 'parseable-killed', kind: 'standalone', run: crash },
+  { name: 'one-node-dies', kind: 'distributed', run: crash },
   {
     name: 'gateway-restarts',
     kind: 'standalone',
@@ -70,7 +107,7 @@ export const INCIDENTS: readonly Incident[] = [
       await world.gateway.process.stop();
       world.gateway.process.start();
       await world.untilGatewayIsReady();
-      return performance.now() - startMs;
+      return { gatewayAwayMs: performance.now() - startMs };
     },
   },
   {
@@ -85,7 +122,7 @@ export const INCIDENTS: readonly Incident[] = [
   {
     name: 'other-deleted',
     kind: 'standalone',
-    deletes: true,
+    deletes: 'for a while',
     run: async (world, deleted) => {
       await remove(world, deleted);
       await undeleteLater(world, deleted);
@@ -94,7 +131,7 @@ export const INCIDENTS: readonly Incident[] = [
   {
     name: 'recovery-open',
     kind: 'standalone',
-    deletes: true,
+    deletes: 'for a while',
     // The restore loses the undeletes.
     prepare: async (world, deleted) => {
       await remove(world, deleted);

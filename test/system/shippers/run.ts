@@ -6,10 +6,11 @@ import { inspect } from 'node:util';
 import { createDeployment } from '../parseable/deployment/deployment.js';
 import { Network } from '../parseable/deployment/network.js';
 import { startStore } from '../parseable/deployment/store.js';
+import { type Credentials, ParseableNode } from '../parseable/parseable-node.js';
 import { USUAL } from '../parseable/settings.js';
 import { say } from '../parseable/waiting.js';
 import { World } from '../parseable/world.js';
-import { type Incident, INCIDENTS, LONG_OUTAGE } from './incidents.js';
+import { type Incident, INCIDENTS, LONG_OUTAGE, type Outcome } from './incidents.js';
 import { type Shipper, SHIPPERS } from './shippers.js';
 import { type Sender, sendersOf, Traffic } from './traffic.js';
 import { countOf, hasFailed, type Row, tableOf } from './verdict.js';
@@ -32,8 +33,11 @@ if (process.pid !== 1) throw new Error('run.ts changes the network and the mount
 const options = JSON.parse(process.argv[2] ?? '') as RunOptions;
 const skipped = new Set<Shipper>();
 
-async function usableShippers({ ingest }: World): Promise<readonly Shipper[]> {
-  const acceptsProtobuf = await ingest[0]?.acceptsProtobuf();
+async function usableShippers({ ingest }: World, credentials: Credentials): Promise<readonly Shipper[]> {
+  // Each node now remembers the login. Otherwise it would hash the password for all shippers at once, and answer some too late.
+  const [acceptsProtobuf] = await Promise.all(
+    ingest.map(({ url }) => new ParseableNode(url, credentials).acceptsProtobuf()),
+  );
   const present = SHIPPERS.filter(({ variable }) => variable in options.programs);
   if (acceptsProtobuf !== true)
     for (const shipper of present) if (shipper.protocol === 'otlp-protobuf') skipped.add(shipper);
@@ -44,55 +48,63 @@ function rowsOf(
   incident: Incident,
   senders: readonly Sender[],
   arrived: ReadonlyMap<string, readonly number[]>,
-  { sent, gatewayAwayMs }: { readonly sent: number; readonly gatewayAwayMs: number },
+  { sent, gatewayAwayMs = 0, acknowledgedBeforeKill = 0 }: Outcome & { readonly sent: number },
 ): Row[] {
-  const count = (stream: string) => countOf(arrived.get(stream) ?? [], sent);
+  const count = (stream: string) => countOf(arrived.get(stream) ?? [], sent, acknowledgedBeforeKill);
   return senders
     .filter(({ route }) => route === 'gateway')
     .flatMap(({ shipper, tuning, streams }) =>
-      streams.map((stream, at): Row => {
-        const isDeleted = at > 0;
-        // During a recovery, a shipper that keeps retrying must lose nothing.
-        const isKept =
-          incident.prepare !== undefined && (tuning === 'manual' || shipper.retriesForMs === Infinity);
-        const givesUp = tuning === 'default' && gatewayAwayMs > shipper.retriesForMs;
-        const away = givesUp ? `the gateway was away for ${Math.round(gatewayAwayMs / 1_000)} s` : undefined;
-        return {
-          incident: incident.name,
-          shipper: shipper.name,
-          tuning,
-          isDeleted,
-          wasKilled: incident.kills === true,
-          sent,
-          direct: count(stream.replace('gateway', 'direct')),
-          gateway: count(stream),
-          excuse: isDeleted && !isKept ? 'its stream was deleted' : away,
-        };
-      }),
+      streams
+        .filter((stream) => arrived.has(stream))
+        .map((stream, at): Row => {
+          const isDeleted = at > 0;
+          // During a recovery, a shipper that keeps retrying must lose nothing.
+          const isKept =
+            incident.prepare !== undefined && (tuning === 'manual' || shipper.retriesForMs === Infinity);
+          const givesUp = tuning === 'default' && gatewayAwayMs > shipper.retriesForMs;
+          const away = givesUp
+            ? `the gateway was away for ${Math.round(gatewayAwayMs / 1_000)} s`
+            : undefined;
+          return {
+            incident: incident.name,
+            shipper: shipper.name,
+            tuning,
+            isDeleted,
+            sent,
+            direct: incident.isHeavy ? undefined : count(stream.replace('gateway', 'direct')),
+            gateway: count(stream),
+            excuse: isDeleted && !isKept ? 'its stream was deleted' : away,
+          };
+        }),
     );
 }
 
 async function play(network: Network, incident: Incident): Promise<readonly Row[]> {
-  const { name, kind, deletes = false } = incident;
+  const { name, kind, deletes, isHeavy } = incident;
   const directory = join(options.directory, name);
   mkdirSync(directory);
   const group = { name, kind, settings: USUAL, scenarios: [] };
   const deployment = await createDeployment(group, network, options.parseable, directory);
   const world = await World.open(USUAL, deployment, directory);
-  const senders = sendersOf(await usableShippers(world), deletes);
+  const credentials = await world.query.createShipper('shipper');
+  const senders = sendersOf(
+    await usableShippers(world, credentials),
+    isHeavy ? ['gateway'] : ['direct', 'gateway'],
+    deletes !== undefined,
+  );
   const deleted = senders.flatMap(({ route, streams }) => (route === 'gateway' ? streams.slice(1) : []));
   const traffic = new Traffic(world, senders, directory);
   try {
-    const credentials = await world.query.createShipper('shipper');
     await traffic.createStreams();
     await incident.prepare?.(world, deleted);
     await traffic.start(options.programs, credentials);
     await sleep(CALM_MS);
     say(`${name} begins`);
-    const gatewayAwayMs = (await incident.run(world, deleted)) ?? 0;
+    const outcome = (await incident.run(world, deleted, traffic)) ?? {};
     say(`${name} is over`);
     await sleep(CALM_MS);
-    return rowsOf(incident, senders, await traffic.finish(), { sent: traffic.sent, gatewayAwayMs });
+    const arrived = await traffic.finish(deletes === 'for good' ? deleted : []);
+    return rowsOf(incident, senders, arrived, { ...outcome, sent: traffic.log.written });
   } finally {
     await traffic.kill();
     await world.close();

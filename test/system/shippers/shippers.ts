@@ -27,12 +27,16 @@ export interface Shipper {
   readonly column: string;
   /** With default settings, it loses nothing in an outage up to this long. */
   readonly retriesForMs: number;
+  /** Undefined: by default it cannot reload its settings. */
+  readonly reloadSignal?: NodeJS.Signals;
   readonly settingsFile: string;
   readonly settings: (tuning: Tuning, target: Target) => string;
   readonly args: (settingsFile: string, directory: string) => readonly string[];
 }
 
 const PAGE = 'docs/parseable/shippers.md';
+/** A line with a comment. If it opens a section, also the indented lines and the bracket or tag that closes it. */
+const PROTECTION = /^( *)\S.* # .*\n(?:(?:\1 .*\n)+(?:\1(?:\)|<\/).*\n)?)?/gm;
 
 /** The block below that heading, once for each stream. */
 function blocksOf(title: string, tuning: Tuning, target: Target): string[] {
@@ -40,7 +44,7 @@ function blocksOf(title: string, tuning: Tuning, target: Target): string[] {
   const { username, password } = credentials;
   const block = /^```\w+\n([^]*?)^```$/m.exec(section(PAGE, title))?.[1];
   assert(block !== undefined, `${PAGE} has no settings below "${title}"`);
-  const text = tuning === 'manual' ? block : block.replaceAll(/^.* # .*\n/gm, '');
+  const text = tuning === 'manual' ? block : block.replaceAll(PROTECTION, '');
   const examples = {
     '/var/log/web.log': file,
     '/var/lib/shipper': directory,
@@ -54,9 +58,9 @@ function blocksOf(title: string, tuning: Tuning, target: Target): string[] {
   return streams.map((stream) => adapt(text, { ...used, web: stream }));
 }
 
-/** Joins lists, and maps by their keys. */
+/** Joins lists without repeating a name, and maps by their keys. */
 function merged(one: unknown, other: unknown): unknown {
-  if (Array.isArray(one) && Array.isArray(other)) return [...one, ...other];
+  if (Array.isArray(one) && Array.isArray(other)) return [...new Set([...one, ...other])];
   if (typeof one !== 'object' || typeof other !== 'object') return other ?? one;
   const both: Record<string, unknown> = { ...one };
   for (const [key, value] of Object.entries(other ?? {})) both[key] = merged(both[key], value);
@@ -82,11 +86,12 @@ export const SHIPPERS: readonly Shipper[] = [
     protocol: 'json',
     column: 'message',
     retriesForMs: Infinity,
+    reloadSignal: 'SIGHUP',
     settingsFile: 'syslog-ng.conf',
     // The streams share their source, so that one could stall the other.
     settings: (tuning, target) =>
       blocksOf('syslog-ng', tuning, target).reduce(
-        (text, block, at) => text + (at === 0 ? block : block.replace(/^source .*\n/, '')),
+        (text, block, at) => text + (at === 0 ? block : block.replace(/^source .*\n/m, '')),
         '@version: 3.38\n',
       ),
     args: (settingsFile, directory) => [
@@ -100,6 +105,7 @@ export const SHIPPERS: readonly Shipper[] = [
     protocol: 'json',
     column: 'message',
     retriesForMs: Infinity,
+    reloadSignal: 'SIGUSR2',
     settingsFile: 'fluent.conf',
     settings: (tuning, target) =>
       `<system>\nroot_dir ${target.directory}\n</system>\n${blocksOf('Fluentd', tuning, target).join('')}`,
@@ -111,6 +117,7 @@ export const SHIPPERS: readonly Shipper[] = [
     protocol: 'otlp-json',
     column: 'body',
     retriesForMs: 240_000,
+    reloadSignal: 'SIGHUP',
     settingsFile: 'otelcol.yaml',
     settings: (tuning, target) => {
       // All Collectors would open the same port for their own metrics.

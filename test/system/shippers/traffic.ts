@@ -1,13 +1,13 @@
-/** Numbered lines in one file, and the shippers that read it: each with both tunings, directly and through the gateway. */
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+/** The running shippers, each with both tunings, and what they have delivered. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Credentials } from '../parseable/parseable-node.js';
 import { Background } from '../parseable/program.js';
 import { rarely, untilTrue, Wrong } from '../parseable/waiting.js';
 import type { World } from '../parseable/world.js';
+import { LogFile, numbersOf } from './log-file.js';
+import { countRows, selectLines } from './queries.js';
 import type { Shipper, Tuning } from './shippers.js';
-import { EVENTS_PER_SECOND } from './verdict.js';
 
 export interface Sender {
   readonly shipper: Shipper;
@@ -20,13 +20,20 @@ export interface Sender {
 /** Fluentd's pause after a long outage is minutes long. */
 const ARRIVED_WITHIN_MS = 480_000;
 /** Retries arrive out of order, and a query node sees events only after their upload. */
-const QUIET_MS = { standalone: 45_000, distributed: 100_000 };
+const QUIET_MS = { standalone: 60_000, distributed: 100_000 };
+const QUIET_WITHIN_MS = 1_200_000;
 const COUNT_EVERY_MS = 15_000;
+/** As long as systemd waits before it kills a service. */
+const STOPPED_WITHIN_MS = 90_000;
 
-export function sendersOf(shippers: readonly Shipper[], hasSecondStream: boolean): readonly Sender[] {
+export function sendersOf(
+  shippers: readonly Shipper[],
+  routes: readonly Sender['route'][],
+  hasSecondStream: boolean,
+): readonly Sender[] {
   return shippers.flatMap((shipper) =>
     (['default', 'manual'] as const).flatMap((tuning) =>
-      (['direct', 'gateway'] as const).map((route) => {
+      routes.map((route) => {
         const name = `${shipper.name}-${tuning}-${route}`.replaceAll('-', '_');
         return { shipper, tuning, route, streams: hasSecondStream ? [name, `${name}_deleted`] : [name] };
       }),
@@ -35,19 +42,17 @@ export function sendersOf(shippers: readonly Shipper[], hasSecondStream: boolean
 }
 
 export class Traffic {
-  sent = 0;
+  readonly log: LogFile;
   readonly #world: World;
   readonly #senders: readonly Sender[];
   readonly #directory: string;
-  readonly #file: string;
-  readonly #processes: Background[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  readonly #running: { readonly shipper: Shipper; readonly process: Background }[] = [];
 
   constructor(world: World, senders: readonly Sender[], directory: string) {
     this.#world = world;
     this.#senders = senders;
     this.#directory = directory;
-    this.#file = join(directory, 'events.txt');
+    this.log = new LogFile(join(directory, 'events.txt'));
   }
 
   async createStreams(): Promise<void> {
@@ -63,69 +68,96 @@ export class Traffic {
   async start(programs: Readonly<Record<string, string>>, credentials: Credentials): Promise<void> {
     const { gateway, deployment } = this.#world;
     const urls = { gateway: gateway.node.url, direct: deployment.ingestUrls.at(-1) ?? '' };
-    this.#write();
+    this.log.write();
     for (const { shipper, tuning, route, streams } of this.#senders) {
       const directory = join(this.#directory, streams[0] ?? '');
       const settingsFile = join(directory, shipper.settingsFile);
       mkdirSync(directory);
-      const target = { url: new URL(urls[route]), credentials, file: this.#file, directory, streams };
+      const target = { url: new URL(urls[route]), credentials, file: this.log.path, directory, streams };
       writeFileSync(settingsFile, shipper.settings(tuning, target));
       const program = programs[shipper.variable] ?? '';
       const log = join(directory, 'shipper.log');
       const started = new Background(program, shipper.args(settingsFile, directory), process.env, log);
       started.start();
-      this.#processes.push(started);
+      this.#running.push({ shipper, process: started });
     }
+    await this.untilAllHaveArrived();
+    this.log.startTrickle();
+  }
+
+  /** Resolves when SQL shows every line so far in each shipper's first stream. */
+  async untilAllHaveArrived(): Promise<void> {
     for (const { shipper, streams } of this.#senders)
-      await untilTrue(`${streams[0]} has its first event`, rarely(ARRIVED_WITHIN_MS), async () => {
-        return (await this.#numbers(shipper, streams[0] ?? '')).length > 0;
+      await untilTrue(`${streams[0]} has all events so far`, rarely(ARRIVED_WITHIN_MS), async () => {
+        return (
+          new Set(numbersOf(await this.#rows(streams[0] ?? '', shipper.column))).size === this.log.written
+        );
       });
-    this.#timer = setInterval(() => this.#write(), 1_000 / EVENTS_PER_SECOND);
+  }
+
+  reloadShippers(): void {
+    for (const { shipper, process } of this.#running)
+      if (shipper.reloadSignal !== undefined) process.signal(shipper.reloadSignal);
+  }
+
+  async restartShippers(): Promise<void> {
+    this.#assertRunning();
+    await Promise.all(this.#running.map(({ process }) => process.stop(STOPPED_WITHIN_MS)));
+    for (const { process } of this.#running) process.start();
   }
 
   /** Writes no more events. Resolves to the numbers in each stream, once all have the last event and no more arrive. */
-  async finish(): Promise<ReadonlyMap<string, readonly number[]>> {
-    clearInterval(this.#timer);
-    const startMs = performance.now();
+  async finish(ignored: readonly string[]): Promise<ReadonlyMap<string, readonly number[]>> {
+    this.log.stopTrickle();
+    const columns = new Map(
+      this.#senders.flatMap(({ shipper, streams }) =>
+        streams.map((stream) => [stream, shipper.column] as const),
+      ),
+    );
+    for (const stream of ignored) columns.delete(stream);
     const arrived = new Map<string, readonly number[]>();
-    let changedMs = startMs;
-    const count = async (isWanted: (numbers: readonly number[]) => boolean): Promise<void> => {
-      for (const { shipper, streams } of this.#senders)
-        for (const stream of streams.filter((each) => isWanted(arrived.get(each) ?? []))) {
-          const numbers = await this.#numbers(shipper, stream);
-          if (numbers.length !== arrived.get(stream)?.length) changedMs = performance.now();
-          arrived.set(stream, numbers);
-        }
-    };
-    const isOver = (): boolean =>
-      performance.now() - changedMs >= QUIET_MS[this.#world.deployment.kind] &&
-      [...arrived.values()].every((numbers) => numbers.includes(this.sent));
-    while (!isOver() && performance.now() - startMs < ARRIVED_WITHIN_MS) {
-      await sleep(COUNT_EVERY_MS);
-      // Queries cost much CPU time, so complete streams are counted again only at the end.
-      await count((numbers) => numbers.length !== this.sent);
-      if (isOver()) await count(() => true);
-    }
+    const untilMs = performance.now() + ARRIVED_WITHIN_MS;
+    let waiting = [...columns];
+    do {
+      await this.#untilQuiet(waiting.map(([stream]) => stream));
+      for (const [stream, column] of waiting)
+        arrived.set(stream, numbersOf(await this.#rows(stream, column)));
+      waiting = waiting.filter(([stream]) => !arrived.get(stream)?.includes(this.log.written));
+    } while (waiting.length > 0 && performance.now() < untilMs);
     return arrived;
   }
 
   async kill(): Promise<void> {
-    clearInterval(this.#timer);
-    await Promise.all(this.#processes.map((each) => each.kill()));
+    this.log.stopTrickle();
+    await Promise.all(this.#running.map(({ process }) => process.kill()));
   }
 
-  #write(): void {
-    appendFileSync(this.#file, `event ${++this.sent}\n`);
+  /** Queries cost much CPU time, so this leaves complete streams alone. */
+  async #untilQuiet(streams: readonly string[]): Promise<void> {
+    const counts = new Map<string, number>();
+    let changedMs = performance.now();
+    await untilTrue(
+      'no more events arrive',
+      { withinMs: QUIET_WITHIN_MS, everyMs: COUNT_EVERY_MS },
+      async () => {
+        const startMs = performance.now();
+        for (const stream of streams.filter((each) => counts.get(each) !== this.log.written)) {
+          const count = await countRows(this.#world.deployment, stream);
+          if (count !== counts.get(stream)) changedMs = performance.now();
+          counts.set(stream, count);
+        }
+        return startMs - changedMs >= QUIET_MS[this.#world.deployment.kind];
+      },
+    );
   }
 
-  async #numbers({ column }: Shipper, stream: string): Promise<readonly number[]> {
-    const ended = this.#processes.find(({ isRunning }) => !isRunning);
-    if (ended !== undefined) throw new Wrong(`a shipper has ended; see ${ended.logFile}`);
-    const lines = await this.#world.query.texts(stream, column);
-    return lines.map((line) => {
-      const number = /event (\d+)/.exec(line)?.[1];
-      if (number === undefined) throw new Wrong(`${stream} has the event ${line}, which nobody has sent`);
-      return Number(number);
-    });
+  #rows(stream: string, column: string): Promise<readonly string[]> {
+    this.#assertRunning();
+    return selectLines(this.#world.deployment, stream, column);
+  }
+
+  #assertRunning(): void {
+    const ended = this.#running.find(({ process }) => !process.isRunning);
+    if (ended !== undefined) throw new Wrong(`a shipper has ended; see ${ended.process.logFile}`);
   }
 }

@@ -1,12 +1,13 @@
-/** Compares what has arrived through the gateway with what has arrived directly, and prints the table. Pure. */
+/** Judges what has arrived, and prints the table. Pure. */
 import type { Tuning } from './shippers.js';
 
 export const EVENTS_PER_SECOND = 5;
-const IN_FLIGHT_EVENTS_MAX = 2 * EVENTS_PER_SECOND;
 
 export interface Count {
   readonly lost: number;
   readonly doubled: number;
+  /** Parseable had acknowledged these events, and its kill then lost or doubled them. They are not in the other two numbers. */
+  readonly byKill: { readonly lost: number; readonly doubled: number };
 }
 
 export interface Row {
@@ -15,33 +16,45 @@ export interface Row {
   readonly tuning: Tuning;
   /** The row is about the stream that was deleted. */
   readonly isDeleted: boolean;
-  /** Parseable was killed, so its last requests may be stored without an answer, or the reverse. Chance decides whose they were. */
-  readonly wasKilled: boolean;
   readonly sent: number;
-  readonly direct: Count;
+  /** Undefined: no shipper has bypassed the gateway. */
+  readonly direct: Count | undefined;
   readonly gateway: Count;
   /** Why the gateway may lose events here. */
   readonly excuse?: string | undefined;
 }
 
 /** Events are numbered from 1. */
-export function countOf(numbers: readonly number[], sent: number): Count {
-  const distinct = new Set(numbers).size;
-  return { lost: sent - distinct, doubled: numbers.length - distinct };
+export function countOf(numbers: readonly number[], sent: number, acknowledgedBeforeKill: number): Count {
+  const between = (after: number, last: number): Count['byKill'] => {
+    const found = numbers.filter((number) => number > after && number <= last);
+    const distinct = new Set(found).size;
+    return { lost: last - after - distinct, doubled: found.length - distinct };
+  };
+  return { ...between(acknowledgedBeforeKill, sent), byKill: between(0, acknowledgedBeforeKill) };
 }
 
-export function hasFailed({ sent, direct, gateway, wasKilled, excuse }: Row): boolean {
+/** With the manual's settings, each line must arrive once. With the defaults, the gateway must be no worse than a direct connection. */
+export function hasFailed({ tuning, sent, direct, gateway, excuse }: Row): boolean {
   // Without a working control, the comparison shows nothing.
-  if (direct.lost === sent) return true;
-  const inFlight = wasKilled ? IN_FLIGHT_EVENTS_MAX : 0;
-  if (gateway.doubled > direct.doubled + inFlight) return true;
+  if (direct !== undefined && direct.lost + direct.byKill.lost === sent) return true;
+  if (tuning === 'manual') return gateway.doubled > 0 || (excuse === undefined && gateway.lost > 0);
+  if (direct === undefined) return false;
+  if (gateway.doubled > direct.doubled) return true;
   // Shippers retry at random times, so two that both give up never lose quite the same.
-  const margin = direct.lost === 0 ? inFlight : Math.max(direct.lost / 4, 5 * EVENTS_PER_SECOND);
+  const margin = direct.lost === 0 ? 0 : Math.max(direct.lost / 4, 5 * EVENTS_PER_SECOND);
   return excuse === undefined && gateway.lost > direct.lost + margin;
 }
 
+function cell(count: Count | undefined): string {
+  if (count === undefined) return 'not run';
+  const { lost, doubled, byKill } = count;
+  const excused =
+    byKill.lost + byKill.doubled > 0 ? `, and ${byKill.lost} / ${byKill.doubled} acknowledged` : '';
+  return `${lost} / ${doubled}${excused}`;
+}
+
 export function tableOf(rows: readonly Row[]): string {
-  const cell = ({ lost, doubled }: Count): string => `${lost} / ${doubled}`;
   const lines = [
     ['incident', 'shipper', 'settings', 'sent', 'lost / doubled directly', 'through the gateway', ''],
     ...rows.map((row) => [
@@ -51,7 +64,7 @@ export function tableOf(rows: readonly Row[]): string {
       String(row.sent),
       cell(row.direct),
       cell(row.gateway),
-      hasFailed(row) ? 'FAIL' : (row.gateway.lost > row.direct.lost && row.excuse) || '',
+      hasFailed(row) ? 'FAIL' : (row.gateway.lost > (row.direct?.lost ?? 0) && row.excuse) || '',
     ]),
   ];
   const widthOf = (at: number): number => Math.max(...lines.map((line) => line[at]?.length ?? 0));
