@@ -6,7 +6,7 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { ALL_GATEWAYS } from '../../shared/session-holders.js';
+import { ALL_GATEWAYS, holderOf } from '../../shared/session-holders.js';
 import { printable } from '../../shared/text.js';
 import { HOUR_MS, SECOND_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags, reportNext } from '../client-command.js';
@@ -116,7 +116,16 @@ async function release(
     registry?.close();
   }
   if (status !== EXIT_STATUS.OK) reportNext(io, flags.output, SESSIONS);
+  else if (nodeIds.some((nodeId) => nodeId !== ALL_GATEWAYS)) await warnOfRetirement(io, client);
   return status;
+}
+
+async function warnOfRetirement(io: CliIo, client: SextonClient): Promise<void> {
+  for await (const session of client.sessions.list({}))
+    if (session.state === 'OPEN' && holderOf(session) === 'helper') return;
+  io.stderr(
+    'warning: every node is released now. A gateway takes that to mean that you have retired the helper, and uses all its addresses, whoever answers there. Stop it, or remove former nodes from its flags\n',
+  );
 }
 
 async function openRegistry(io: CliIo, flags: ReleaseFlags, url: string): Promise<NodeRegistry> {

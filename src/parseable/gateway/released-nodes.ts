@@ -46,6 +46,7 @@ export class ReleasedNodes {
   readonly #deps: ReleasedNodesDeps;
   readonly #changed = new Condition();
   #hasAsked = false;
+  #isHelperRetired = false;
   /** An open session alone proves nothing, because the helper also holds one for an address that Parseable merely lists. */
   #identifiedUrls: readonly string[] = [];
 
@@ -88,6 +89,9 @@ export class ReleasedNodes {
     this.#identifiedUrls = roster.flatMap(({ nodeId, openIds, isIdentified }) =>
       isIdentified === true || (openIds.length > 0 && this.#identifiedUrls.includes(nodeId)) ? nodeId : [],
     );
+    // An operator who retires the helper releases all nodes, although they run. A later helper that identifies none must not stop them.
+    if (roster.length === 0 || this.#identifiedUrls.length > 0) this.#isHelperRetired = false;
+    else this.#isHelperRetired ||= roster.every(({ openIds }) => openIds.length === 0);
     await Promise.all(
       this.#nodes.map(async (node) => {
         const wasReleased = node.isReleased;
@@ -106,8 +110,8 @@ export class ReleasedNodes {
     lookUp: LookUp,
   ): Promise<string | undefined> {
     const released = roster.flatMap(({ nodeId, openIds }) => (openIds.length === 0 ? nodeId : []));
-    // An operator who retires the helper releases all nodes, although they run.
-    if (released.length === roster.length || this.#identifiedUrls.includes(url)) return undefined;
+    if (released.length === 0 && releasedAs === undefined) return undefined;
+    if (this.#isHelperRetired || this.#identifiedUrls.includes(url)) return undefined;
     const asWritten: LookUp = (host) => Promise.resolve([host]);
     const own = [...(await targetsOf(url, asWritten)), ...(await targetsOf(url, lookUp))];
     const findAmong = async (urls: readonly string[], resolve: LookUp): Promise<string | undefined> => {

@@ -58,18 +58,6 @@ export class ParseableNode {
     return (JSON.parse(text) as readonly { readonly number: number }[]).map(({ number }) => number);
   }
 
-  /** One column of every event that SQL sees. A stream without events has no such column yet. */
-  async texts(stream: string, column: string, tries = 3): Promise<readonly string[]> {
-    const query = queryOf(`select "${column}" as text from "${stream}"`);
-    const { status, text } = await this.#call('POST', '/api/v1/query', query);
-    if (status === 200)
-      return (JSON.parse(text) as readonly { readonly text: string }[]).map((row) => row.text);
-    if (text.includes('No field named')) return [];
-    // A query fails if the node uploads a staged file meanwhile.
-    if (status === 500 && tries > 1) return this.texts(stream, column, tries - 1);
-    throw new Error(`${this.url} answers ${status} to a query of ${stream}: ${text.slice(0, 200)}`);
-  }
-
   /** Sends an OTLP request without events. The open-source build refuses it. */
   async acceptsProtobuf(): Promise<boolean> {
     const headers = {

@@ -152,6 +152,22 @@ it('ends the release of a Service that the helper has erased in favour of the no
   expect(await usedAfter(5_000)).toEqual(['service']);
 });
 
+it('stays with the retirement of the helper until a new one has identified a node', async () => {
+  const { catalog, usedAfter } = gatewayWith(['a', 'b'], ['a', 'b', 'q'], []);
+  await usedAfter(5_000);
+  Object.assign(catalog, { released: ['a', 'b'], followed: ['q'], onlyListed: 'q' });
+  expect(await usedAfter(100_000)).toEqual(['a', 'b']);
+  Object.assign(catalog, { released: ['a'], followed: ['b', 'q'], onlyListed: '' });
+  expect(await usedAfter(5_000)).toEqual(['b']);
+});
+
+it('obeys a first release although the helper has not reported to this leader', async () => {
+  const { catalog, usedAfter } = gatewayWith(['a', 'b'], [], ['a', 'b']);
+  await usedAfter(5_000);
+  Object.assign(catalog, { released: ['a'], followed: ['b'], onlyListed: 'b' });
+  expect(await usedAfter(5_000)).toEqual(['b']);
+});
+
 it('uses all nodes, and reports nothing, after the helper was retired', async () => {
   const { usedAfter, problem } = gatewayWith(['a', 'b'], ['a', 'b'], []);
   expect([await usedAfter(100_000), problem()]).toEqual([['a', 'b'], undefined]);

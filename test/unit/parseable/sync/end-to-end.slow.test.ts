@@ -452,6 +452,12 @@ describe('sexton parseable sync', () => {
     const mistyped = await runCommand(['parseable', 'release', 'http://typo:1', '--endpoints', leader]);
     expect(mistyped.status).toBe(4);
     expect(mistyped.stderr).toContain('there is no open session with node id');
+    await defaultQueryNode.stop();
+    const last = await runCommand(['parseable', 'release', defaultQueryNode.url, '--endpoints', leader]);
+    expect([released, last].map(({ stderr }) => stderr.includes('retired the helper'))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it.each([true, false])(
