@@ -130,7 +130,7 @@ const REMEDY_BY_CODE: Readonly<Record<string, string>> = {
 };
 
 const OTHER_REMEDY_BY_PERMISSION: Readonly<Record<string, string>> = {
-  's3:PutObject': ', or set the parameter sse if the bucket demands encryption headers',
+  's3:PutObject': ', or set the parameter sse or sse-kms-key-id if the bucket demands encryption headers',
   [TO_DELETE_WITH_CONDITION]:
     ', or also withhold s3:GetObject below .sexton/probe/, so that deletes have no condition',
 };

@@ -288,7 +288,7 @@ async function mayReadData({ calls, scratch }: ProbeOptions, call: CallOptions):
     });
     return true;
   } catch (error) {
-    if (!isRefusal(error)) throw error;
+    if (!isRefusal(error) || isFromKms(error)) throw error;
     return error.kind !== 'ACCESS_DENIED';
   }
 }

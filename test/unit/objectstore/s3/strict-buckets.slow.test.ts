@@ -246,6 +246,12 @@ describe('encryption', () => {
   const isWrite = ({ operation }: EndpointRequest) =>
     ['PutObject', 'CreateMultipartUpload'].includes(operation);
 
+  it('fails the probe if KMS lets Sexton write, but not read', async () => {
+    const message = 'User is not authorized to perform: kms:Decrypt';
+    refuse(({ operation }) => operation === 'GetObject', 403, 'AccessDenied', message);
+    await expect(open().probe(call)).rejects.toThrow('allow kms:Decrypt');
+  });
+
   it("with Parseable's key reads its objects and ours, which have none", async () => {
     for (const key of ['theirs', 'ours']) bucket.put(key, Buffer.from(key));
     const message = 'The object was stored using a form of Server Side Encryption.';
