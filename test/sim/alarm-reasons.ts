@@ -1,5 +1,6 @@
 /** The reasons in docs/operating/troubleshooting.md for which an alarm may outlast the faults of a world. Every other alarm must end. */
 import { readSummary } from '../../src/catalog/queries.js';
+import type { Stream } from '../../src/client/index.js';
 import type { AlarmView } from '../../src/node/api/alarm.js';
 import { quorumSize } from '../../src/raft/quorum.js';
 import type { Machine } from './machine.js';
@@ -27,7 +28,9 @@ const IN_EVERY_WORLD: Reasons = {
     voters.filter(({ member }) => !isAway(member)).length <= quorumSize(voters.length),
   CLOCK_OFFSET: ({ machines, bucket, isAway }, { memberId }) => {
     // The leader keeps its last measurement of a member until that member returns or is removed.
-    if (memberId !== undefined && isAway(memberId)) return true;
+    const absent = machines.find(({ member }) => member === memberId && isAway(member));
+    const clusterErrorMs = Math.max(...machines.map(({ clock }) => clock.errorMs));
+    if (absent !== undefined && absent.clock.shownErrorMsMax + clusterErrorMs > WRONG_CLOCK_MS) return true;
     const timesMs = [bucket.wallMs(), ...machines.map(({ clock }) => clock.wallMs)];
     return Math.max(...timesMs) - Math.min(...timesMs) > WRONG_CLOCK_MS;
   },
@@ -46,6 +49,20 @@ export const UNDECIDED_DELETES: Reasons = {
   EVENTS_REFUSED: hasDeletedStream,
   PURGES_STOPPED: ({ leader }) => summaryOf(leader).purgesPaused,
 };
+
+/** A purge that was held while it was blocked is not tried again, and therefore keeps its alarm. No other purge may be blocked. */
+export function blockedWhileHeld(held: readonly Pick<Stream, 'incarnation'>[]): Reasons {
+  return {
+    PURGE_BLOCKED: ({ leader }) => {
+      const { length } = held.filter(
+        ({ incarnation }) => leader.appliedStream(incarnation)?.purge.phase === 'BLOCKED',
+      );
+      return (
+        length > 0 && length === summaryOf(leader).purges.BLOCKED && leader.purgeStatus?.blockedChecks === 0
+      );
+    },
+  };
+}
 
 export function reasonToStay(alarm: AlarmView, circumstances: Circumstances, inThisWorld: Reasons): boolean {
   return [IN_EVERY_WORLD, inThisWorld].some((reasons) => reasons[alarm.kind]?.(circumstances, alarm));

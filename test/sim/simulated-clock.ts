@@ -20,6 +20,8 @@ export class MachineClock {
   wrongByMs = 0;
   /** The true time that both clocks have missed, because the machine slept or was a snapshot. */
   missedMs = 0;
+  /** The largest error of the wall clock that a process has read, and may have passed on to other members. */
+  shownErrorMsMax = 0;
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler;
@@ -42,6 +44,11 @@ export class MachineClock {
 
   get wallMs(): number {
     return VIRTUAL_EPOCH_MS + Math.floor(this.monotonicMs + this.offsetMs + this.wrongByMs);
+  }
+
+  /** The distance of the wall clock from the true time. */
+  get errorMs(): number {
+    return Math.abs(this.wallMs - VIRTUAL_EPOCH_MS - this.#scheduler.nowMs);
   }
 }
 
@@ -67,7 +74,9 @@ export class SimulatedClock implements Clock {
   }
 
   wallMs(): number {
-    return this.#machine.wallMs;
+    const machine = this.#machine;
+    machine.shownErrorMsMax = Math.max(machine.shownErrorMsMax, machine.errorMs);
+    return machine.wallMs;
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {

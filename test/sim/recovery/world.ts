@@ -3,7 +3,7 @@
  * the promise. This file demands progress: the resume ends the outage, and the finish lets the deleted streams go.
  */
 import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
-import { BESIDE_PARSEABLE } from '../alarm-reasons.js';
+import { BESIDE_PARSEABLE, blockedWhileHeld } from '../alarm-reasons.js';
 import { NAME, Site } from '../scenes/site.js';
 import { Stage } from '../scenes/stage.js';
 import type { RunOptions, RunResult } from '../world.js';
@@ -293,12 +293,10 @@ export class RecoveryWorld {
       'the alarm to end',
     );
     await stage.wait(LINGER_MS);
-    // A purge that was held while it was blocked is not tried again, and therefore keeps its phase and its alarm.
     const held = [...(await this.#owners.records()).values()].filter(({ hold }) => hold !== undefined);
     await stage.quiet.untilAlarmsEnd({
       ...(this.#site && BESIDE_PARSEABLE),
-      PURGE_BLOCKED: ({ leader }) =>
-        held.some(({ incarnation }) => leader.appliedStream(incarnation)?.purge.phase === 'BLOCKED'),
+      ...blockedWhileHeld(held),
     });
   }
 
