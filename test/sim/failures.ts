@@ -1,28 +1,28 @@
 /** Runs worlds for a test. */
 import { availableParallelism } from 'node:os';
+import type { WorldKind } from './kinds.js';
 import { failureText } from './report.js';
-import type { RunOptions, Simulator } from './runner.js';
+import type { Simulator } from './runner.js';
 
 /** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores run other tests meanwhile. */
 const THREADS = Math.ceil(availableParallelism() / 2);
 
-/** Returns the report of the first world that fails, or ''. */
+/** Returns the report of the first world that fails, or undefined. `switchedOn` names a mutant. */
 export async function failuresIn(
   simulator: Simulator,
   seeds: Iterable<number>,
-  world: Pick<
-    RunOptions,
-    'parseable' | 'guarded' | 'gateway' | 'scenes' | 'absences' | 'disks' | 'recovery' | 'relay' | 'buckets'
-  >,
-): Promise<string> {
+  world?: WorldKind,
+  switchedOn?: string,
+): Promise<string | undefined> {
   const failures: string[] = [];
   await simulator.run(seeds, {
-    ...world,
+    world,
+    switchedOn,
     threads: THREADS,
     ended: (answer) => {
-      if (answer.violation !== undefined) failures.push(failureText(answer, world));
+      if (answer.violation !== undefined) failures.push(failureText(answer, world, switchedOn));
       return answer.violation === undefined;
     },
   });
-  return failures.join('\n');
+  return failures[0];
 }

@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { SCAN_MUTANTS } from '../unit/reports/scan/mutants.js';
 import { CHECK_MUTANTS } from './live/mutants.js';
-import { FOUND_AT } from './mutants/found-at.js';
 import { MUTANTS } from './mutants/index.js';
 import { mutate } from './mutants/mutant.js';
+import { NEEDS, seedsFor } from './mutants/needs.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -15,7 +15,11 @@ describe('mutants', () => {
     expect(MUTANTS.length).toBeGreaterThanOrEqual(12);
     const names = new Set(MUTANTS.map(({ name }) => name));
     expect(names.size).toBe(MUTANTS.length);
-    expect(Object.keys(FOUND_AT).filter((name) => !names.has(name))).toEqual([]);
+    expect(Object.keys(NEEDS).filter((name) => !names.has(name))).toEqual([]);
+  });
+
+  it('need only what some plan has', () => {
+    for (const name of Object.keys(NEEDS)) expect([...seedsFor(name, 1, 1)]).toHaveLength(1);
   });
 
   it.each([...MUTANTS, ...CHECK_MUTANTS, ...SCAN_MUTANTS])('$name fits the source', ({ edits }) => {

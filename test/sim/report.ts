@@ -1,44 +1,13 @@
 /** Output for people: one failure with the command that reproduces it, or the totals of many runs. */
+import type { WorldKind } from './kinds.js';
 import type { WorkerAnswer } from './worker.js';
 
 export function failureText(
   { seed, result, violation }: WorkerAnswer,
-  {
-    mutant,
-    parseable,
-    guarded,
-    gateway,
-    scenes,
-    absences,
-    disks,
-    recovery,
-    relay,
-    buckets,
-  }: {
-    readonly mutant?: string;
-    readonly parseable?: boolean;
-    readonly guarded?: boolean;
-    readonly gateway?: boolean;
-    readonly scenes?: boolean;
-    readonly absences?: boolean;
-    readonly disks?: boolean;
-    readonly recovery?: boolean;
-    readonly relay?: boolean;
-    readonly buckets?: boolean;
-  } = {},
+  world: WorldKind | undefined,
+  mutant: string | undefined,
 ): string {
-  const world = parseable === undefined ? '' : parseable ? ' --parseable' : ' --no-parseable';
-  const special = Object.entries({
-    buckets,
-    relay,
-    scenes,
-    disks,
-    recovery,
-    absences,
-    gateway,
-    guarded,
-  }).find(([, isChosen]) => isChosen === true);
-  const flags = `${special === undefined ? world : ` --${special[0]}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
+  const flags = `${world === undefined ? '' : ` --${world}`}${mutant === undefined ? '' : ` --mutant ${mutant}`}`;
   return [
     `FAILED  ${violation?.invariant ?? ''}`,
     `seed    ${seed}, after ${(result.virtualMs / 1_000).toFixed(1)} s and ${result.events} events`,

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { buildSimulator, type SimulatorBuild } from './build.js';
+import type { WorldKind } from './kinds.js';
 import { mutatedSources, type Mutant, type Sources } from './mutants/mutant.js';
 import type { WorkerAnswer, WorkerRequest } from './worker.js';
 
@@ -16,26 +17,10 @@ export interface RunOptions {
   /** Default: one for each core. */
   readonly threads?: number;
   readonly trace?: boolean;
-  /** Whether worlds contain a Parseable. Default: the seed decides. */
-  readonly parseable?: boolean;
-  /** Whether all worlds are guarded ones (`guards/world.ts`). Default: the seed decides, unless `parseable` is given. */
-  readonly guarded?: boolean;
-  /** Whether all worlds have Parseable's gateway (`gateway/world.ts`). Default: none has. */
-  readonly gateway?: boolean;
-  /** Whether all worlds are scenes (`scenes/world.ts`). Default: none is. */
-  readonly scenes?: boolean;
-  /** Whether all worlds are about absences (`absences/world.ts`). Default: the seed decides, unless another kind is given. */
-  readonly absences?: boolean;
-  /** Whether all worlds are stories about slow disks (`slow-disks/world.ts`). Default: none is. */
-  readonly disks?: boolean;
-  /** Whether all worlds are recoveries (`recovery/world.ts`). Default: the seed decides, unless another kind is given. */
-  readonly recovery?: boolean;
-  /** Whether all worlds are stories about held and late keep-alives (`relay/world.ts`). Default: none is. */
-  readonly relay?: boolean;
-  /** Whether all worlds are stories about members on different buckets (`buckets/world.ts`). Default: none is. */
-  readonly buckets?: boolean;
+  /** Default: the seed decides. */
+  readonly world?: WorldKind | undefined;
   /** The name of the mutant to switch on, in a build with switches. */
-  readonly switchedOn?: string;
+  readonly switchedOn?: string | undefined;
   /** Called when a seed has ended. If it returns false, no more seeds are started. Running ones are still reported. */
   readonly ended: (answer: WorkerAnswer) => boolean;
 }
@@ -60,43 +45,14 @@ export class Simulator {
   /** Concurrent calls use different threads. */
   async run(
     seeds: Iterable<number>,
-    {
-      threads = availableParallelism(),
-      trace = false,
-      parseable,
-      guarded,
-      gateway,
-      scenes,
-      absences,
-      disks,
-      recovery,
-      relay,
-      buckets,
-      switchedOn,
-      ended,
-    }: RunOptions,
+    { threads = availableParallelism(), trace = false, world, switchedOn, ended }: RunOptions,
   ): Promise<void> {
     const left = seeds[Symbol.iterator]();
     let isOver = false;
     const next = (): WorkerRequest | undefined => {
       if (isOver) return undefined;
       const { done, value } = left.next();
-      return done === true
-        ? undefined
-        : {
-            seed: value,
-            trace,
-            parseable,
-            guarded,
-            gateway,
-            scenes,
-            absences,
-            disks,
-            recovery,
-            relay,
-            buckets,
-            switchedOn,
-          };
+      return done === true ? undefined : { seed: value, trace, world, switchedOn };
     };
     const work = async (): Promise<void> => {
       for (let request = next(); request !== undefined; request = next()) {

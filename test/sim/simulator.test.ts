@@ -16,19 +16,19 @@ describe('the simulator', () => {
   afterAll(() => simulator.close());
 
   it.each([
-    ['a cluster alone', { parseable: false }],
-    ['a Parseable', { parseable: true }],
-    ['guards', { guarded: true }],
-    ["Parseable's gateway", { gateway: true }],
-    ['parts that are away', { absences: true }],
-    ['an outdated catalog', { recovery: true }],
-  ])('finds nothing in worlds with %s', async (_, world) => {
-    expect(await failuresIn(simulator, caseSeeds(2), world)).toBe('');
+    ['a cluster alone', 'cluster'],
+    ['a Parseable', 'parseable'],
+    ['guards', 'guarded'],
+    ["Parseable's gateway", 'gateway'],
+    ['parts that are away', 'absences'],
+    ['an outdated catalog', 'recovery'],
+  ] as const)('finds nothing in worlds with %s', async (_, world) => {
+    expect(await failuresIn(simulator, caseSeeds(2), world)).toBeUndefined();
   });
 
   it('finds nothing in scenes', async () => {
     // With all cases, each story comes once.
     const seeds = caseSeeds(Object.keys(STORIES).length);
-    expect(await failuresIn(simulator, seeds, { scenes: true })).toBe('');
+    expect(await failuresIn(simulator, seeds, 'scenes')).toBeUndefined();
   });
 });

@@ -7,6 +7,7 @@ import { gatewayPlanOf } from './gateway/plan.js';
 import { GatewayWorld } from './gateway/world.js';
 import { guardedPlanOf, isGuardedSeed } from './guards/plan.js';
 import { GuardedWorld } from './guards/world.js';
+import type { WorldKind } from './kinds.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
 import { isRecoverySeed } from './recovery/plan.js';
@@ -15,7 +16,7 @@ import { RelayWorld } from './relay/world.js';
 import { BucketWorld } from './buckets/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
-import { simulate, type RunResult } from './world.js';
+import { simulate, type RunOptions, type RunResult } from './world.js';
 
 export interface WorkerAnswer {
   readonly seed: number;
@@ -28,23 +29,8 @@ export interface WorkerAnswer {
 export interface WorkerRequest {
   readonly seed: number;
   readonly trace: boolean;
-  /** Whether the world contains a Parseable. Undefined: the seed decides. */
-  readonly parseable: boolean | undefined;
-  /** Whether it is a guarded world. Undefined: the seed decides, unless `parseable` is given. */
-  readonly guarded: boolean | undefined;
-  /** Whether it is a world with Parseable's gateway. */
-  readonly gateway?: boolean | undefined;
-  /** Whether it is a scene. */
-  readonly scenes?: boolean | undefined;
-  /** Whether it is a world about absences. Undefined: the seed decides, unless another kind is given. */
-  readonly absences?: boolean | undefined;
-  /** Whether it is a story about slow disks. */
-  readonly disks?: boolean | undefined;
-  /** Whether its catalog goes back in time. Undefined: the seed decides, unless another kind is given. */
-  readonly recovery?: boolean | undefined;
-  /** Whether it is a story about held and late keep-alives. */
-  readonly relay?: boolean | undefined;
-  readonly buckets?: boolean | undefined;
+  /** Undefined: the seed decides. */
+  readonly world: WorldKind | undefined;
   readonly switchedOn: string | undefined;
 }
 
@@ -72,34 +58,29 @@ const NO_RESULT: RunResult = {
   faults: {},
 };
 
-function runWorld({
-  seed,
-  trace,
-  parseable,
-  guarded,
-  gateway,
-  scenes,
-  absences,
-  disks,
-  recovery,
-  relay,
-  buckets,
-}: WorkerRequest): Promise<RunResult> {
-  if (relay === true) return new RelayWorld(seed, { trace }).run();
-  if (buckets === true) return new BucketWorld(seed, { trace }).run();
-  if (disks === true) return playSlowDisks(seed, { trace });
-  if (scenes === true) return playScene(seed, { trace });
-  if (gateway === true) return new GatewayWorld(gatewayPlanOf(seed), { trace }).run();
-  const isAnyKind = parseable === undefined && guarded === undefined && absences === undefined;
-  if (recovery ?? (isAnyKind && isRecoverySeed(seed))) return new RecoveryWorld(seed, { trace }).run();
-  if (absences ?? (isAnyKind && isAbsenceSeed(seed))) return new AbsenceWorld(seed, { trace }).run();
-  if (guarded ?? (parseable === undefined && isGuardedSeed(seed)))
-    return new GuardedWorld(guardedPlanOf(seed), { trace }).run();
-  return simulate(planOf(seed, parseable), { trace });
+const WORLDS: Readonly<Record<WorldKind, (seed: number, options: RunOptions) => Promise<RunResult>>> = {
+  cluster: (seed, options) => simulate(planOf(seed, false), options),
+  parseable: (seed, options) => simulate(planOf(seed, true), options),
+  guarded: (seed, options) => new GuardedWorld(guardedPlanOf(seed), options).run(),
+  absences: (seed, options) => new AbsenceWorld(seed, options).run(),
+  recovery: (seed, options) => new RecoveryWorld(seed, options).run(),
+  gateway: (seed, options) => new GatewayWorld(gatewayPlanOf(seed), options).run(),
+  scenes: playScene,
+  disks: playSlowDisks,
+  relay: (seed, options) => new RelayWorld(seed, options).run(),
+  buckets: (seed, options) => new BucketWorld(seed, options).run(),
+};
+
+/** The other kinds run only when they are asked for. */
+function kindOf(seed: number): WorldKind {
+  if (isRecoverySeed(seed)) return 'recovery';
+  if (isAbsenceSeed(seed)) return 'absences';
+  if (isGuardedSeed(seed)) return 'guarded';
+  return planOf(seed).parseable === undefined ? 'cluster' : 'parseable';
 }
 
 export async function runSeed(request: WorkerRequest): Promise<WorkerAnswer> {
-  const { seed, trace, switchedOn } = request;
+  const { seed, trace, world = kindOf(seed), switchedOn } = request;
   unhandled = undefined;
   Object.assign(globalThis, { [ACTIVE_MUTANT]: switchedOn });
   // Clients get thousands of errors, and a stack is more expensive than an event. `--trace` shows the failure with its stack.
@@ -107,7 +88,7 @@ export async function runSeed(request: WorkerRequest): Promise<WorkerAnswer> {
   const isBroken = new Promise<RunResult>((resolve) => {
     broken = resolve;
   });
-  const { violation, ...result } = await Promise.race([runWorld(request), isBroken]);
+  const { violation, ...result } = await Promise.race([WORLDS[world](seed, { trace }), isBroken]);
   // Node reports rejections between turns. The next world must not be blamed for those of this one.
   await nextTurn();
   const hasEnded = unhandled === undefined;

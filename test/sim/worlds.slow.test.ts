@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cases, FIRST_CASE_SEED } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
-import { seedsFrom, Simulator, type RunOptions } from './runner.js';
+import type { WorldKind } from './kinds.js';
+import { seedsFrom, Simulator } from './runner.js';
 
 /** `simulator.test.ts` has the first seeds. */
 const FIRST_SEED = FIRST_CASE_SEED + cases(100, { atLeast: 100 });
@@ -17,27 +18,24 @@ afterAll(() => simulator.close());
 
 it.each([
   // `simulator.test.ts` has two worlds of each other kind, and one scene of each story.
-  [cases(4), 'whatever their seeds draw', {}],
-  [cases(6), "Parseable's gateway", { gateway: true }],
-  [cases(12), 'disks that are slow or hang', { disks: true }],
-  [cases(8), 'held and late keep-alives', { relay: true }],
-  [cases(16), 'members on different buckets', { buckets: true }],
-])('finds nothing in %i worlds with %s', async (count, _, world) => {
-  expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBe('');
+  [cases(4), 'whatever their seeds draw', undefined],
+  [cases(6), "Parseable's gateway", 'gateway'],
+  [cases(12), 'disks that are slow or hang', 'disks'],
+  [cases(8), 'held and late keep-alives', 'relay'],
+  [cases(16), 'members on different buckets', 'buckets'],
+] as const)('finds nothing in %i worlds with %s', async (count, _, world) => {
+  expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBeUndefined();
 });
 
 it('gives the helper its sessions in a cluster that cannot agree on a feature level', async () => {
-  expect(await failuresIn(simulator, [9_103_152], {})).toBe('');
+  expect(await failuresIn(simulator, [9_103_152])).toBeUndefined();
 });
 
 /** Returns one trace for each seed, in the order in which the runs end. */
-async function tracesOf(
-  seeds: Iterable<number>,
-  world: Pick<RunOptions, 'parseable'> = {},
-): Promise<readonly string[]> {
+async function tracesOf(seeds: Iterable<number>, world?: WorldKind): Promise<readonly string[]> {
   const traces: string[] = [];
   await simulator.run(seeds, {
-    ...world,
+    world,
     trace: true,
     ended: ({ result }) => {
       expect(result.trace.length).toBeGreaterThan(100);
@@ -55,7 +53,7 @@ it.each([FIRST_SEED, 20688, 20737])('writes the same trace, byte for byte, for s
 });
 
 it('also writes the same trace for a world with a Parseable', async () => {
-  const [once, again] = await tracesOf([FIRST_SEED, FIRST_SEED], { parseable: true });
+  const [once, again] = await tracesOf([FIRST_SEED, FIRST_SEED], 'parseable');
   expect(again).toBe(once);
 });
 

@@ -6,19 +6,12 @@ import { ACTIVE_MUTANT, type Edit, type Mutant } from '../mutants/mutant.js';
 import { switchesFor } from '../mutants/switches.js';
 import type { runWorld } from './world.js';
 
-const WITHIN_SEEDS = 20_000;
-
 const edit = (file: string, find: string, replace: string): Edit => ({
   file: `src/reports/check/${file}.ts`,
   find,
   replace,
 });
-const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({
-  name,
-  about,
-  edits,
-  withinSeeds: WITHIN_SEEDS,
-});
+const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({ name, about, edits });
 
 const ADD = 'let sum = this.#sums.get(kind);';
 
@@ -244,34 +237,24 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
   ),
 ];
 
-export interface Hunter {
-  /** The first seed from `from` on whose world fails. Undefined: none within the mutant's limit. */
-  hunt(mutant: Mutant, from: number): Promise<number | undefined>;
-  /** With all mutants switched off. */
-  readonly runWorld: typeof runWorld;
-}
+/** Runs one world, perhaps with a mutant. Returns its violations, or undefined if it has none. */
+export type Worlds = (seed: number, switchedOn?: Mutant) => Promise<string | undefined>;
 
 /** Builds this world in place of the simulator's worker, with a switch for each mutant. */
-export async function openHunter(): Promise<Hunter> {
+export async function openWorlds(): Promise<Worlds> {
   const { sources, mutants } = await switchesFor(CHECK_MUTANTS);
   const entry = ['test/sim/worker.ts', "export { runWorld } from './live/world.js';"] as const;
   const built = await buildSimulator(new Map([...sources, entry]));
-  const world = (await import(pathToFileURL(built.program).href).finally(() => built.remove())) as Pick<
-    Hunter,
-    'runWorld'
-  >;
-  return {
-    runWorld: world.runWorld,
-    async hunt(one, from) {
-      if (!mutants.has(one)) throw new Error(`${one.name} edits something outside of a function`);
-      Reflect.set(globalThis, ACTIVE_MUTANT, one.name);
-      try {
-        for (let seed = from; seed < from + one.withinSeeds; seed++)
-          if ((await world.runWorld(seed)).violations.length > 0) return seed;
-        return undefined;
-      } finally {
-        Reflect.deleteProperty(globalThis, ACTIVE_MUTANT);
-      }
-    },
+  const world = (await import(pathToFileURL(built.program).href).finally(() => built.remove())) as {
+    runWorld: typeof runWorld;
+  };
+  return async (seed, switchedOn) => {
+    if (switchedOn !== undefined && !mutants.has(switchedOn))
+      throw new Error(`${switchedOn.name} edits something outside of a function`);
+    Reflect.set(globalThis, ACTIVE_MUTANT, switchedOn?.name);
+    const { violations } = await world
+      .runWorld(seed)
+      .finally(() => Reflect.deleteProperty(globalThis, ACTIVE_MUTANT));
+    return violations.length === 0 ? undefined : violations.join('\n');
   };
 }

@@ -8,7 +8,7 @@ const PLAN = 'src/parseable/sync/confirmation-plan.ts';
 const WORKER = 'src/parseable/sync/node-worker.ts';
 
 function mutant(name: string, about: string, ...edits: readonly Edit[]): Mutant {
-  return { name, about, edits, withinSeeds: 300, inAbsences: true };
+  return { name, about, edits, world: 'absences' };
 }
 
 /** Each one breaks a rule of the agreement with Parseable's nodes (P14, P15). */

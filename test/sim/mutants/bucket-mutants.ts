@@ -5,20 +5,18 @@ const MAJORITY = 'src/node/monitoring/bucket-majority.ts';
 const TOKENS = 'src/purge/store/bucket-tokens.ts';
 const WATCH = 'src/purge/store/store-watch.ts';
 
-const IN_BUCKET_WORLDS = { withinSeeds: 50, inBucketWorlds: true } as const;
-
 export const BUCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'doubt-about-the-bucket-ignored',
     about: 'A leader purges whatever the other voters have found (P9).',
     edits: [{ file: 'src/node/engine.ts', find: '() => agreement.bucketDoubt', replace: '() => undefined' }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'majority-overrules-another-bucket',
     about: 'Two members that were left on the old bucket purge it (P9).',
     edits: [{ file: MAJORITY, find: "having('other').length > 0", replace: "having('other').length > 1" }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'purge-continues-in-another-bucket',
@@ -30,7 +28,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'only-the-leader-looks-for-tokens',
@@ -38,7 +36,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     edits: [
       { file: COMPARISON, find: '[peer?.ownFinding, peer?.report?.finding]', replace: '[peer?.ownFinding]' },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'only-followers-look-for-tokens',
@@ -50,7 +48,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
         replace: '[peer?.report?.finding]',
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'copied-token-counts',
@@ -62,13 +60,13 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
         replace: '{ process: report.process, lookAtMs: -Infinity, ownToken: known?.ownToken }',
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'awaited-member-agrees',
     about: 'A member that has not compared yet counts as agreeing (P9).',
     edits: [{ file: COMPARISON, find: "return 'awaited';", replace: "return 'untestable';" }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'silent-member-agrees',
@@ -80,32 +78,31 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
         replace: "(!isSilent || relation === 'same') && relations",
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'absent-token-counts-as-unwritten',
     about: 'A member counts as untestable although its token is absent (P9).',
     edits: [{ file: COMPARISON, find: "if (before === 'unwritten')", replace: 'if (false)' }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'full-store-is-never-purged',
     about: 'Members that cannot write a token wait for ever.',
     edits: [{ file: COMPARISON, find: "peer.ownFinding ??= 'unwritten'", replace: 'void peer' }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'dead-voter-on-a-copy-is-forgotten',
     about: 'Two members purge the old bucket as soon as the one that has moved is down (P9).',
     edits: [{ file: MAJORITY, find: "having('other').length > 0", replace: "heard('other').length > 0" }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   // The following bugs destroy nothing. They stop purges or raise alarms without a reason.
   {
     name: 'late-token-means-another-bucket',
     about: 'A listing that lags for a moment raises a critical alarm. All purges still finish.',
     edits: [{ file: COMPARISON, find: 'nowMs - sinceMs >= MISSING_AFTER_MS', replace: 'true' }],
-    withinSeeds: 100,
   },
   {
     name: 'store-watch-gives-up',
@@ -118,13 +115,13 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
       },
       { file: WATCH, find: 'this.#hasFoundMarker ? undefined :', replace: 'false ? undefined :' },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'member-without-the-marker-is-compared',
     about: 'One follower without its volume stops all purges.',
     edits: [{ file: TOKENS, find: '        watch.assertMarker(signal),', replace: '' }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'proof-in-an-empty-bucket',
@@ -136,7 +133,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'replaced-token-is-removed',
@@ -150,12 +147,12 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
           'await put(keyOf(token)); await store.deleteObject(keyOf(token.replace(/\\d+$/, (n) => n - 1)), { signal });',
       },
     ],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
   {
     name: 'search-follows-the-newest-token',
     about: 'Tokens that follow each other behind a cache count as one that stays absent.',
     edits: [{ file: COMPARISON, find: 'first !== token &&', replace: 'false &&' }],
-    ...IN_BUCKET_WORLDS,
+    world: 'buckets',
   },
 ];

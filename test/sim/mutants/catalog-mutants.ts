@@ -11,7 +11,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: "    undelete: move('ACTIVE', 'UNDELETED'),",
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'undelete-while-draining',
@@ -23,7 +22,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: "    undelete: move('ACTIVE', 'UNDELETED'),",
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'purge-of-a-living-stream',
@@ -42,7 +40,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: "    case 'PURGED':\n      return NEVER;\n    case 'ACTIVE':",
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'request-executed-twice',
@@ -54,7 +51,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: 'if (known === undefined || known !== null) return',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'apply-reads-the-clock',
@@ -67,7 +63,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
           'const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs) + Math.floor(performance.now() * 1_000) % 7;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'overlapping-prefixes',
@@ -79,7 +74,6 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'prefix-reused-at-once',
@@ -91,6 +85,5 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 20,
   },
 ];

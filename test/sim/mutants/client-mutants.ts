@@ -13,7 +13,6 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
         replace: "?.call(method, codec.requestSerialize({ ...request, requestId: '' }), settings);",
       },
     ],
-    withinSeeds: 100,
   },
   {
     name: 'sent-call-taken-as-unsent',
@@ -25,7 +24,6 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
         replace: '({ wasSent }) => (wasSent ? unsent : sent)',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'watch-stays-on-a-cut-off-node',
@@ -38,28 +36,24 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
         replace: 'return true;',
       },
     ],
-    withinSeeds: 100,
   },
   {
     name: 'simple-writer-pins-after-the-read',
     about:
       'A report overtakes a late read, and the upload follows the purge (proto/INGEST_CLIENT.md, rule 4).',
     edits: MISTAKES.pinAfterTheRead,
-    withinSeeds: 1_000,
   },
   {
     name: 'simple-writer-reads-locally',
     about:
       'A writer uploads or discards by the state of a node that is behind (proto/INGEST_CLIENT.md, rule 3).',
     edits: MISTAKES.localRead,
-    withinSeeds: 1_000,
   },
   {
     name: 'simple-writer-omits-for-writer',
     about:
       'During a recovery, a writer discards the data of a lost stream (proto/INGEST_CLIENT.md, rule 16).',
     edits: MISTAKES.noForWriter,
-    withinSeeds: 100,
-    inRecoveries: true,
+    world: 'recovery',
   },
 ];

@@ -4,8 +4,7 @@ const mutant = (name: string, about: string, edit: Edit): Mutant => ({
   name,
   about,
   edits: [edit],
-  withinSeeds: 70,
-  onSlowDisks: true,
+  world: 'disks',
 });
 
 export const DISK_MUTANTS: readonly Mutant[] = [

@@ -25,7 +25,6 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'adoption-of-an-occupied-prefix',
     'A complete stream, a backup or a dot folder is adopted as DELETED.',
-    100,
     {
       file: 'src/reports/audit/adoption.ts',
       find: "occupant: occupant === undefined ? 'none' : 'other',",
@@ -35,7 +34,6 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'number-taken-for-a-proof',
     'A folder of another program is residue, because its name is a past log index.',
-    100,
     {
       file: 'src/reports/audit/adoption.ts',
       find: '(await deps.catalog.hasReceipt(prefix, signal))',
@@ -45,7 +43,6 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'older-folder-purged-with-a-new-stream',
     'A stream gets the number of a folder of another program, and its purge deletes that folder.',
-    100,
     {
       file: 'src/purge/evidence/findings.ts',
       find: 'rules.isInOlderNumberedFolder(relative, writtenMs)',
@@ -55,14 +52,13 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'backup-of-another-cluster-pruned',
     'A new cluster removes the backups of a lost one with the same name.',
-    100,
     {
       file: PRUNE,
       find: 'backupUid: read.uid,',
       replace: 'backupUid: clusterUid(),',
     },
   ),
-  mutant('backup-pruned-during-a-pause', 'The leader removes old backups although purges are paused.', 200, {
+  mutant('backup-pruned-during-a-pause', 'The leader removes old backups although purges are paused.', {
     file: PRUNE,
     find: 'isClusterPaused: await isPaused(),',
     replace: 'isClusterPaused: false,',
@@ -70,14 +66,12 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'one-backup-too-many-pruned',
     'The oldest of the backups that are to be kept is removed.',
-    100,
     { file: PRUNE, find: 'own.length - keepCount)', replace: 'own.length - keepCount + 1)' },
     { file: PRUNE, find: 'newerCount: own.length - at - 1,', replace: 'newerCount: own.length - at,' },
   ),
   mutant(
     'backup-from-the-future-counts',
     'A backup that a wrong clock has named pushes out one of the newest.',
-    200,
     {
       file: 'src/backup/schedule.ts',
       find: 'backupsUntil(saved.atMs, clusterId,',
@@ -87,19 +81,16 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'purge-aborts-without-the-gate',
     "A purge aborts an upload despite a hold or a pause, or a later incarnation's.",
-    500,
     abortWithoutGate('PURGING'),
   ),
   mutant(
     'sweep-aborts-without-the-gate',
     "A sweep aborts an upload despite a pause, or a later incarnation's.",
-    500,
     abortWithoutGate('PURGED'),
   ),
   mutant(
     'upload-of-a-lost-incarnation',
     'After a restore, an upload is no sign of an incarnation that the backup does not contain.',
-    500,
     {
       file: ABORTS,
       find: '    deletion.occupants.saw(upload.key, upload.initiatedMs, false);\n',
@@ -109,7 +100,6 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'probe-deletes-what-is-listed',
     'The probe deletes old objects of streams on a server that ignores the prefix of a listing.',
-    20,
     { file: SCRATCH, find: 'clearScratch(key, SCRATCH_PREFIX)', replace: "clearScratch(key, '')" },
     {
       file: 'src/objectstore/lister.ts',
@@ -121,14 +111,12 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'probe-aborts-what-is-listed',
     'The probe aborts old uploads of streams on a server that ignores the prefix of a listing.',
-    20,
     { file: 'src/objectstore/s3/probe.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
     ANY_LISTED_KEY_ACCEPTED,
   ),
   mutant(
     'probe-deletes-a-running-probe',
     'The probe deletes the scratch objects of another one that still runs.',
-    20,
     {
       file: SCRATCH,
       find: 'lastModifiedMs < staleBeforeMs',

@@ -209,6 +209,5 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
 /** Bugs of the gateway, and of the helper's `--follow-deletes`. */
 export const GATEWAY_MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({
   ...bug,
-  withinSeeds: 60,
-  inGatewayWorlds: true,
+  world: 'gateway',
 }));

@@ -1,8 +1,8 @@
 /** Bugs in the guards and in the limits of principals. The oracle of the guarded worlds finds them. */
 import type { Mutant } from './mutant.js';
 
-export function mutant(name: string, about: string, withinSeeds: number, ...edits: Mutant['edits']): Mutant {
-  return { name, about, edits, withinSeeds, inGuardedWorlds: true };
+export function mutant(name: string, about: string, ...edits: Mutant['edits']): Mutant {
+  return { name, about, edits, world: 'guarded' };
 }
 
 const GUARDS = 'src/catalog/guards/rules.ts';
@@ -15,7 +15,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'limits-check-only-the-name',
     "A limited principal gives its stream another tenant's prefix, and has it purged.",
-    50,
     {
       file: 'src/server/security/principal-limits.ts',
       find: 'if (isExtra(streams, prefix) || isInFolders(streams, tenant, prefix)) return;',
@@ -25,7 +24,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'new-writes-discarded-by-an-operator',
     'An operator discards new writes although a policy reserves that for admins.',
-    100,
     {
       file: 'src/catalog/execute.ts',
       find: 'refusedWithoutAdmin(context, command) ?? retryPurge(context, command)',
@@ -35,24 +33,23 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'limited-principal-resumes-anything',
     "A limited principal pauses and resumes other tenants' purges.",
-    50,
     {
       file: 'src/server/methods.ts',
       find: 'if (target) requireStream(principal, target);',
       replace: 'if (target) return;',
     },
   ),
-  mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', 50, {
+  mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', {
     file: 'src/catalog/purges/commands.ts',
     find: "!command.paused || !hasFeature(context.reader, 'pauseReason')",
     replace: "!hasFeature(context.reader, 'pauseReason')",
   }),
-  mutant('grace-ended-under-a-hold', 'An admin ends the grace period of a held stream (C7).', 400, {
+  mutant('grace-ended-under-a-hold', 'An admin ends the grace period of a held stream (C7).', {
     file: GUARD_COMMANDS,
     find: 'if (underHold !== undefined) return underHold;',
     replace: '',
   }),
-  mutant('own-grace-ended', 'An admin ends the grace period of its own delete (C7).', 100, {
+  mutant('own-grace-ended', 'An admin ends the grace period of its own delete (C7).', {
     file: GUARD_COMMANDS,
     find: 'command.by !== undefined && stream.deletedBy === command.by',
     replace: "command.by === ''",
@@ -60,14 +57,13 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'grace-of-a-later-delete-ended',
     'A confirmation applies to a delete that its preview did not show.',
-    200,
     {
       file: GUARD_COMMANDS,
       find: '(command.ifRevision ?? stream.revision) !== stream.revision',
       replace: 'command.ifRevision === 0',
     },
   ),
-  mutant('grace-ended-by-an-operator', 'An operator ends a grace period.', 100, {
+  mutant('grace-ended-by-an-operator', 'An operator ends a grace period.', {
     file: 'src/server/methods.ts',
     find: "EndGracePeriod: { permission: 'administer'",
     replace: "EndGracePeriod: { permission: 'operate'",
@@ -75,14 +71,13 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'grace-end-outlasts-undelete',
     'A receipt names an admin who ended the grace period of an earlier delete.',
-    400,
     {
       file: STREAM_COMMANDS,
       find: '      graceEnd: undefined,\n',
       replace: '',
     },
   ),
-  mutant('held-stream-deleted', 'A hold does not refuse a delete (C7).', 50, {
+  mutant('held-stream-deleted', 'A hold does not refuse a delete (C7).', {
     file: STREAM_COMMANDS,
     find: 'refusedWhileHeld(before) ?? ',
     replace: '',
@@ -90,7 +85,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'hold-ignored-by-purges',
     'A held stream passes the point of no return (C7).',
-    50,
     // After that point the hold must count again, or the scheduler and the gate would disagree in an endless loop.
     {
       file: GUARDS,
@@ -103,12 +97,12 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
       replace: "stream.hold === undefined || stream.state !== 'ACTIVE' ? undefined",
     },
   ),
-  mutant('grace-period-runs-during-a-hold', 'A stream is purged as soon as its hold is released (C7).', 100, {
+  mutant('grace-period-runs-during-a-hold', 'A stream is purged as soon as its hold is released (C7).', {
     file: GUARD_COMMANDS,
     find: '!hadGraceLeft || heldMs === 0',
     replace: '!hadGraceLeft || heldMs >= 0',
   }),
-  mutant('minimum-grace-period-ignored', 'A delete gets the grace period that it asks for (C7).', 50, {
+  mutant('minimum-grace-period-ignored', 'A delete gets the grace period that it asks for (C7).', {
     file: GUARDS,
     find: 'Math.max(wantedMs, minMs)',
     replace: 'wantedMs',
@@ -116,7 +110,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'adoption-passes-the-guards',
     'An adoption as DELETED gets no minimum grace period and needs no budget (C7).',
-    50,
     {
       file: STREAM_COMMANDS,
       find: "{ state: 'DELETED', ...newTombstone(context, command) }",
@@ -127,7 +120,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'budget-not-checked-at-the-delete',
     'No alarm names a principal until the grace periods of its deletes end (C7).',
-    50,
     {
       file: GUARDS,
       find: 'isSpent(policy, ordered, nowMs)',
@@ -137,44 +129,37 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'budget-not-checked-at-the-point-of-no-return',
     'Deletes that become due together exceed the budget (C7).',
-    200,
     {
       file: GUARDS,
       find: 'isSpent(policy, passed, nowMs)',
       replace: 'isSpent(undefined, passed, nowMs)',
     },
   ),
-  mutant('own-delete-approved', 'An admin approves the purge that it has ordered (C7).', 50, {
+  mutant('own-delete-approved', 'An admin approves the purge that it has ordered (C7).', {
     file: GUARD_COMMANDS,
     find: 'by === stream.deletedBy',
     replace: 'by === stream.tenant',
   }),
-  mutant(
-    'approval-outlasts-an-undelete',
-    'An approval also covers the next delete of the stream (C7).',
-    100,
-    {
-      file: STREAM_COMMANDS,
-      find: '      approval: undefined,\n',
-      replace: '',
-    },
-  ),
+  mutant('approval-outlasts-an-undelete', 'An approval also covers the next delete of the stream (C7).', {
+    file: STREAM_COMMANDS,
+    find: '      approval: undefined,\n',
+    replace: '',
+  }),
   mutant(
     'request-id-of-another-principal',
     "A principal's request is refused because another one has used its id.",
-    50,
     {
       file: 'src/catalog/apply.ts',
       find: 'findRequest(context.reader, requestId, by)',
       replace: 'findRequest(context.reader, requestId, undefined)',
     },
   ),
-  mutant('session-delays-other-tenants', "One tenant's silent session stops all purges.", 50, {
+  mutant('session-delays-other-tenants', "One tenant's silent session stops all purges.", {
     file: 'src/node/leader/session-group.ts',
     find: 'return isInScope(this.#scope, purge);',
     replace: 'return isInScope(undefined, purge);',
   }),
-  mutant('purge-without-a-receipt', 'A purge leaves no receipt (C8).', 50, {
+  mutant('purge-without-a-receipt', 'A purge leaves no receipt (C8).', {
     file: 'src/catalog/purges/commands.ts',
     find: 'if (!readMeta(reader).hasGuards) return outcome;',
     replace: 'if (readMeta(reader).hasGuards) return outcome;',
@@ -182,7 +167,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'hold-by-name-takes-the-current-incarnation',
     'A deleted stream whose name is in use again is purged despite a hold.',
-    50,
     {
       file: INCARNATIONS,
       find: "  'holdStream',\n",
@@ -192,19 +176,18 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'undelete-by-name-takes-the-current-incarnation',
     'An undelete restores adopted residue, and the stream is purged.',
-    100,
     {
       file: INCARNATIONS,
       find: "  'undelete',\n",
       replace: '',
     },
   ),
-  mutant('release-ends-every-hold', 'The release of one case also ends the hold of another.', 100, {
+  mutant('release-ends-every-hold', 'The release of one case also ends the hold of another.', {
     file: GUARD_COMMANDS,
     find: 'if (kept.length !== holds.length - 1)',
     replace: 'if (false)',
   }),
-  mutant('release-by-name-takes-the-current-incarnation', 'A release succeeds, and the hold stays.', 50, {
+  mutant('release-by-name-takes-the-current-incarnation', 'A release succeeds, and the hold stays.', {
     file: INCARNATIONS,
     find: "  'releaseHold',\n",
     replace: '',
@@ -212,7 +195,6 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'ambiguous-name-takes-the-oldest-incarnation',
     'A call by name guesses which incarnation is meant.',
-    50,
     {
       file: BY_NAME,
       find: 'candidates.length > 1 ? SEVERAL',

@@ -6,7 +6,7 @@ const RULES = 'src/purge/evidence/rules.ts';
 const FINDINGS = 'src/purge/evidence/findings.ts';
 
 function mutant(name: string, about: string, ...edits: Mutant['edits']): Mutant {
-  return { name, about, edits, withinSeeds: 100, inScenes: true };
+  return { name, about, edits, world: 'scenes' };
 }
 
 export const LAST_LOOK_MUTANTS: readonly Mutant[] = [

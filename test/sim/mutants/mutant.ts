@@ -1,6 +1,7 @@
 /** What a mutant is, and how it changes the source. */
 import { readFileSync } from 'node:fs';
 import { packagePath } from '../../../src/shared/package-path.js';
+import type { WorldKind } from '../kinds.js';
 
 /** A known bug, as edits of production files. */
 export interface Mutant {
@@ -8,27 +9,11 @@ export interface Mutant {
   /** The rule that it breaks, and the source that describes the bug. */
   readonly about: string;
   readonly edits: readonly Edit[];
-  /** One of this many consecutive seeds finds it. Measured, with a margin. */
-  readonly withinSeeds: number;
-  /** All worlds of the search contain a Parseable. Absent: none of them does. */
-  readonly inParseableWorlds?: true;
-  /** All worlds of the search are guarded ones (`guards/world.ts`). Absent: none of them is. */
-  readonly inGuardedWorlds?: true;
-  /** All worlds of the search have Parseable's gateway (`gateway/world.ts`). Absent: none of them has. */
-  readonly inGatewayWorlds?: true;
-  /** All worlds of the search are scenes (`scenes/world.ts`). Absent: none of them is. */
-  readonly inScenes?: true;
-  /** All worlds of the search are about absences (`absences/world.ts`). Absent: none of them is. */
-  readonly inAbsences?: true;
-  /** All worlds of the search are stories about slow disks (`slow-disks/world.ts`). Absent: none of them is. */
-  readonly onSlowDisks?: true;
-  /** All worlds of the search are recoveries (`recovery/world.ts`). Absent: none of them is. */
-  readonly inRecoveries?: true;
-  /** All worlds of the search are stories about held and late keep-alives (`relay/world.ts`). Absent: none of them is. */
-  readonly inRelayWorlds?: true;
-  /** All worlds of the search are stories about members on different buckets (`buckets/world.ts`). Absent: none of them is. */
-  readonly inBucketWorlds?: true;
+  /** The kind of world that shows it. Default: a cluster. */
+  readonly world?: WorldKind;
 }
+
+export const worldOf = ({ world }: Mutant): WorldKind => world ?? 'cluster';
 
 export interface Edit {
   /** Path relative to the root of the project. */

@@ -11,7 +11,6 @@ export const NODE_MUTANTS: readonly Mutant[] = [
         replace: 'void this.#deps.storage.appendLog(batch);',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'unknown-outcome-told-as-failure',
@@ -29,7 +28,6 @@ export const NODE_MUTANTS: readonly Mutant[] = [
         replace: 'pending.reject(noLeader());',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'read-before-it-is-applied',
@@ -41,7 +39,6 @@ export const NODE_MUTANTS: readonly Mutant[] = [
         replace: 'if (index >= 0) {',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'held-entries-applied-after-a-snapshot',
@@ -53,7 +50,6 @@ export const NODE_MUTANTS: readonly Mutant[] = [
         replace: 'return this.#deps.applier.idle();',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'stamped-by-the-own-clock',
@@ -65,6 +61,5 @@ export const NODE_MUTANTS: readonly Mutant[] = [
         replace: 'const timeMs = heldMs === 0 ? undefined : ownMs;',
       },
     ],
-    withinSeeds: 60,
   },
 ];

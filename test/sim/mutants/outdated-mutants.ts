@@ -1,8 +1,8 @@
 /** Bugs in the rules for a catalog that has gone back in time (P10), in the order of a recovery. The recovery worlds find them. */
 import type { Edit, Mutant } from './mutant.js';
 
-function mutant(name: string, about: string, withinSeeds: number, ...edits: Edit[]): Mutant {
-  return { name, about, edits, withinSeeds, inRecoveries: true };
+function mutant(name: string, about: string, ...edits: Edit[]): Mutant {
+  return { name, about, edits, world: 'recovery' };
 }
 
 const RECOVERY = 'src/catalog/cluster/recovery.ts';
@@ -13,7 +13,7 @@ const MARKER = 'src/purge/rollback/marker-evidence.ts';
 const FINISH = 'src/server/recovery/finish.ts';
 
 export const OUTDATED_MUTANTS: readonly Mutant[] = [
-  mutant('lost-entries-only-pause', 'Lost committed entries cause an ordinary pause, and no recovery.', 100, {
+  mutant('lost-entries-only-pause', 'Lost committed entries cause an ordinary pause, and no recovery.', {
     file: 'src/node/monitoring/lost-entries.ts',
     find: '      markOutdated(',
     replace: '      ((reason) => ({ ...markOutdated(reason), isOutdated: undefined }))(',
@@ -21,14 +21,13 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'overtaken-backup-ignored',
     'A rollback stays hidden once the catalog has passed the revision of the backup.',
-    500,
     {
       file: WITNESSES,
       find: 'lead > 0 || ',
       replace: '',
     },
   ),
-  mutant('second-rollback-ignored', 'The witness of a backup that was reported once no longer counts.', 200, {
+  mutant('second-rollback-ignored', 'The witness of a backup that was reported once no longer counts.', {
     file: WITNESSES,
     find: '(each) => isAhead(',
     replace: '(each) => !names.includes(each.backup + KEEP_SUFFIX) && isAhead(',
@@ -36,19 +35,18 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'old-look-serves-for-ever',
     'A leader that wakes up from a snapshot destroys without another look.',
-    200,
     {
       file: HISTORY,
       find: 'nowMs - success.endMs <= RECENT_MS',
       replace: 'true',
     },
   ),
-  mutant('clock-jump-ignored', 'A look from before a snapshot counts although the clock has jumped.', 200, {
+  mutant('clock-jump-ignored', 'A look from before a snapshot counts although the clock has jumped.', {
     file: HISTORY,
     find: 'Math.abs(clock.wallMs() - nowMs - success.aheadMs) > CLOCK_JUMP_MS',
     replace: 'false',
   }),
-  mutant('successor-ignored', 'A replaced cluster that boots again serves its writers.', 200, {
+  mutant('successor-ignored', 'A replaced cluster that boots again serves its writers.', {
     file: MARKER,
     find: '!hasOurName || marker.earlierOwners.some((owner) => owner.clusterUid === uid)',
     replace: 'hasOurName && marker.earlierOwners.some((owner) => owner.clusterUid === uid)',
@@ -56,7 +54,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'reinstall-leaves-the-old-uid',
     'The old disks return after a reinstall under the same name, and find their own marker.',
-    300,
     {
       file: MARKER,
       find: 'if (hasOurName && uid !== undefined) await claim(',
@@ -66,7 +63,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'bucket-taken-back-unnoticed',
     'An old catalog takes the bucket back before its look has read the marker.',
-    300,
     {
       file: 'src/purge/store/ownership-marker.ts',
       find: 'await this.#deps.identity?.foundSuccessor(marker.clusterId);',
@@ -78,7 +74,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
       replace: '  await delay(deps.clock, 2_000);\n  const marker = await readOwnerMarker(store, signal);',
     },
   ),
-  mutant('repeated-delete-is-not-paused', 'A delete after the resume purges what was uploaded since.', 100, {
+  mutant('repeated-delete-is-not-paused', 'A delete after the resume purges what was uploaded since.', {
     file: RECOVERY,
     find: "if (phase === 'none') return {};",
     replace: "if (phase === 'none' || incarnation <= inheritedUpTo) return {};",
@@ -86,7 +82,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'adopted-stream-escapes-the-pause',
     'The delete of a stream that was adopted after the resume is not paused.',
-    60,
     {
       file: RECOVERY,
       find: "!hasFeature(reader, isEarlier ? 'pausedInRecovery' : 'allPausedInRecovery')",
@@ -96,7 +91,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'uploads-continue-beside-a-twin',
     'A leader that has run all the time takes the other copy for a clone, and admits the writers.',
-    100,
     {
       file: WITNESSES,
       find: 'await propose(markOutdated(reason));',
@@ -104,12 +98,12 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
         "await propose(markOutdated(reason)).then(() => this.#firstNames && propose({ kind: 'setPurgePaused', tenant: '', paused: false }));",
     },
   ),
-  mutant('default-prefix-repeats', 'A new stream gets the folder of a lost one.', 100, {
+  mutant('default-prefix-repeats', 'A new stream gets the folder of a lost one.', {
     file: 'src/server/streams/stream-writes.ts',
     find: 'request.checkPrefix || isRecovering',
     replace: 'request.checkPrefix',
   }),
-  mutant('finish-saves-no-backup', 'The latest backup still shows a finished recovery as open.', 30, {
+  mutant('finish-saves-no-backup', 'The latest backup still shows a finished recovery as open.', {
     file: 'src/backup/leader-backups.ts',
     find: 'if (!leading.aborted) await saveNow(',
     replace: 'if (false) await saveNow(',
@@ -117,42 +111,30 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'session-outlives-a-rollback',
     'A writer keeps its session, and with it its view of the lost history.',
-    100,
     {
       file: 'src/node/leader/session-service.ts',
       find: 'isOutdatedSession(this.#deps.storage.catalog, held)',
       replace: 'false',
     },
   ),
-  mutant(
-    'unreadable-backups-count-as-compared',
-    'Work begins although the place of the backups is down.',
-    200,
-    {
-      file: HISTORY,
-      find: 'if (cause === undefined) term.success',
-      replace: 'term.success',
-    },
-  ),
-  mutant('purger-does-not-wait-for-a-look', 'The gate relies on the look of the last minute.', 200, {
+  mutant('unreadable-backups-count-as-compared', 'Work begins although the place of the backups is down.', {
+    file: HISTORY,
+    find: 'if (cause === undefined) term.success',
+    replace: 'term.success',
+  }),
+  mutant('purger-does-not-wait-for-a-look', 'The gate relies on the look of the last minute.', {
     file: HISTORY,
     find: 'this.refresh(Infinity, leading)',
     replace: "Promise.resolve('recent')",
   }),
-  mutant(
-    'all-is-well-before-the-check',
-    'A leader reports no alarm while it looks for a newer backup.',
-    500,
-    {
-      file: 'src/node/status/cluster-calls.ts',
-      find: 'this.#deps.historyObstacle?.();',
-      replace: 'undefined;',
-    },
-  ),
+  mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', {
+    file: 'src/node/status/cluster-calls.ts',
+    find: 'this.#deps.historyObstacle?.();',
+    replace: 'undefined;',
+  }),
   mutant(
     'helper-deletes-before-the-check',
     'The helper makes a standalone node delete a stream without a recent look of the leader.',
-    500,
     {
       file: 'src/server/purges/handlers.ts',
       find: 'await history.refresh(storeWaitMs(caller), caller.signal)',
@@ -162,14 +144,13 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'follower-answers-before-the-check',
     'A follower lets a writer discard while the leader looks for a newer backup.',
-    200,
     {
       file: WRITERS,
       find: 'if (mayAnswer)',
       replace: 'if (mayAnswer || !leader.isLeader)',
     },
   ),
-  mutant('resume-without-the-gap', 'The resume does not mark the earlier deletes as inherited.', 30, {
+  mutant('resume-without-the-gap', 'The resume does not mark the earlier deletes as inherited.', {
     file: RECOVERY,
     find: '{ after: index, upTo: index }',
     replace: '{ after: 0, upTo: 0 }',
@@ -177,34 +158,28 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'inherited-purge-continues',
     'Only apply knows the pause, so a purge that had begun continues after the resume.',
-    50,
     {
       file: RECOVERY,
       find: "if (stream.state === 'ACTIVE' ||",
       replace: "if (stream.state === 'ACTIVE' || stream.state === 'PURGING' ||",
     },
   ),
-  mutant('inherited-sweep-runs', 'A PURGED stream does not count as an inherited delete.', 100, {
+  mutant('inherited-sweep-runs', 'A PURGED stream does not count as an inherited delete.', {
     file: RECOVERY,
     find: 'return tombstoneRevision !== undefined &&',
     replace: "return arguments[0].state !== 'PURGED' && tombstoneRevision !== undefined &&",
   }),
-  mutant(
-    'lost-create-discards',
-    'After the resume, a writer hears that an unknown stream does not exist.',
-    30,
-    {
-      file: WRITERS,
-      find: '(!stream || isInherited(stream, recovery))',
-      replace: '(stream && isInherited(stream, recovery))',
-    },
-  ),
-  mutant('lost-undelete-discards', 'After the resume, a writer believes an inherited delete.', 50, {
+  mutant('lost-create-discards', 'After the resume, a writer hears that an unknown stream does not exist.', {
+    file: WRITERS,
+    find: '(!stream || isInherited(stream, recovery))',
+    replace: '(stream && isInherited(stream, recovery))',
+  }),
+  mutant('lost-undelete-discards', 'After the resume, a writer believes an inherited delete.', {
     file: WRITERS,
     find: '(!stream || isInherited(stream, recovery))',
     replace: '!stream',
   }),
-  mutant('resume-ends-the-alarm', 'The cluster says that all is well once the writers work again.', 30, {
+  mutant('resume-ends-the-alarm', 'The cluster says that all is well once the writers work again.', {
     file: 'src/node/status/recovery-alarms.ts',
     find: "if (phase === 'none') return [];",
     replace: "if (phase !== 'writersWait') return [];",
@@ -212,7 +187,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'resume-hides-lost-streams',
     "After a rollback and the resume, the audit takes a lost stream for another program's folder.",
-    50,
     {
       file: 'src/catalog/streams/ownership.ts',
       find: "(phase === 'unfinished' && own.owner === undefined)",
@@ -222,7 +196,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'backups-of-the-predecessor-ignored',
     'A restored cluster does not notice that a newer backup exists.',
-    100,
     {
       file: 'src/backup/lacking-backups.ts',
       find: 'LACKS[origin(backup)][state].some(',
@@ -232,14 +205,13 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'second-restore-hides-a-backup',
     'Only the last restore of a recovery is compared with the backups.',
-    300,
     {
       file: 'src/backup/lacking-backups.ts',
       find: 'after < revision && revision < upTo',
       replace: 'false',
     },
   ),
-  mutant('finish-despite-objections', 'One `--ignore` overrides every objection.', 30, {
+  mutant('finish-despite-objections', 'One `--ignore` overrides every objection.', {
     file: FINISH,
     find: '!ignored.has(objection.name)',
     replace: 'ignored.size === 0',
@@ -247,7 +219,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'finish-without-the-absent-member',
     'The finish ignores a member that has exited with lost entries.',
-    60,
     {
       file: FINISH,
       find: '(!reachable || matchIndex === 0)',
@@ -257,7 +228,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'finish-with-an-inherited-discard',
     'The finish releases an old `--discard-new-writes` without a word.',
-    100,
     {
       file: FINISH,
       find: 'if (stream.purge.discardNewWrites &&',
@@ -267,7 +237,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant(
     'delete-marker-taken-for-a-successor',
     "The markers of a standalone node's delete end an inherited purge, and all versions stay.",
-    200,
     {
       file: 'src/purge/pass/listing.ts',
       find: 'if (!isDeleteMarker) deletion',

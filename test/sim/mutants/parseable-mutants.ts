@@ -22,8 +22,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
           "    const { isClusterPaused } = facts;\n    const stream = facts.stream && { ...facts.stream, state: 'PURGING' as const };",
       },
     ],
-    withinSeeds: 20,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'sweep-without-the-metadata-check',
@@ -35,8 +34,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: "return counts('newIncarnation', stream) && stream.state !== 'PURGED';",
       },
     ],
-    withinSeeds: 20,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'drained-although-taken-up-again',
@@ -48,8 +46,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: 'return this.#isDrained(purge);',
       },
     ],
-    withinSeeds: 20,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'quiet-without-the-upload-deadline',
@@ -62,8 +59,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: 'askedMs >= task.quietSinceMs',
       },
     ],
-    withinSeeds: 20,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'background-delete-counts-as-done',
@@ -76,8 +72,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: 'entry === undefined',
       },
     ],
-    withinSeeds: 100,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'helper-ignores-the-cluster-pause',
@@ -86,8 +81,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     edits: [
       { file: CHECK, find: 'isClusterPaused: summary.clusterPaused,', replace: 'isClusterPaused: false,' },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'helper-ignores-the-stream-pause',
@@ -100,8 +94,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
           'stream: latest && { ...latest.stream, purge: latest.stream.purge && { ...latest.stream.purge, pauseTimeMs: undefined } },',
       },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'helper-ignores-holds',
@@ -113,8 +106,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: 'stream: latest && { ...latest.stream, hold: undefined },',
       },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'helper-forgets-a-later-incarnation',
@@ -127,8 +119,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: "if (incarnation.kind === 'recreated') return 'none';",
       },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'receipt-without-what-a-node-deleted',
@@ -138,8 +129,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       { file: CHECK, find: 'await this.#deps.amender.recordContents(tombstone, signal);', replace: '' },
       { file: 'src/purge/streams/purge-job.ts', find: 'totals.objectsDeleted > 0 ||', replace: 'true ||' },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'receipt-without-staged-events',
@@ -152,8 +142,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    withinSeeds: 60,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'ingest-node-not-asked-again',
@@ -166,7 +155,6 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 200,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
 ];

@@ -17,7 +17,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
           'const drainRevision = drainRevisionOf(stream);\n  if (incarnation > 0) return Promise.resolve(stream);\n  return begun(',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'drain-skipped',
@@ -30,7 +29,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
           "return begun(env, { kind: 'beginPurgeUndrained', incarnation: stream.incarnation, tombstoneRevision: undefined }, ['PURGING']);",
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'metadata-not-looked-at-again',
@@ -42,7 +40,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'purge-without-the-quorum-round',
@@ -54,7 +51,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (env.clock.wallMs() < 0) await confirmLeadership(env);',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'a-200-taken-as-proof',
@@ -67,7 +63,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
           'const left = deletion.startedMs < 0 ? await findLeft(deletion) : undefined;\n    if (left === undefined) return;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'unaccounted-keys-taken-as-deleted',
@@ -79,7 +74,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "if (tally.answered(listed, outcome) || outcome.kind !== 'failed') gone.push(listed);",
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'times-as-told',
@@ -91,7 +85,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'items.push(item)',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'metadata-first',
@@ -103,13 +96,11 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'const ofData = { kept: undefined as PurgeFailure | undefined, others: undefined };',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'uploads-left-alone',
     about: 'Unfinished multipart uploads are not aborted (P4).',
     edits: [{ file: 'src/purge/pass/delete-all.ts', find: 'await abortUploads(deletion);', replace: '' }],
-    withinSeeds: 20,
   },
   {
     name: 'sweep-that-never-comes',
@@ -121,7 +112,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: ': firstSweepTimeMs([], nowMs),',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'sweep-without-its-fence',
@@ -139,7 +129,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (requestDiesMs < 0 && fencedUntilMs > 0)',
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'sweep-of-a-prefix-in-use',
@@ -151,7 +140,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'return incarnation > 0 || !isPrefixInUse(reader, prefix);',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'grace-period-forgotten',
@@ -168,7 +156,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (nowMs >= 0) return undefined;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'purge-ignores-a-hold',
@@ -185,8 +172,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "if (purgeObstacleOf(stream) === 'paused') attempt",
       },
     ],
-    withinSeeds: 200,
-    inGuardedWorlds: true,
+    world: 'guarded',
   },
   {
     name: 'purge-ignores-a-pause',
@@ -214,8 +200,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (this.#slots.size < 0) this.#stopAll();',
       },
     ],
-    withinSeeds: 20,
-    inBucketWorlds: true,
+    world: 'buckets',
   },
   {
     name: 'purge-of-a-lost-incarnation',
@@ -227,8 +212,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'purge' ?",
       },
     ],
-    withinSeeds: 1_000,
-    inGuardedWorlds: true,
+    world: 'guarded',
   },
   {
     name: 'sweep-of-a-lost-incarnation',
@@ -240,7 +224,6 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
         replace: "occupant: this.occupants.found === undefined || this.#policy.kind === 'sweep' ?",
       },
     ],
-    withinSeeds: 100,
-    inGuardedWorlds: true,
+    world: 'guarded',
   },
 ];

@@ -12,7 +12,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'state.outbox.sendNow(response);',
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'commit-of-an-old-term',
@@ -25,7 +24,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'if (index <= state.commitIndex) return;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'vote-for-a-shorter-log',
@@ -43,7 +41,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 100,
   },
   {
     name: 'two-votes-a-term',
@@ -55,7 +52,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'return candidate > 0 && state.leader === undefined;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'no-consistency-check',
@@ -67,7 +63,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: '} else if (log.termAt(prevLogIndex) === undefined) {',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'commit-beyond-what-was-verified',
@@ -80,7 +75,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'commitIndex: state.commitIndex,',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'leader-counts-its-own-unsynced-write',
@@ -92,7 +86,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'if (state.isVoter) scratch.push(state.log.lastIndex);',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'read-without-a-round',
@@ -104,7 +97,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'role.reads.confirm(role.reads.sequence)',
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'read-before-the-first-own-commit',
@@ -122,15 +114,13 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: '(role.flushDue || role.reads.canStart)) ||',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'removal-leaves-reads-waiting',
     about:
       'After a removal, the leader does not count the answers that it already has (R22), and serves no more reads.',
     edits: [{ file: 'src/raft/leader.ts', find: 'confirmReads(state, role);', replace: '' }],
-    withinSeeds: 14,
-    onSlowDisks: true,
+    world: 'disks',
   },
   {
     name: 'snapshot-forgets-membership',
@@ -142,7 +132,6 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'state.membership.reset(meta.index, state.membership.current);',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'membership-before-the-no-op',
@@ -155,6 +144,5 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
         replace: 'if (state.commitIndex < 0) {',
       },
     ],
-    withinSeeds: 1_000,
   },
 ];

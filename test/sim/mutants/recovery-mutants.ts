@@ -10,7 +10,6 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-only-below-chosen-prefixes',
     'After a restore, a revived stream with a default prefix is purged (P10).',
-    100,
     {
       file: 'src/catalog/cluster/after-restore.ts',
       find: "stream.state === 'DELETED' &&",
@@ -20,7 +19,6 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-only-after-the-deadline',
     'After a restore, a stream that was revived and lost within its grace period is purged (P10).',
-    300,
     {
       file: RULES,
       find: 'writtenMs > this.#deletedMs + SKEW_MS',
@@ -30,27 +28,20 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-with-only-uploads',
     'After a restore, an unfinished upload is no sign of a revived stream (P10).',
-    2_000,
     { file: LAST_LOOK, find: 'if (!isAgeUnknown)', replace: 'if (false)' },
   ),
   mutant(
     'recovered-metadata-swept',
     'A sweep deletes a small stream that was copied back with its metadata (P8).',
-    100,
     {
       file: FINDINGS,
       find: 'this.#metadataKey !== undefined && this.#hasData',
       replace: 'this.#metadataKey === null && this.#hasData',
     },
   ),
-  mutant(
-    'recovered-objects-swept',
-    'A sweep deletes a stream without metadata that was copied back (P8).',
-    300,
-    {
-      file: RULES,
-      find: 'count > LATE_OBJECTS_MAX',
-      replace: 'false',
-    },
-  ),
+  mutant('recovered-objects-swept', 'A sweep deletes a stream without metadata that was copied back (P8).', {
+    file: RULES,
+    find: 'count > LATE_OBJECTS_MAX',
+    replace: 'false',
+  }),
 ];

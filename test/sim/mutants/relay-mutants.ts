@@ -5,8 +5,6 @@ const RELAY = 'src/server/sessions/keep-alive-relay.ts';
 const WIRE = 'src/server/sessions/relay-call.ts';
 const SERVICE = 'src/node/leader/session-service.ts';
 
-const IN_RELAY_WORLDS = { withinSeeds: 100, inRelayWorlds: true } as const;
-
 export const RELAY_MUTANTS: readonly Mutant[] = [
   {
     name: 'member-grants-a-lease',
@@ -25,7 +23,7 @@ export const RELAY_MUTANTS: readonly Mutant[] = [
       else if (received.receivedMs > oldestMs)`,
       },
     ],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'lease-without-a-round',
@@ -37,72 +35,72 @@ export const RELAY_MUTANTS: readonly Mutant[] = [
         replace: '    // The session may',
       },
     ],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'held-time-ignored',
     about: 'A frame that a member has held replaces a newer report (P3).',
     edits: [{ file: WIRE, find: 'heldMs: heldMs + transitMs,', replace: 'heldMs: transitMs,' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'transit-time-ignored',
     about: 'A frame in a late batch replaces a newer report (P3).',
     edits: [{ file: WIRE, find: 'heldMs: heldMs + transitMs,', replace: 'heldMs,' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'report-from-before-the-election',
     about: 'A new leader acts on a held report, although its predecessor has acknowledged a newer one (P3).',
     edits: [{ file: SERVICE, find: 'if (receivedMs < this.#sinceMs) {', replace: 'if (false) {' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'answers-of-a-batch-mixed-up',
     about: 'A holder gets the answer to the frame of another one.',
     edits: [{ file: WIRE, find: 'answers.map(fromAnswer)', replace: 'answers.map(fromAnswer).reverse()' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'relayed-frame-without-its-owner',
     about: 'A principal reports for the session of another one through a follower.',
     edits: [{ file: WIRE, find: 'by: owner,', replace: 'by: undefined,' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'relayed-frame-without-its-scope',
     about: 'A limited principal loses its session at a follower, because its limits seem to have grown.',
     edits: [{ file: WIRE, find: 'scope: isLimited ?', replace: 'scope: false ?' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'older-leader-gets-no-principal',
     about: 'The single frames for a leader of version 1.1.0 have the rights of a member.',
     edits: [{ file: WIRE, find: '{ ...context, principal }', replace: '{ ...context, principal: ANYONE }' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'older-leader-gets-no-frames',
     about: 'A member keeps sending batches to a leader of version 1.1.0.',
     edits: [{ file: WIRE, find: "error.reason === 'UNIMPLEMENTED'", replace: 'false' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'batch-waits-for-a-deposed-leader',
     about: 'Frames stay with a frozen leader although its successor is known.',
     edits: [{ file: RELAY, find: 'if (receiver !== leader?.id) batch.abort();', replace: 'void receiver;' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'failed-batch-ends-its-calls',
     about: 'A change of leader makes the whole fleet reconnect.',
     edits: [{ file: RELAY, find: '!ASK_AGAIN.has(outcome.reason)', replace: 'true' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
   {
     name: 'objection-not-repeated',
     about: 'A new leader hears of an objection only with the next regular frame (P14).',
     edits: [{ file: CALL, find: "frame.objection === '' ?", replace: 'true ?' }],
-    ...IN_RELAY_WORLDS,
+    world: 'relay',
   },
 ];

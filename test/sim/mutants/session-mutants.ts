@@ -11,7 +11,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '    if (incarnation > 0) {',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'tombstone-taken-for-the-drain',
@@ -24,8 +23,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: 'purge.tombstoneRevision',
       },
     ],
-    withinSeeds: 50,
-    inParseableWorlds: true,
+    world: 'parseable',
   },
   {
     name: 'expired-session-forgotten-at-once',
@@ -43,7 +41,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: 'leaseOverMs(record, known, nowMs))',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'unknown-upload-taken-as-settled',
@@ -55,7 +52,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: "    if (outcome === 'never') period.unknownUntilMs",
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'lease-that-is-not-sure',
@@ -67,7 +63,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'refusal-by-a-deposed-leader',
@@ -79,8 +74,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '    return judge();',
       },
     ],
-    withinSeeds: 20,
-    inRelayWorlds: true,
+    world: 'relay',
   },
   {
     name: 'own-create-not-seen',
@@ -93,7 +87,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: 'return this.#ledger.view.named(name);',
       },
     ],
-    withinSeeds: 50,
   },
   {
     name: 'not-seen-taken-for-deleted',
@@ -105,7 +98,6 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: '      return this.#ledger.view.named(stream);',
       },
     ],
-    withinSeeds: 100,
   },
   {
     name: 'old-tombstone-discards',
@@ -118,6 +110,5 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
         replace: 'throw error;',
       },
     ],
-    withinSeeds: 200,
   },
 ];

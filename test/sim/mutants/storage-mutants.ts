@@ -11,7 +11,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'const hardState = { ...(batch.hardState ?? this.#hardState), votedFor: undefined };',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'log-written-without-sync',
@@ -23,7 +22,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'void writeCopies(this.#files, record, this.#identity);',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'journal-record-written-once',
@@ -36,7 +34,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'await write(first, copy);',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'journal-segment-reused-early',
@@ -48,7 +45,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'this.#releasing = Promise.resolve();',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'commit-index-beyond-its-record',
@@ -66,7 +62,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (last === undefined || lastIndex >= 0) return false;',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'journal-copies-side-by-side',
@@ -84,7 +79,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: '2 * copyBlocks',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'journal-length-not-checked',
@@ -96,7 +90,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (bytes.length === 0) {',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'applied-index-apart-from-its-effects',
@@ -108,7 +101,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'await write(operations.slice(-1));\n    await write(operations);',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'answered-before-the-commit',
@@ -121,7 +113,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'return this.#state.log.persistedIndex;',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'applied-writes-missing-in-a-snapshot',
@@ -138,7 +129,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'const start = this.#log.startAt(this.appliedIndex);',
       },
     ],
-    withinSeeds: 60,
   },
   {
     name: 'applied-writes-not-read-on-their-way',
@@ -150,7 +140,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'return this.#gathering.get(key);',
       },
     ],
-    withinSeeds: 20,
   },
   {
     name: 'request-index-not-rebuilt',
@@ -163,7 +152,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'newest-page-overwritten',
@@ -175,7 +163,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'if (start >= this.#newest) return undefined;',
       },
     ],
-    withinSeeds: 200,
   },
   {
     name: 'log-cut-before-its-effects-are-stored',
@@ -187,7 +174,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 100,
   },
   {
     name: 'chain-not-checked',
@@ -199,7 +185,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'const isIntact = chainOf(record, last) >= 0;',
       },
     ],
-    withinSeeds: 1_000,
   },
   {
     name: 'wiped-disk-votes-again',
@@ -222,7 +207,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: 'return id !== undefined;',
       },
     ],
-    withinSeeds: 500,
   },
   {
     name: 'last-record-not-written-again',
@@ -235,7 +219,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    withinSeeds: 500,
-    inGuardedWorlds: true,
+    world: 'guarded',
   },
 ];

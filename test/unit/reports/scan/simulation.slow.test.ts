@@ -6,13 +6,16 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { packagePath } from '../../../../src/shared/package-path.js';
 import { HUNTS_ALL_MUTANTS } from '../../../sim/mutants/chosen.js';
+import { hunt } from '../../../sim/mutants/hunt.js';
 import { ACTIVE_MUTANT } from '../../../sim/mutants/mutant.js';
 import { switchesFor } from '../../../sim/mutants/switches.js';
+import { seedsFrom } from '../../../sim/runner.js';
 import { cases, FIRST_CASE_SEED, RUNS_ALL_CASES } from '../../../support/suite/random-cases.js';
 import { SCAN_MUTANTS } from './mutants.js';
 import type * as Simulation from './simulation.js';
 
 const SEEDS = cases(4);
+const WORLDS_MAX = 300;
 
 let simulate: typeof Simulation.simulate;
 let directory: string;
@@ -70,10 +73,12 @@ it('counts the bucket exactly and keeps its alarms, through failures and failove
   if (RUNS_ALL_CASES) expect(resumed).toBeGreaterThan(SEEDS);
 });
 
-it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])(
-  'finds a scan that $name',
-  async ({ name, foundAt, withinSeeds }) => {
-    const { violation } = await search(name, foundAt, withinSeeds);
-    expect(violation).toContain('AssertionError');
-  },
-);
+it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])('finds a scan that $name', async ({ name }) => {
+  const hit = await hunt({
+    name,
+    seeds: () => seedsFrom(1, WORLDS_MAX),
+    withMutant: async (seed) => (await search(name, seed, 1)).violation,
+    withoutMutant: async (seed) => (await search(undefined, seed, 1)).violation,
+  });
+  expect(hit?.failure).toContain('AssertionError');
+});
