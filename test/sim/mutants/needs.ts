@@ -42,11 +42,13 @@ const HIDDEN_BACKUPS = recovery(
   (plan) => plan.cause === 'rollback' && plan.snapshot === 'disks' && plan.hidesBackups && plan.members === 3,
 );
 const PREDECESSOR = recovery((plan) => plan.secondCause === 'predecessor');
+const RELEASE = absences((plan) => plan.twist === 'release');
 const OLD_ANSWER = absences(
   (plan) => beginsWith(plan, 'writer frozen at deleted') && plan.gracePeriodMs > 60_000,
 );
 
 export const NEEDS: Readonly<Record<string, Need>> = {
+  'vote-for-a-shorter-log': cluster((plan) => plan.faults.includes('young leader')),
   'read-without-a-round': cluster(
     (plan) => plan.faults.includes('leader cut off') && plan.faults.length <= 2,
   ),
@@ -84,6 +86,7 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   ),
 
   'last-record-not-written-again': guarded((plan) => plan.failsSync),
+  'hold-by-name-takes-the-current-incarnation': guarded((plan) => plan.callsByName),
   'purge-aborts-without-the-gate': guarded(
     (plan) => plan.uploads === 'only' && !plan.restores && plan.policy === undefined,
   ),
@@ -142,6 +145,9 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     (plan) =>
       plan.twist === 'slow delete' && beginsWith(plan, 'writer frozen at an ingest node gets another delete'),
   ),
+  'release-forgotten': RELEASE,
+  'released-node-gets-events': RELEASE,
+  'release-never-ends': RELEASE,
   'returned-stream-purged-again': absences((plan) => plan.twist === 'put back'),
 };
 
