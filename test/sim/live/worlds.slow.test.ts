@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { caseSeeds } from '../../support/suite/random-cases.js';
 import { HUNTS_ALL_MUTANTS } from '../mutants/chosen.js';
-import { hunt } from '../mutants/hunt.js';
+import { hunt, HUNT_TIMEOUT } from '../mutants/hunt.js';
 import { seedsFrom } from '../runner.js';
 import { CHECK_MUTANTS, openWorlds, type Worlds } from './mutants.js';
 
@@ -29,13 +29,17 @@ describe('the check of a stream that is being written', () => {
     for (const seed of seeds) expect(await violationsIn(seed), `seed ${seed}`).toBeUndefined();
   });
 
-  it.each(HUNTS_ALL_MUTANTS ? CHECK_MUTANTS : [])('is wrong with the mutant $name', async (mutant) => {
-    const hit = await hunt({
-      name: mutant.name,
-      seeds: () => seedsFrom(1, WORLDS_MAX),
-      withMutant: (seed) => violationsIn(seed, mutant),
-      withoutMutant: violationsIn,
-    });
-    expect(hit).toBeDefined();
-  });
+  it.each(HUNTS_ALL_MUTANTS ? CHECK_MUTANTS : [])(
+    'is wrong with the mutant $name',
+    HUNT_TIMEOUT,
+    async (mutant) => {
+      const hit = await hunt({
+        name: mutant.name,
+        seeds: () => seedsFrom(1, WORLDS_MAX),
+        withMutant: (seed) => violationsIn(seed, mutant),
+        withoutMutant: violationsIn,
+      });
+      expect(hit).toBeDefined();
+    },
+  );
 });

@@ -20,6 +20,9 @@ export interface Hit {
   readonly failure: string;
 }
 
+/** A hunt without a last hit can take minutes. It ends by its number of worlds. */
+export const HUNT_TIMEOUT = { timeout: 3_600_000 };
+
 /** Has a file for each mutant, with the seed of its last hit. That seed is tried first, which only saves time. */
 const LAST_HITS = packagePath('.tmp/mutants');
 

@@ -33,6 +33,11 @@ function isStormOf({ faults, faultEveryMs }: Plan, ...kinds: FaultKind[]): boole
   );
 }
 
+/** A call can then meet a purge that is still running. */
+function hasLongPurges({ faults, faultEveryMs, purgePageKeys, thinkMs }: Plan): boolean {
+  return faults.join() === 'throttled store' && faultEveryMs <= 1_500 && purgePageKeys <= 2 && thinkMs <= 300;
+}
+
 const beginsWith = ({ absences: [first] }: AbsencePlan, absence: string): boolean =>
   `${first?.part} ${first?.how} at ${first?.step}` === absence;
 
@@ -59,6 +64,7 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     (plan) =>
       plan.faults.includes('membership') && plan.faults.includes('young leader') && plan.diskSyncMs >= 30,
   ),
+  'unknown-outcome-told-as-failure': cluster((plan) => isStormOf(plan, 'young leader') && !plan.encore),
   'journal-record-written-once': DAMAGED_DISKS,
   'journal-copies-side-by-side': DAMAGED_DISKS,
   'journal-length-not-checked': DAMAGED_DISKS,
@@ -68,9 +74,22 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   ),
   'wiped-disk-votes-again': cluster((plan) => plan.faults.includes('wiped disk')),
   'unaccounted-keys-taken-as-deleted': cluster((plan) => plan.faults.includes('faulty store')),
-  'unknown-upload-taken-as-settled': cluster((plan) => isStormOf(plan, 'faulty store') && plan.sessions),
+  'unknown-upload-taken-as-settled': cluster(
+    (plan) => plan.faults.includes('faulty store') && plan.sessions && plan.names === 2 && !plan.encore,
+  ),
   'lease-that-is-not-sure': cluster(
-    (plan) => isStormOf(plan, 'ingest node') && plan.sessions && plan.uploaders === 3,
+    (plan) => plan.faults.join() === 'ingest node' && plan.sessions && plan.uploaders === 3 && !plan.encore,
+  ),
+  'old-tombstone-discards': cluster(
+    (plan) =>
+      plan.sessions &&
+      !plan.simpleWriters &&
+      plan.uploaders === 3 &&
+      plan.names === 2 &&
+      plan.thinkMs < 50 &&
+      plan.faults.includes('slow link') &&
+      plan.followerApplyIntervalMs > 100 &&
+      !plan.encore,
   ),
   'shared-call-without-its-request-id': cluster(
     (plan) => plan.sharedCalls && plan.faults.includes('young leader'),
@@ -86,7 +105,13 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   ),
 
   'last-record-not-written-again': guarded((plan) => plan.failsSync),
-  'hold-by-name-takes-the-current-incarnation': guarded((plan) => plan.callsByName),
+  'hold-by-name-takes-the-current-incarnation': guarded((plan) => plan.callsByName && !plan.ownPrefixes),
+  'new-writes-discarded-by-an-operator': guarded(
+    (plan) => hasLongPurges(plan) && !plan.restores && plan.policy !== undefined,
+  ),
+  'purge-ignores-a-hold': guarded(
+    (plan) => hasLongPurges(plan) && !plan.restores && plan.policy === undefined,
+  ),
   'purge-aborts-without-the-gate': guarded(
     (plan) => plan.uploads === 'only' && !plan.restores && plan.policy === undefined,
   ),
@@ -96,8 +121,16 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     (plan) => plan.restores && plan.recovers && plan.uploads === 'only',
   ),
   'lost-undelete-only-after-the-deadline': guarded((plan) => plan.restores && plan.recovers),
-  'purge-of-a-lost-incarnation': guarded((plan) => plan.restores),
-  'recovered-objects-swept': guarded((plan) => plan.recovers && !plan.restores),
+  'purge-of-a-lost-incarnation': guarded(
+    (plan) =>
+      plan.faults.includes('faulty store') &&
+      plan.restores &&
+      plan.policy === undefined &&
+      plan.thinkMs <= 300,
+  ),
+  'recovered-objects-swept': guarded(
+    (plan) => plan.recovers && !plan.restores && plan.uploads === 'none' && plan.safetyMs > 10_000,
+  ),
   'backup-pruned-during-a-pause': guarded((plan) => plan.backups !== undefined),
 
   'overtaken-backup-ignored': recovery(
@@ -133,6 +166,9 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   'receipt-without-what-a-node-deleted': parseable((plan) => plan.ingestNodes === 0),
   'receipt-without-staged-events': parseable((plan) => plan.ingestNodes > 0 && plan.drainFault === 'give up'),
 
+  'gateway-takes-any-404-as-permission': gateway(
+    (plan) => plan.ingressFailure > 0.1 && plan.outage === undefined,
+  ),
   'gateway-ignores-stale-after': gateway((plan) => plan.hasStrictGateway && plan.outage !== undefined),
   'gateway-ends-a-fence-early-without-the-catalog': gateway((plan) => plan.outage !== undefined),
 

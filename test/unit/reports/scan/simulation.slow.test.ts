@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { packagePath } from '../../../../src/shared/package-path.js';
 import { HUNTS_ALL_MUTANTS } from '../../../sim/mutants/chosen.js';
-import { hunt } from '../../../sim/mutants/hunt.js';
+import { hunt, HUNT_TIMEOUT } from '../../../sim/mutants/hunt.js';
 import { ACTIVE_MUTANT } from '../../../sim/mutants/mutant.js';
 import { switchesFor } from '../../../sim/mutants/switches.js';
 import { seedsFrom } from '../../../sim/runner.js';
@@ -73,7 +73,7 @@ it('counts the bucket exactly and keeps its alarms, through failures and failove
   if (RUNS_ALL_CASES) expect(resumed).toBeGreaterThan(SEEDS);
 });
 
-it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])('finds a scan that $name', async ({ name }) => {
+it.each(HUNTS_ALL_MUTANTS ? SCAN_MUTANTS : [])('finds a scan that $name', HUNT_TIMEOUT, async ({ name }) => {
   const hit = await hunt({
     name,
     seeds: () => seedsFrom(1, WORLDS_MAX),
