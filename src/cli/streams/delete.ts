@@ -161,8 +161,7 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
     return last;
   });
   if (last === undefined || validateOnly) return status;
-  const selection = [`--deleted-by=${last.deletedBy}`, `--tenant=${tenant}`, `--name-prefix=${namePrefix}`];
-  const undo = `sexton stream undelete ${selection.map(shellWord).join(' ')} --since ${time(sinceMs)}`;
+  const undo = `sexton stream undelete --deleted-by=${shellWord(last.deletedBy)} --tenant=${shellWord(tenant)} --name-prefix=${shellWord(namePrefix)} --since ${time(sinceMs)}`;
   io.stderr(`to undelete them: ${printable(undo)}\n`);
   await tellWhatStays(io, last);
   return status;

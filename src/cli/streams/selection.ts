@@ -12,7 +12,7 @@ export const incarnationFlag = (byDefault = 'the only one that the command can a
 
 export const ETAG = flag(
   '--etag <etag>',
-  "act only if the stream has not changed since 'sexton stream get' showed this etag",
+  "act only if the stream has not changed since 'sexton stream get NAME' showed this etag",
 );
 export const TENANT = flag(
   '--tenant <tenant>',

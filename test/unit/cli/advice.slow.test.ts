@@ -41,7 +41,7 @@ function messagesOf(source: string): string {
 const IN_QUOTES = /['`]sexton ([a-z][^'`]*)['`]/g;
 /** Commands that fill a line, as in examples. */
 const ON_A_LINE =
-  /(?:^#? *(?:SEXTON_\w+=\S+ )*|&& |until | -- )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>>|&&|\\|\.\.\.)|; |['`]|$)/gm;
+  /(?:^#? *(?:SEXTON_\w+=\S+ )*|&& |until | -- )(?:npx )?sexton ([a-z].*?)(?= +(?:#|\||>|&&|\\|\.\.\.)|; |['`]|$)/gm;
 /** In messages: commands up to the end of the string, after a colon or spaces. */
 const AT_THE_END = /(?:['"`] +|: +(?:npx )?)sexton ([a-z][^'"`\n]*)['"`\n]/g;
 /** The output of a command as the input of another one. */
@@ -71,6 +71,8 @@ function withValues(command: string): readonly string[] {
     .replaceAll(/(--address|--advertise) (\$\{[^}]*\}|HOST:PORT)/g, '$1 host:7401')
     .replaceAll(/\$\{endpoints\}|--endpoints \$\{[^}]*\}/g, '--endpoints host:7401')
     .replaceAll(/--members \$\{[^}]*\}\S*/g, '--members 4=host:7401')
+    .replaceAll(/--since \$\{[^}]*\}/g, '--since 2027-01-01T00:00:00Z')
+    .replaceAll(/--kms-key \S+/g, '--kms-key arn:aws:kms:eu-central-1:111122223333:key/1')
     .replaceAll('URL', 'http://host:8000')
     .replaceAll('${verb}', 'pause')
     .replaceAll('${role}', 'admin')
@@ -98,10 +100,12 @@ it('finds every command in the messages of the program', () => {
 
 it.each([...advised])('%s', async (_where, command) => {
   const args = withValues(command);
+  // The guide for Amazon sets the store in the environment.
+  const env = args[0] === 'permissions' ? { SEXTON_OBJECT_STORE: 's3://logs?region=eu-central-1' } : {};
   // An interrupted command checks its arguments, but calls no node.
   const { status, stderr } = NOT_RUN.test(command)
     ? await parse(command === 'restore' ? [...args, '--help'] : args) // Named to be repeated as it was typed.
-    : await run(args, { interrupt: AbortSignal.abort(), ask: () => Promise.resolve('') });
+    : await run(args, { env, interrupt: AbortSignal.abort(), ask: () => Promise.resolve('') });
   expect(stderr).toBe('');
   expect(status).not.toBe(EXIT_STATUS.INVALID_INPUT);
 });
