@@ -27,12 +27,6 @@ export function cpuSecondsOf(pids: readonly number[]): number | undefined {
   return ticks / TICKS_PER_SECOND;
 }
 
-/** The CPU time of the main thread alone, which runs Node's event loop. Undefined if the process has ended. */
-export function mainThreadCpuMs(pid: number): number | undefined {
-  const text = read(pid, 'schedstat');
-  return text === undefined ? undefined : Number.parseInt(text, 10) / 1e6;
-}
-
 /** Returns the resident memory. Undefined if the process has ended. */
 export function residentMiB(pid: number): number | undefined {
   return statusMiB(pid, /^VmRSS:\s+(\d+)/m);
