@@ -45,7 +45,7 @@ export class ReleasedNodes {
   readonly #nodes: readonly Upstream[];
   readonly #deps: ReleasedNodesDeps;
   readonly #changed = new Condition();
-  #hasAsked = false;
+  #lastTry: 'none' | 'passed' | 'failed' = 'none';
   #isHelperRetired = false;
   /** An open session alone proves nothing, because the helper also holds one for an address that Parseable merely lists. */
   #identifiedUrls: readonly string[] = [];
@@ -57,25 +57,25 @@ export class ReleasedNodes {
 
   /** Resolves when the first question to the catalog has ended, and after `waitMs` at the latest. */
   async asked(waitMs: number, signal: AbortSignal): Promise<void> {
-    await this.#changed.until(() => this.#hasAsked, { clock: this.#deps.clock, maxMs: waitMs, signal });
+    const { clock } = this.#deps;
+    await this.#changed.until(() => this.#lastTry !== 'none', { clock, maxMs: waitMs, signal });
   }
 
   /** Runs until `signal` aborts. While the catalog is unavailable, the last known releases hold. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#deps;
     const lookUp = cachedLookUp(this.#deps, signal);
-    let isFailing = false;
     while (!signal.aborted) {
       try {
         await this.#update(lookUp, signal);
-        isFailing = false;
+        this.#lastTry = 'passed';
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof SextonError)) throw error;
-        if (!isFailing) logger.warn({ err: error.message }, 'cannot ask which nodes are released');
-        isFailing = true;
+        if (this.#lastTry !== 'failed')
+          logger.warn({ err: error.message }, 'cannot ask which nodes are released');
+        this.#lastTry = 'failed';
       }
-      this.#hasAsked = true;
       this.#changed.notify();
       await sleep(clock, ASK_EVERY_MS, signal);
     }
