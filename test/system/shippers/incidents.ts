@@ -31,6 +31,8 @@ const LONG_OUTAGE_MS = 390_000;
 const NO_MAJORITY_MS = 45_000;
 /** Every shipper sends a batch within this time. */
 const FLUSHED_WITHIN_MS = 5_000;
+/** On a busy machine, Fluentd can work on one portion of a backlog for 40 s before it reads the next. */
+const READERS_QUIET_MS = { trickle: 10_000, backlog: 60_000 };
 
 const lastIngestNode = (world: World): Machine => world.machine(world.deployment.ingestUrls.at(-1) ?? '');
 
@@ -58,17 +60,17 @@ async function crash(world: World, _deleted: readonly string[], traffic: Traffic
 /** One outage with a backlog, a rotation and a restart of the shippers, beside a deleted stream. */
 async function realLogs(world: World, deleted: readonly string[], traffic: Traffic): Promise<void> {
   const { log } = traffic;
-  const trickle = async (): Promise<void> => {
+  const trickle = async (quietMs = READERS_QUIET_MS.trickle): Promise<void> => {
     log.startTrickle();
     await sleep(FLUSHED_WITHIN_MS);
     log.stopTrickle();
-    await log.untilReadersRest();
+    await log.untilReadersRest(quietMs);
   };
   await remove(world, deleted);
   await lastIngestNode(world).stop();
   await trickle();
   log.writeBacklog();
-  await trickle();
+  await trickle(READERS_QUIET_MS.backlog);
   log.rotate();
   traffic.reloadShippers();
   await trickle();

@@ -14,7 +14,6 @@ const BACKLOG = { lines: 20_000, bytesEach: 500 };
 const LONG_LINES = { lines: 200, bytesEach: 100_000 };
 /** Latin-1, half a character, a surrogate, an overlong form, a number beyond Unicode, bytes that UTF-8 never has, and a colour. */
 const BAD_BYTES = ['fc', 'e69d', 'eda080', 'c0af', 'f4908080', 'fffe', '1b5b306d'];
-const READERS_QUIET_MS = 10_000;
 
 /** The numbers of the whole lines among these rows. */
 export function numbersOf(rows: readonly string[]): readonly number[] {
@@ -62,10 +61,10 @@ export class LogFile {
   }
 
   /** Resolves when no shipper advances in the file any more, whether it has reached the end or has stopped reading. */
-  async untilReadersRest(): Promise<void> {
+  async untilReadersRest(quietMs: number): Promise<void> {
     const seen = new Set<string>();
     let advancedMs = performance.now();
-    while (performance.now() - advancedMs < READERS_QUIET_MS) {
+    while (performance.now() - advancedMs < quietMs) {
       await sleep(1_000);
       const before = seen.size;
       for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
