@@ -124,7 +124,7 @@ async function warnOfRetirement(io: CliIo, client: SextonClient): Promise<void> 
   for await (const session of client.sessions.list({}))
     if (session.state === 'OPEN' && holderOf(session) === 'helper') return;
   io.stderr(
-    'warning: every node is released now. A gateway takes that to mean that you have retired the helper, and uses all its addresses, whoever answers there. Stop it, or remove former nodes from its flags\n',
+    'warning: every node is released now. A gateway takes that to mean that you have retired the helper, and uses all its addresses, whoever answers there. Stop the gateway, or remove former nodes from its flags\n',
   );
 }
 

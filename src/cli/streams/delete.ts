@@ -5,6 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable, shellWord, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { type ClientFlags, clientCommand } from '../client-command.js';
+import { forCaller } from '../error-advice.js';
 import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
@@ -162,7 +163,7 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
   });
   if (last === undefined || validateOnly) return status;
   const undo = `sexton stream undelete --deleted-by=${shellWord(last.deletedBy)} --tenant=${shellWord(tenant)} --name-prefix=${shellWord(namePrefix)} --since ${time(sinceMs)}`;
-  io.stderr(`to undelete them: ${printable(undo)}\n`);
+  io.stderr(`to undelete them: ${printable(forCaller(io, undo))}\n`);
   await tellWhatStays(io, last);
   return status;
 }

@@ -1,6 +1,8 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
 import { printable, streamWord } from '../../shared/text.js';
+import { forCaller } from '../error-advice.js';
+import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
   allHolds,
@@ -87,7 +89,7 @@ export function validatedLine(stream: Stream): string {
   return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${stateText(stream)}${purge}`)}\n`;
 }
 
-export function streamDetails(stream: Stream, showsEtag = false): string {
+export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): string {
   const { purge } = stream;
   const fields: (readonly [string, string])[] = [
     ['stream', qualifiedName(stream)],
@@ -102,11 +104,8 @@ export function streamDetails(stream: Stream, showsEtag = false): string {
   for (const hold of allHolds(stream)) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
-  if (stream.state === 'DELETED')
-    fields.push([
-      'to undelete',
-      `sexton stream undelete ${streamWord(stream)} --incarnation ${stream.incarnation}`,
-    ]);
+  const undo = `sexton stream undelete ${streamWord(stream)} --incarnation ${stream.incarnation}`;
+  if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undo)]);
   if (stream.purgeAfterMs !== undefined) fields.push(['purge after', time(stream.purgeAfterMs)]);
   if (stream.purgeTimeMs !== undefined) fields.push(['purged', time(stream.purgeTimeMs)]);
   if (stream.reusableAfterMs !== undefined)

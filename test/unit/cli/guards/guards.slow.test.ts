@@ -192,7 +192,9 @@ it.each(['test-b', '--name-prefix test- --yes'])(
     const before = await listed();
     const { stdout, stderr } = await sexton(`stream delete ${selection}`);
     expect(await listed()).not.toContain('test-b');
-    const undo = /sexton (stream undelete .*)/.exec(stdout + stderr)![1]!;
+    const [, printed, endpoints] = /sexton (stream undelete .*) --endpoints (.*)/.exec(stdout + stderr)!;
+    expect(endpoints).toBe(server.address);
+    const undo = printed!.replaceAll("''", ''); // A shell removes the quotes.
     expect((await sexton(`${undo} --dry-run`)).stderr).not.toContain('set it aside');
     expect((await sexton(undo)).stderr).toContain('set it aside');
     expect(await listed()).toEqual(before);

@@ -81,7 +81,7 @@ describe('stream', () => {
     expect(flag).toMatchObject({ gracePeriod: { seconds: 604_800 }, incarnation: 7 });
     expect(variable).toMatchObject({ gracePeriod: { seconds: 300 }, incarnation: 0 });
     expect(neither).toMatchObject({ gracePeriod: null });
-    expect(`\n${stdout}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout.replace(node.address, 'NODE')}`).toMatchInlineSnapshot(`
       "
       stream       acme/web
       incarnation  7
@@ -91,7 +91,7 @@ describe('stream', () => {
       created      2026-01-01T00:00:00Z
       label team   core
       deleted      2026-01-01T00:01:00Z
-      to undelete  sexton stream undelete acme/web --incarnation 7
+      to undelete  sexton stream undelete acme/web --incarnation 7 --endpoints NODE
       purge after  2026-01-02T00:01:00Z
       purge        WAITING, no object deleted yet
       "
