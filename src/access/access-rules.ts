@@ -21,7 +21,7 @@ import { tenantViolations } from '../catalog/names.js';
 import { invalidArgument } from '../shared/errors.js';
 import { lineOf, parseJson } from '../shared/json-file.js';
 import { FileProblem } from '../shared/user-file.js';
-import { type NamedPrincipal, type Role, ROLES } from './roles.js';
+import { isRole, type NamedPrincipal, ROLES } from './roles.js';
 import { parseTokenHash, type TokenHash } from './tokens.js';
 
 export interface Issuer {
@@ -161,10 +161,6 @@ function readIssuer(entry: Fields): Issuer {
     );
   entry.end();
   return { issuer, audience, jwksFile, jwksUrl };
-}
-
-function isRole(text: string): text is Role {
-  return (ROLES as readonly string[]).includes(text);
 }
 
 function addOnce<Value>(

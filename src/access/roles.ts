@@ -7,6 +7,10 @@ import { SextonError } from '../shared/errors.js';
 export const ROLES = ['reader', 'ingest', 'operator', 'admin'] as const;
 export type Role = (typeof ROLES)[number];
 
+export function isRole(text: string | undefined): text is Role {
+  return ROLES.some((role) => role === text);
+}
+
 /**
  * - `read`: streams, sessions, purges, receipts, storage use, the policy, status, metrics.
  * - `create`: create streams.

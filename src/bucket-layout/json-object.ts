@@ -1,12 +1,11 @@
 /** Reads a small JSON file of a log system. Pure. */
+import { isObject, type JsonObject } from './json-pieces.js';
 
 /** Undefined: not JSON, or not an object. */
-export function parseObject(bytes: Uint8Array): Readonly<Record<string, unknown>> | undefined {
+export function parseObject(bytes: Uint8Array): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
-    return typeof value === 'object' && value !== null && !Array.isArray(value)
-      ? (value as Record<string, unknown>)
-      : undefined;
+    return isObject(value) ? value : undefined;
   } catch {
     return undefined;
   }

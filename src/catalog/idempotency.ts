@@ -16,7 +16,7 @@
 import { unlessZero } from '../shared/absent.js';
 import { assertDefined } from '../shared/assert.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../shared/binary.js';
-import { type Reason, REASONS } from '../shared/errors.js';
+import { isReason } from '../shared/errors.js';
 import { encodeBaseCommand } from './codec.js';
 import { type CatalogDigest, digestBytes } from './digest.js';
 import { requestKey, requestQueueKey } from './keys.js';
@@ -207,10 +207,6 @@ export function decodeRequest(bytes: Uint8Array): RememberedRequest {
     outcome: { ok: false, refusal: { reason, message, metadata: Object.fromEntries(facts) } },
     ...owner,
   };
-}
-
-function isReason(text: string): text is Reason {
-  return (REASONS as readonly string[]).includes(text);
 }
 
 export interface QueuedRequest {

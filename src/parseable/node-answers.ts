@@ -1,4 +1,5 @@
 /** Reads the answers of a Parseable node on which the helper and the gateway base a destructive step. Pure. */
+import { isObject } from '../bucket-layout/json-pieces.js';
 import type { HttpAnswer } from './http-call.js';
 
 type Answer = Pick<HttpAnswer, 'status' | 'body'>;
@@ -100,10 +101,6 @@ export function parseJson(text: string): unknown {
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {

@@ -20,6 +20,7 @@
  *   of any other tenant would reach the stream of the same name in that tenant, and is therefore never sent.
  * - Credentials are sent only to the configured node. No text made here contains them.
  */
+import { isObject } from '../bucket-layout/json-pieces.js';
 import { assert } from '../shared/assert.js';
 import type { NodeFault } from '../shared/session-holders.js';
 import type { Clearance } from '../shared/destruction-gate.js';
@@ -28,7 +29,6 @@ import {
   hasTenants,
   IMPOSSIBLE_NAME,
   isHotTierNotFound,
-  isObject,
   isStreamNotFound,
   isTestedVersion,
   parseJson,

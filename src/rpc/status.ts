@@ -11,7 +11,7 @@ import { Metadata, status, type ServiceError, type StatusObject } from '@grpc/gr
 import type { Status, Status__Output } from '../generated/google/rpc/Status.js';
 import { callErrorText } from './connection.js';
 import { errorText } from '../shared/error-text.js';
-import { REASONS, type Reason, SextonError } from '../shared/errors.js';
+import { isReason, type Reason, SextonError } from '../shared/errors.js';
 import {
   cutMessage,
   deserializeStatus,
@@ -97,7 +97,7 @@ export function toCallStatus(error: SextonError): CallStatus {
   return callStatus(toRpcStatus(error), error.retryAfterMs);
 }
 
-/** For refusals that are not in {@link REASONS}: those between members. */
+/** For refusals that have no {@link Reason}: those between members. */
 export function callStatusOf(details: ErrorDetails): CallStatus {
   return callStatus(packStatus(details), details.retryAfterMs);
 }
@@ -228,10 +228,6 @@ function wasNeverSent(error: StatusObject): boolean {
     error.code === status.UNAVAILABLE &&
     /^(No connection established|Name resolution failed|Channel has been shut down)/.test(error.details)
   );
-}
-
-function isReason(text: string): text is Reason {
-  return (REASONS as readonly string[]).includes(text);
 }
 
 function isGrpcError(error: unknown): error is ServiceError {

@@ -59,6 +59,10 @@ export const REASONS = [
 /** Why a call failed. Programs decide by it. */
 export type Reason = (typeof REASONS)[number];
 
+export function isReason(text: string): text is Reason {
+  return (REASONS as readonly string[]).includes(text);
+}
+
 /**
  * What a caller may do about a reason, without knowing its name.
  *

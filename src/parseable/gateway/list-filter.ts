@@ -1,5 +1,6 @@
 /** Removes dead streams from the lists of streams that Parseable's API and its console use. Pure. */
-import { isObject, parseJson } from '../node-answers.js';
+import { isObject } from '../../bucket-layout/json-pieces.js';
+import { parseJson } from '../node-answers.js';
 
 export interface StreamList {
   readonly method: string;

@@ -14,6 +14,7 @@
  *   for Prometheus remote write. A query is never an event.
  */
 import type { IncomingHttpHeaders } from 'node:http';
+import { parseJson } from '../node-answers.js';
 import { listAt, type StreamList } from './list-filter.js';
 import type { StreamKey } from '../stream-key.js';
 
@@ -190,12 +191,7 @@ function eventsByHeader(head: RequestHead): Route {
  * once.
  */
 function firehoseStream(text: string): string | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(text);
   const attributes = (parsed as { readonly commonAttributes?: unknown } | null)?.commonAttributes;
   const name = (attributes as Readonly<Record<string, unknown>> | null | undefined)?.['X-P-Stream'];
   const isOnce = (member: string): boolean => text.split(`"${member}"`).length === 2;

@@ -1,5 +1,4 @@
 /** Converts the answers of the leader and of the members to what the status page shows. */
-import type { Duration__Output } from '../../generated/google/protobuf/Duration.js';
 import type { Alarm__Output } from '../../generated/sexton/v1/Alarm.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
 import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
@@ -9,6 +8,7 @@ import type { Pause__Output } from '../../generated/sexton/v1/Pause.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
+import { durationMs } from '../../rpc/plain-values.js';
 import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
 import { fromTimestamp } from '../convert/time.js';
 import type {
@@ -114,7 +114,7 @@ function toPurgeRow(purge: Purge__Output): PurgeRow {
     left:
       estimate === null || basis === undefined
         ? null
-        : { basis, objects: estimate.objectsLeft, timeMs: durationMs(estimate.timeLeft) },
+        : { basis, objects: estimate.objectsLeft, timeMs: durationMs(estimate.timeLeft) ?? null },
     nextTimeMs: fromTimestamp(nextTime ?? null) ?? 0,
     blockedReason: withoutPrefix(status?.blockedReason, 'BLOCKED_REASON_'),
     lastError: (status?.lastError ?? '').slice(0, ERROR_CHARACTERS_MAX),
@@ -156,8 +156,8 @@ function toStorePart(store: ObjectStoreStatus__Output | null): StorePart {
     probeTimeMs: fromTimestamp(store?.probeTime ?? null) ?? 0,
     deleteBatchMax: store?.deleteBatchLimit ?? 0,
     isVersioned: store?.versioned ?? false,
-    clockOffsetMs: durationMs(store?.clockOffset),
-    clockErrorMs: durationMs(store?.clockOffsetError),
+    clockOffsetMs: durationMs(store?.clockOffset) ?? null,
+    clockErrorMs: durationMs(store?.clockOffsetError) ?? null,
     requestsInFlight: load?.requestsInFlight ?? 0,
     requestsWaiting: load?.requestsWaiting ?? 0,
     concurrencyLimit: load?.concurrencyLimit ?? 0,
@@ -236,25 +236,25 @@ export interface MemberFacts {
 export function toMemberRow({ id, address, isVoter, own, progress, link }: MemberFacts): MemberRow {
   const status = own?.value;
   const measured = progress ?? link;
-  const errorMs = durationMs(measured?.clockOffsetError);
+  const errorMs = durationMs(measured?.clockOffsetError) ?? null;
   return {
     id,
     address,
     isVoter,
     role: status === undefined ? null : (ROLES[status.role] ?? null),
     term: status?.term ?? null,
-    diskSyncP50Ms: durationMs(status?.diskSyncP50),
-    diskSyncP99Ms: durationMs(status?.diskSyncP99),
+    diskSyncP50Ms: durationMs(status?.diskSyncP50) ?? null,
+    diskSyncP99Ms: durationMs(status?.diskSyncP99) ?? null,
     diskFreeBytes: status?.diskFreeBytes || null,
     version: status?.version ?? '',
     asOfTimeMs: own?.asOfTimeMs ?? 0,
     problem: own?.problem ?? '',
     isSilent: progress?.reachable === false,
     entriesBehind: progress?.trailingEntries ?? null,
-    lastContactMs: durationMs(progress === undefined ? link?.lastHeard : progress.lastContact),
+    lastContactMs: durationMs(progress === undefined ? link?.lastHeard : progress.lastContact) ?? null,
     // The error of a measured clock is half of the round trip in which it was measured.
     roundTripMs: errorMs === null ? null : 2 * errorMs,
-    clockOffsetMs: durationMs(measured?.clockOffset),
+    clockOffsetMs: durationMs(measured?.clockOffset) ?? null,
     note: noteOf(progress),
   };
 }
@@ -264,10 +264,6 @@ function noteOf(progress: MemberProgress__Output | undefined): string {
   const { snapshotBytesSent: sent, snapshotBytesApproximate: whole, promotable } = progress;
   if (whole > 0) return `receives a snapshot, ${Math.min(99, Math.floor((100 * sent) / whole))} %`;
   return promotable ? 'can be promoted' : progress.promotionObstacle;
-}
-
-function durationMs(duration: Duration__Output | null | undefined): number | null {
-  return duration ? duration.seconds * 1000 + duration.nanos / 1_000_000 : null;
 }
 
 /** UNSPECIFIED, and a value that this version does not know, become ''. */

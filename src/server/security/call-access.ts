@@ -8,12 +8,11 @@ import type { Metadata } from '@grpc/grpc-js';
 import type { Authenticator, Credentials } from '../../access/authenticator.js';
 import { RateLimits } from '../../access/rate-limits.js';
 import {
+  isRole,
   ANYONE,
   type Permission,
   type Principal,
   requirePermission,
-  type Role,
-  ROLES,
   type StreamLimits,
 } from '../../access/roles.js';
 import type { Clock, Timer } from '../../shared/clock.js';
@@ -135,8 +134,4 @@ export function limitsText({ streams }: Principal): string {
 function permitted(principal: Principal, permission: Permission | undefined, what: string): Principal {
   requirePermission(principal, permission, what);
   return principal;
-}
-
-function isRole(text: string | undefined): text is Role {
-  return (ROLES as readonly (string | undefined)[]).includes(text);
 }

@@ -30,11 +30,7 @@ export class TailCache {
     this.#limitBytes = limitBytes;
   }
 
-  /** Entries from here on are not evicted. */
-  get keptFrom(): LogIndex {
-    return this.#keptFrom;
-  }
-
+  /** Entries from `index` on are not evicted. */
   keepFrom(index: LogIndex): void {
     this.#keptFrom = index;
     this.#evict();
