@@ -36,9 +36,9 @@ print_failure() {
 # this one believes that its child is still in its own group, and would kill itself.
 kill_group() { bash -c 'kill -KILL -- "-$0"' "$1" 2>/dev/null || true; }
 
-# Takes a job and a seed.
+# Takes a job, a seed and, if the run may stop the job, the seconds that are left.
 run_job() {
-  local log=$state/$1.log failed=$state/failed/$1.$2 start_s=$SECONDS left_s=$((end_s - SECONDS)) status=0 pid
+  local log=$state/$1.log failed=$state/failed/$1.$2 start_s=$SECONDS left_s=${3:-$job_s_max} status=0 pid
   ((left_s > 0)) || return 0
   echo "== $1: SEXTON_TEST_SEED=$2 ${commands[$1]}"
   # timeout gives the job its own process group, and passes a signal on to all of it.
@@ -49,7 +49,7 @@ run_job() {
   trap - TERM
   kill_group "$pid"
   if ((status == 124 || status == 137)); then
-    if ((SECONDS >= end_s)); then echo "$1 was stopped at the time limit, without a result." && return; fi
+    if ((left_s < job_s_max)); then echo "$1 was stopped at the time limit, without a result." && return; fi
     echo "The job was killed after $(minutes_and_seconds $((SECONDS - start_s)))." >>"$log"
   fi
   # The random tests leave the search for mutants to a release, and count those as skipped.
@@ -67,16 +67,18 @@ run_job() {
 
 # Takes a lane and the greatest number of rounds. A job that has failed sits out, so that a broken one cannot fill the disk with logs.
 run_lane() {
-  local name round has_jobs=true
+  local name round left_s has_jobs=true
   local -A has_failed=()
   if [[ $1 == background ]]; then lower_priority; fi
-  for ((round = 0; round < $2 && SECONDS < end_s; round++)); do
+  for ((round = 0; round < $2 && (round == 0 || SECONDS < end_s); round++)); do
     $has_jobs || break
     has_jobs=false
     for name in "${chosen[@]}"; do
       [[ ${lanes[$name]} == "$1" && -z ${has_failed[$name]:-} ]] || continue
       has_jobs=true
-      run_job "$name" $(((first_seed - 1 + round * seeds_per_round) % 999999999 + 1))
+      # The first round always finishes. Otherwise a slow machine would never reach the last jobs.
+      left_s=$((round == 0 ? job_s_max : end_s - SECONDS))
+      run_job "$name" $(((first_seed - 1 + round * seeds_per_round) % 999999999 + 1)) "$left_s"
     done
   done
 }
@@ -107,7 +109,7 @@ print_status() {
   ((minutes >= minutes_for_release)) && [[ -z $(failures) ]]
 }
 
-# Short runs never finish the long jobs, and must not add up to an hour.
+# Runs of some jobs must not add up to an hour.
 has_result_of_every_job() {
   local name
   for name in "${names[@]}"; do grep -qx "$name" "$state/passed" || compgen -G "$state/failed/$name.*" >/dev/null || return; done

@@ -46,9 +46,16 @@ describe.runIf(IS_LINUX)('the soak', () => {
     expect(output).toContain('FAILED: idles');
   });
 
-  it('stops a job at the time limit, and counts it as neither passed nor failed', () => {
-    define(`job long foreground 'sleep 100'; run_rounds() { end_s=$((SECONDS + 3)) && run_lane foreground 9; }`);
-    expect(soak()).toMatchObject({ status: 0, output: expect.stringMatching(/^long +0$/m) });
+  it('stops a later round at the time limit, and counts it as neither passed nor failed', () => {
+    define(`job long foreground 'if test -f seeds.log; then sleep 100; fi; ${NOTE_SEED}'
+      run_rounds() { end_s=$((SECONDS + 3)) && run_lane foreground 9; }`);
+    expect(soak()).toMatchObject({ status: 0, output: expect.stringMatching(/^long +1$/m) });
+  });
+
+  it('finishes the first round even if its time is over', () => {
+    define(`job one foreground true; job two foreground true
+      run_rounds() { end_s=$SECONDS && run_lane foreground 9; }`);
+    expect(soak()).toMatchObject({ status: 0, ran: ['one', 'two'] });
   });
 
   it('adds up the runs of all jobs across fixes, until the next release', () => {
