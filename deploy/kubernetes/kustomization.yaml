@@ -24,4 +24,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 1.3.0
+    newTag: 1.4.0
