@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { Agent } from 'node:https';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -43,8 +44,8 @@ if (Bucket === undefined && !(await stat(INGEST_BUCKET)).isDirectory())
   throw new Error('INGEST_BUCKET must be s3://NAME or a directory');
 // One try for each guard: after a retry inside the SDK, the first request could still arrive when the guard has ended.
 const S3_OPTIONS = { region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 };
-// Unlike boto3, this SDK does not read AWS_CA_BUNDLE.
-const httpsAgent = AWS_CA_BUNDLE ? { ca: await readFile(AWS_CA_BUNDLE) } : {};
+// Unlike boto3, this SDK does not read AWS_CA_BUNDLE. It needs an Agent, because it ignores plain options for large bodies.
+const httpsAgent = AWS_CA_BUNDLE ? new Agent({ keepAlive: true, ca: await readFile(AWS_CA_BUNDLE) }) : {};
 const store = new S3({ ...S3_OPTIONS, requestHandler: { httpsAgent } });
 const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, store);
 const turns = { wanted: 0, waiting: [] as (() => void)[] };

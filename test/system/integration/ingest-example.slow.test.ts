@@ -216,6 +216,8 @@ it('trusts the certificate authority in AWS_CA_BUNDLE', async () => {
     AWS_SECRET_ACCESS_KEY: 'secret',
   });
   await example.add('web', '1', 'x');
+  // The SDK chooses its connection in another way for a large body.
+  await example.add('web', '2', 'x'.repeat(3_000_000));
   await expect.poll(() => example.waiting('web')).toEqual([]);
 });
 
