@@ -86,16 +86,16 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
   else printAnswer(io, flags, null, () => `there is no stream '${printable(name)}'\n`);
-  if (deleted !== undefined && !validateOnly) await tellWhatStays(io, deleted);
+  if (deleted !== undefined && !validateOnly) await tellWhatStays(io, deleted, 'this stream');
   return EXIT_STATUS.OK;
 }
 
-async function tellWhatStays(io: CliIo, stream: Stream): Promise<void> {
+async function tellWhatStays(io: CliIo, stream: Stream, subject: string): Promise<void> {
   if (hasDefaultPrefix(stream)) return;
   const { afterDeleteLines } = await import('../../parseable/field-statistics.js');
   const lines = afterDeleteLines(stream);
   // Other log systems can have the same prefixes.
-  if (lines.length > 0) io.stderr('If Parseable writes this stream:\n');
+  if (lines.length > 0) io.stderr(`If Parseable writes ${subject}:\n`);
   for (const line of lines) io.stderr(`  ${printable(line)}\n`);
 }
 
@@ -164,6 +164,6 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
   if (last === undefined || validateOnly) return status;
   const undo = `sexton stream undelete --deleted-by=${shellWord(last.deletedBy)} --tenant=${shellWord(tenant)} --name-prefix=${shellWord(namePrefix)} --since ${time(sinceMs)}`;
   io.stderr(`to undelete them: ${printable(forCaller(io, undo))}\n`);
-  await tellWhatStays(io, last);
+  await tellWhatStays(io, last, 'these streams, the following applies to each, as shown for the last one');
   return status;
 }

@@ -41,6 +41,13 @@ describe('the statistics in pstats', () => {
     },
   );
 
+  it('are named for all streams of a bulk delete', async () => {
+    const { sexton } = await deployment('for ever');
+    expect((await sexton('stream delete --name-prefix w --yes')).stderr).toMatch(
+      /applies to each.*\n.*\n.*pstats/,
+    );
+  });
+
   it.each(['--dry-run', '--yes', '-o table'])(
     'are named by purge now %s, with both remedies',
     async (flags) => {
