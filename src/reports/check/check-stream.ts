@@ -10,7 +10,7 @@ import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';
 import type { CheckMemo, StreamCheck, StreamUsage } from './findings.js';
 import { reportEmptied } from './inventory.js';
-import type { CheckContext } from './metadata-reader.js';
+import { currentObject, type CheckContext } from './metadata-reader.js';
 import { CHECK_LIMITS, type CheckDeps } from './options.js';
 import { otherDirectoryNotice } from './other-directory.js';
 import { IN_PROCESS_PARSER } from './parse-file.js';
@@ -96,8 +96,7 @@ export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Pr
   const format = liveFormatOf(stream);
   const policy = await report.attempt(async () => {
     if (format === undefined) return undefined;
-    const key = stream.prefix + format.snapshots.policyKey;
-    const file = (await deps.lister.peek(key, 1)).find((object) => object.key === key && object.current);
+    const file = await currentObject(deps.lister, stream.prefix + format.snapshots.policyKey);
     const read = file && (await readSnapshot({ ...context, format }, file));
     if (file === undefined || typeof read !== 'object') return undefined;
     const found = { policy: { file, retention: read.retention } };

@@ -74,10 +74,14 @@ export async function readMetadata<Kind extends keyof ParsedFiles>(
   }
 }
 
+/** Lists the object as of now. Throws ListingFailed. */
+export async function currentObject(lister: Lister, key: string): Promise<Listed | undefined> {
+  return (await lister.peek(key, 1)).find((object) => object.key === key && object.current);
+}
+
 /** When the object was last written, as of now. Infinity: it does not exist. Throws ListingFailed. */
 export async function writtenMs({ lister }: CheckContext, key: string): Promise<number> {
-  const found = (await lister.peek(key, 1)).find((object) => object.key === key && object.current);
-  return found?.lastModifiedMs ?? Infinity;
+  return (await currentObject(lister, key))?.lastModifiedMs ?? Infinity;
 }
 
 async function readOnce<Kind extends keyof ParsedFiles>(

@@ -3,7 +3,7 @@ import type { Day } from '../../bucket-layout/live-format.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { hasObjects, type DayListing } from './day-listing.js';
 import type { CheckMemo } from './findings.js';
-import { writtenMs, type CheckContext } from './metadata-reader.js';
+import { currentObject, writtenMs, type CheckContext } from './metadata-reader.js';
 import { daysOf, readSnapshot, type Snapshots } from './snapshots.js';
 
 /** The clock of the node that runs retention may differ from the store's by this much. */
@@ -89,7 +89,8 @@ export async function latestPolicy(
   context: CheckContext,
   snapshots: Snapshots | undefined,
 ): Promise<number | undefined | 'unknown'> {
-  const policyFile = snapshots?.policy?.file;
+  const key = context.prefix + context.format.snapshots.policyKey;
+  const policyFile = snapshots?.policy?.file ?? (await currentObject(context.lister, key));
   const latest = policyFile && (await readSnapshot(context, policyFile));
   return latest === 'unusable' ? 'unknown' : daysOf(latest);
 }
