@@ -229,7 +229,7 @@ function notListedNote(name: string, listed: readonly ListedNode[]): string {
 function stagingWarning(name: string): string {
   return (
     `warning: unless it already runs under another address, ${name} keeps its staged events, and would upload them into later streams of the same names. ` +
-    'Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
+    'If it only hangs, stop it now. Right before it starts again, remove from its P_STAGING_DIR the folders of the streams that were purged since it stopped, ' +
     "and pstats, but no others; 'sexton purge history' shows the times. If the node is gone for good, also remove it from the gateway's --ingest\n"
   );
 }

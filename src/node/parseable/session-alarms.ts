@@ -59,7 +59,9 @@ export function refusalAlarms(
 
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   if (unusableNodes.length === 0) return undefined;
-  const problems = some(unusableNodes.map(({ problem }) => problem));
+  // The gateways have their own alarm, and their long reports would hide the remedy for a node.
+  const nodes = unusableNodes.filter(({ isGateway }) => !isGateway);
+  const problems = some((nodes.length > 0 ? nodes : unusableNodes).map(({ problem }) => problem));
   const awaited = unusableNodes.filter(({ fault }) => fault !== undefined);
   if (awaited.length === 0) return problems;
   const text = awaited.every(({ isQueryNode, fault }) => isQueryNode && fault === 'AWAY')

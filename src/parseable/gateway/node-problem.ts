@@ -3,7 +3,7 @@ import type { Pools } from './options.js';
 
 const NAMED_MAX = 3;
 const NEEDS_RELEASED_NODE =
-  "uses no released node until the helper has identified it: start the node, the query node and the helper, and resolve any INGEST_NODE_DOWN. If the node has moved, restart the gateway with the OPEN nodes of 'sexton session list'";
+  "uses no released node until the helper has identified it: start the node, or restart it if it was unregistered (see docs/parseable/setup.md#start-a-released-node-again first). The query node and the helper must work too: see the helper's log. If the node has moved, restart the gateway with the OPEN nodes of 'sexton session list'";
 
 /** Words that follow the name of the gateway. Undefined: its nodes serve events and queries. */
 export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | undefined {

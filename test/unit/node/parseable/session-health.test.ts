@@ -162,6 +162,17 @@ describe('alarms', () => {
     expect(alarms()).toEqual([]);
   });
 
+  it("do not repeat a gateway's report in the alarm about a node", async () => {
+    world.apply(RAISE_LEVEL);
+    await reportFor(20_000, world.open(HELPER, NODE), 0, { nodeDown: true });
+    const id = world.open({ nodeKind: 'GATEWAY' }, 'front');
+    await world.keepAlive(id, id, { nodeProblem: 'refused' });
+    expect(alarms()).toEqual([
+      expect.not.stringContaining('refused'),
+      expect.stringMatching(/^GATEWAY_WITHOUT_NODES.*refused/),
+    ]);
+  });
+
   it('show a missing gateway under every leader, until it is released', async () => {
     world.apply(RAISE_LEVEL);
     const id = world.open({ nodeKind: 'GATEWAY' });

@@ -124,7 +124,7 @@ it('knows the releases when it has asked for the first time', async () => {
 it('does not use even its only node during a release, and names the remedy', async () => {
   const { catalog, usedAfter, problem } = gatewayWith(['a'], ['a'], ['b']);
   expect(await usedAfter(100_000)).toEqual([]);
-  expect(problem()).toMatch(/http:\/\/a: it is released.*start .* the helper/);
+  expect(problem()).toMatch(/http:\/\/a: it is released.*restart it if it was unregistered.* the helper/);
   Object.assign(catalog, { released: [], followed: ['a', 'b'] });
   expect([await usedAfter(5_000), problem()]).toEqual([['a'], undefined]);
 });
