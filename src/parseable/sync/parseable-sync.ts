@@ -311,10 +311,10 @@ export class ParseableSync {
     const { uploadDeadlineMs } = this.#settings;
     const isSurplus = origin === 'surplus';
     const node = this.#connect(url, kind, isSurplus ? NOT_CONTACTED : openHttp());
-    const common = { node, client, clock, random, logger, amender: this.#amender };
+    const queryNode = (): ParseableNode | undefined => this.#queryNodeBeside(node);
+    const common = { node, queryNode, client, clock, random, logger, amender: this.#amender };
     const permission = new ForgetPermission({
       ...common,
-      queryNode: () => this.#queryNodeBeside(node),
       holdsSession: async (signal) => {
         const { sessionId = '' } = keeper.status();
         return (await sessions.list(url, signal)).openIds.some((id) => isSameSession(sessionId, id));

@@ -8,7 +8,7 @@ import type { SextonClient } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Tombstone } from '../catalog-step.js';
-import { type ParseableNode, StreamProblem } from '../parseable-node.js';
+import { NodeProblem, type ParseableNode, StreamProblem } from '../parseable-node.js';
 import { nameOf } from '../stream-key.js';
 import { TOMBSTONES_MAX } from './options.js';
 import { RequestSchedule } from './request-schedule.js';
@@ -27,6 +27,7 @@ interface Suspect {
 
 export interface StaleStreamsDeps {
   readonly node: ParseableNode;
+  readonly queryNode: () => ParseableNode | undefined;
   readonly client: Pick<SextonClient, 'auditStorage'>;
   readonly clock: Clock;
 }
@@ -108,7 +109,22 @@ export class StaleStreams {
     const { hasMetadata, createdMs = Infinity, firstEventMs = Infinity } = entry;
     // A stream that was copied back is just as old, but has its old events.
     if (!hasMetadata || (createdMs <= deletedMs && firstEventMs > deletedMs)) return true;
-    return !suspect.isReused && !(await this.#hasMoreThanResidue(tombstone, signal));
+    if (!suspect.isReused && !(await this.#hasMoreThanResidue(tombstone, signal))) return true;
+    // An ingest node may have uploaded those old events itself, into the next stream of the name.
+    if (this.#deps.node.kind !== 'ingest' || createdMs > deletedMs) return false;
+    return (await this.#createdMsAtQueryNode(tombstone, signal)) > deletedMs;
+  }
+
+  /** Infinity: the stream does not exist there. A failure of the query node must not count as one of this node. */
+  async #createdMsAtQueryNode(tombstone: Tombstone, signal: AbortSignal): Promise<number> {
+    const query = this.#deps.queryNode();
+    if (query === undefined) throw new StreamProblem('no query node answers');
+    try {
+      return (await query.entryOf(tombstone, signal))?.createdMs ?? Infinity;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof NodeProblem)) throw error;
+      throw new StreamProblem(`${query.url} ${error.message}`, { cause: error });
+    }
   }
 
   async #hasMoreThanResidue({ prefix }: Tombstone, signal: AbortSignal): Promise<boolean> {

@@ -48,15 +48,40 @@ describe.each([
     ['a later stream', 'createdAt', DAY_MS],
     ['a stream that was copied back', 'firstEventAt', -DAY_MS],
   ] as const)('is not assumed for %s', async (_name, field, offsetMs) => {
-    const fake = await node(mode);
-    fake.streams.add('web');
-    fake[field].set('web', new Date(clock.wallMs() + offsetMs).toISOString());
+    const [fake, query] = [await node(mode), await node('Distributed (Query)')];
+    for (const each of [fake, query]) {
+      each.streams.add('web');
+      each[field].set('web', new Date(clock.wallMs() + offsetMs).toISOString());
+    }
     catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web'));
     catalog.purged('web', clock.wallMs());
-    run({ [flag]: [fake.url] });
+    run({ queryNodes: [query.url], [flag]: [fake.url] });
+    await clock.advance(MINUTE_MS);
+    const { infoRequests } = fake;
     await clock.advance(DEADLINE_MS);
-    expect([problemsOf(fake), fake.deletes, fake.infoRequests]).toEqual([{}, [], 1]);
+    expect([problemsOf(fake), fake.deletes, fake.infoRequests]).toEqual([{}, [], infoRequests]);
   });
+});
+
+it('finds an ingest node that has uploaded old events into the next stream of the name', async () => {
+  const [ingest, query] = [await node('Distributed (Ingest)'), await node('Distributed (Query)')];
+  for (const each of [ingest, query]) {
+    each.streams.add('web');
+    each.firstEventAt.set('web', new Date(clock.wallMs() - MINUTE_MS).toISOString());
+  }
+  query.createdAt.set('web', new Date(clock.wallMs() + MINUTE_MS).toISOString());
+  catalog.findings.set('web/', findingOf('UNKNOWN_STREAM', 'web'));
+  catalog.purged('web', clock.wallMs());
+  run({ ingestNodes: [ingest.url], queryNodes: [query.url] });
+  await clock.advance(MINUTE_MS);
+  const alarm = { nodeProblem: expect.stringMatching(/in memory \(web\)/) as string };
+  expect([problemsOf(ingest), problemsOf(query)]).toEqual([alarm, {}]);
+  await query.stop();
+  await clock.advance(2 * MINUTE_MS);
+  expect(problemsOf(ingest)).toEqual(alarm);
+  ingest.createdAt.set('web', query.createdAt.get('web')!);
+  await clock.advance(MINUTE_MS);
+  expect([problemsOf(ingest), ingest.deletes]).toEqual([{}, []]);
 });
 
 describe('a standalone node', () => {
