@@ -72,3 +72,8 @@ export const RECEIPTS_MAX = 1_000_000;
 export const REPRESENTED_NODES_MAX = 1_000;
 /** More than the one receipt that a purge adds, so that removal catches up. */
 export const RECEIPTS_EVICTED_PER_PURGE_MAX = 4;
+
+/** Saturates. A total beyond nine petabytes must not stop every node. */
+export function add(total: number, increment: number): number {
+  return Math.min(Number.MAX_SAFE_INTEGER, total + increment);
+}

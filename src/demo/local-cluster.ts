@@ -41,20 +41,10 @@ export interface LocalClusterOptions {
 /** The process of one member. */
 export class MemberProcess extends ChildProgram {
   readonly options: MemberProcessOptions;
-  readonly #arguments: readonly string[];
-  readonly #env: NodeJS.ProcessEnv;
 
   constructor(options: MemberProcessOptions, processArguments: readonly string[], env: NodeJS.ProcessEnv) {
     super([...(options.nodeArguments ?? []), ...processArguments], env, options.logFile);
     this.options = options;
-    this.#arguments = processArguments;
-    this.#env = env;
-  }
-
-  /** The same member, run by another version of the program. One of the two may run at a time. */
-  withProgram(program: string, serveArguments: readonly string[] = []): MemberProcess {
-    const [, ...unchanged] = this.#arguments;
-    return new MemberProcess(this.options, [program, ...unchanged, ...serveArguments], this.#env);
   }
 
   get id(): number {

@@ -4,7 +4,7 @@
  *
  * The defaults suit one bucket on a general-purpose store. docs/operating/purges.md describes when to change which setting.
  */
-import { SextonError, type FieldViolation } from '../shared/errors.js';
+import { requireValid, type FieldViolation } from '../shared/errors.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../shared/time-units.js';
 
 export interface ResolvedPurgeOptions {
@@ -99,10 +99,7 @@ export function resolvePurgeOptions(options: PurgeOptions = {}): ResolvedPurgeOp
       });
     }
   }
-  if (violations.length > 0) {
-    const text = violations.map(({ field, description }) => `${field}: ${description}`).join('; ');
-    throw new SextonError('INVALID_ARGUMENT', text, { violations });
-  }
+  requireValid(violations);
   resolved.requestConcurrencyInitial = Math.min(
     resolved.requestConcurrencyInitial,
     resolved.requestConcurrencyMax,

@@ -4,7 +4,7 @@
  * Pre-vote and check-quorum cannot be switched off. Clusters that mixed nodes with and without them got stuck in
  * elections (etcd #8501), and nothing here works better without them.
  */
-import { SextonError, type FieldViolation } from '../shared/errors.js';
+import { requireValid, type FieldViolation } from '../shared/errors.js';
 
 export interface RaftConfig {
   /**
@@ -81,11 +81,7 @@ export function raftConfig(overrides: Partial<RaftConfig> = {}): RaftConfig {
     promotionLagEntries: 1_000,
     ...overrides,
   };
-  const violations = validateRaftConfig(config);
-  if (violations.length > 0) {
-    const text = violations.map(({ field, description }) => `${field}: ${description}`).join('; ');
-    throw new SextonError('INVALID_ARGUMENT', text, { violations });
-  }
+  requireValid(validateRaftConfig(config));
   return Object.freeze(config);
 }
 

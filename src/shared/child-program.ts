@@ -35,15 +35,15 @@ export function reportEndToParent(error: unknown): void {
 export class ChildProgram {
   /** Undefined: it writes to stdout and stderr of this process. */
   readonly logFile: string | undefined;
-  readonly #arguments: readonly string[];
-  readonly #env: NodeJS.ProcessEnv;
+  readonly processArguments: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
   #exited: Promise<ExitInfo> | undefined;
 
   /** `processArguments`: those of Node, beginning with the program. */
   constructor(processArguments: readonly string[], env: NodeJS.ProcessEnv, logFile: string | undefined) {
-    this.#arguments = processArguments;
-    this.#env = env;
+    this.processArguments = processArguments;
+    this.env = env;
     this.logFile = logFile;
   }
 
@@ -63,13 +63,13 @@ export class ChildProgram {
   start(): void {
     if (this.#child !== undefined) return;
     const log = this.logFile === undefined ? 'inherit' : openSync(this.logFile, 'a');
-    const child = spawn(process.execPath, [...this.#arguments], {
+    const child = spawn(process.execPath, [...this.processArguments], {
       // The program stops when the channel closes. It therefore never outlives this process (`cli/stop-signal.ts`).
       stdio: ['ignore', log, log, 'ipc'],
       // Ctrl-C sends SIGINT to every process in the group of the terminal. In that group, the child would receive it in
       // addition to the SIGTERM from `stop`, and a second signal ends it at once.
       detached: true,
-      env: this.#env,
+      env: this.env,
     });
     if (log !== 'inherit') closeSync(log);
     const exited = deferred<ExitInfo>();

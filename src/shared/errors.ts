@@ -166,6 +166,13 @@ export function invalidArgument(field: string, description: string): SextonError
   });
 }
 
+/** Throws one INVALID_ARGUMENT that names all violations, if there are any. */
+export function requireValid(violations: readonly FieldViolation[]): void {
+  if (violations.length === 0) return;
+  const text = violations.map(({ field, description }) => `${field}: ${description}`).join('; ');
+  throw new SextonError('INVALID_ARGUMENT', text, { violations });
+}
+
 /** For `catch`: undefined after a refusal for one of these reasons. Every other error is thrown again. */
 export function ignoreReasons(...expected: readonly Reason[]): (error: unknown) => undefined {
   return (error) => {

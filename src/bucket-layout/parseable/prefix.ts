@@ -19,7 +19,7 @@ const ENCODED_ASCII: ReadonlySet<string> = new Set('/\\{^}%`]">[~<#|*?');
 const ESCAPE_OR_BYTE = /%([0-9A-F]{2})|[^%]/gu;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** Total, even for names that no stream can have. Ends in `/`. */
 export function prefixOfParseableStream(tenant: string, name: string): string {
@@ -55,12 +55,8 @@ export function decodeParseableSegment(segment: string): string | undefined {
     else bytes.push(Number.parseInt(hex, 16));
   }
   if (length !== segment.length) return undefined;
-  let text: string;
-  try {
-    text = decoder.decode(Uint8Array.from(bytes));
-  } catch {
-    return undefined; // Not UTF-8.
-  }
+  // Bytes that are not UTF-8 become replacement characters, which have another encoding.
+  const text = decoder.decode(Uint8Array.from(bytes));
   return encodeSegment(text) === segment ? text : undefined;
 }
 

@@ -9,6 +9,7 @@
 import { laterOf } from '../../shared/absent.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedUntilFinish } from '../cluster/recovery.js';
+import { add } from '../limits.js';
 import {
   changed,
   refused,
@@ -124,8 +125,4 @@ export function forgetStream(context: ExecutionContext, command: ForgetStream): 
     current: isCurrent ? 'deleted' : undefined,
     writes: forgetPrefix(reader, before, nowMs),
   });
-}
-
-function add(total: number, increment: number): number {
-  return Math.min(Number.MAX_SAFE_INTEGER, total + increment);
 }

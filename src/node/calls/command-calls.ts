@@ -17,7 +17,7 @@ import { needsChoice } from '../../catalog/streams/incarnations.js';
 import type { Command, StreamRecord } from '../../catalog/types.js';
 import { validateCommand } from '../../catalog/validate-command.js';
 import { type Clock, delay } from '../../shared/clock.js';
-import { SextonError } from '../../shared/errors.js';
+import { requireValid, SextonError } from '../../shared/errors.js';
 import type { CallContext, CommandsApi, Consistency, ProposeOptions, ProposeResult } from '../api/calls.js';
 import type { NodeMetrics } from '../api/node-metrics.js';
 import { callTimeoutMs, type NodeOptions } from '../api/options.js';
@@ -178,11 +178,7 @@ export class CommandCalls implements CommandsApi {
 
   /** Reports bad input before anything is proposed. The catalog checks again when it applies the entry. */
   #checked(command: Command): Uint8Array {
-    const violations = validateCommand(command);
-    if (violations.length > 0) {
-      const text = violations.map(({ field, description }) => `${field}: ${description}`).join('; ');
-      throw new SextonError('INVALID_ARGUMENT', text, { violations });
-    }
+    requireValid(validateCommand(command));
     const bytes = encodeCommand(command);
     const { maxCommandBytes } = this.#deps.options;
     if (bytes.length > maxCommandBytes) {

@@ -6,6 +6,7 @@ import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { errorText } from '../../../src/shared/error-text.js';
 import { pemPath } from '../../support/tls/files.js';
 import type { Build } from '../systems/builds.js';
+import { withProgram } from '../../support/with-program.js';
 import type { Stage } from './stage.js';
 
 /** As in the systemd unit. */
@@ -35,7 +36,7 @@ export class Member {
   start({ program }: Build): void {
     this.#stage.throwIfEnded();
     const accessLog = join(this.#stage.directory, `access-${this.id}.log`);
-    this.#process = this.#template.withProgram(program, [`--access-log=${accessLog}`]);
+    this.#process = withProgram(this.#template, program, [`--access-log=${accessLog}`]);
     this.#shouldRun = true;
     this.#process.start();
     this.#stage.inBackground(this.#failOnCrash());

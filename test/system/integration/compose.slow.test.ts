@@ -9,6 +9,7 @@ import { afterEach, expect, it } from 'vitest';
 import { startProcess } from '../../support/run-process.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { readYaml, root } from '../../tooling/deploy/deploy-files.js';
+import { withProgram } from '../../support/with-program.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 
 interface Service {
@@ -71,7 +72,7 @@ it.runIf(hasOpenssl)(
     const members = cluster.members.map((member) => {
       const own = services[`sexton-${member.id}`]!.environment;
       const file = (name: string): string => own[name]!.replace(FOLDER, directory);
-      return member.withProgram(PROGRAM, [
+      return withProgram(member, PROGRAM, [
         `--object-store=${bucket}`,
         `--tls-cert-file=${file('SEXTON_TLS_CERT_FILE')}`,
         `--tls-key-file=${file('SEXTON_TLS_KEY_FILE')}`,

@@ -12,6 +12,7 @@ import { buildRelease, isInHistory } from '../../released/build.js';
 import { chosenReleases, LAST_TWO } from '../../released/chosen.js';
 import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
 import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
+import { withProgram } from '../../support/with-program.js';
 import { Load } from './load.js';
 
 const IDS = [1, 2, 3];
@@ -23,7 +24,7 @@ const members = new Map<number, MemberProcess>();
 const programs = new Map<number, string>();
 
 function start(id: number, program: string, ...flags: string[]): MemberProcess {
-  const member = running.cluster.member(id).withProgram(program, flags);
+  const member = withProgram(running.cluster.member(id), program, flags);
   members.set(id, member);
   programs.set(id, program);
   member.start();
