@@ -21,8 +21,8 @@ import { ParseableCredentials } from './credentials.js';
 const HELP = `
 Run this after you have stopped a node for good, for example to scale down or to replace it under a new name. Purges then wait
 for one more --upload-deadline, because the last uploads of the node may still arrive. The release lasts until the node answers
-the helper again, and may be repeated. With --discover, a node has the address that Parseable lists. The name 'gateway' declares
-that you have removed the last gateway, and ends the alarm about it.
+the helper again, and may be repeated. Until then, the gateway sends the node no events. With --discover, a node has the address
+that Parseable lists. The name 'gateway' declares that you have removed the last gateway, and ends the alarm about it.
 
 --unregister-at also removes the node from Parseable's own list. It refuses a node that still runs. It needs the login of a
 Parseable admin, as P_USERNAME and P_PASSWORD in the environment or in --credentials-file.

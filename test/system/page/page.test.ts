@@ -262,7 +262,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     async (width) => {
       await open(expiredSession);
       await page.setViewportSize({ width, height: 800 });
-      await shows('#sessions tr', /192\.168\.100\.112:8000.*nothing.*expired/s);
+      await shows('#sessions tr', /192\.168\.100\.112:8000.*-.*expired/s);
       const misplacedWords = await page.evaluate(`{
       const section = document.querySelector('#sessions');
       const texts = document.createTreeWalker(section.querySelector('tbody'), NodeFilter.SHOW_TEXT);

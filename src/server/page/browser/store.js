@@ -92,7 +92,7 @@ export function sessionSection({ leader, isLimited, timeMs }) {
                 nameParts(row.nodeId),
               ),
               [
-                row.waitingPurges === 0 ? 'nothing' : counted(row.waitingPurges, 'purge'),
+                row.waitingPurges === 0 ? '-' : counted(row.waitingPurges, 'purge'),
                 row.takenUpStreams > 0 &&
                   h('small', {}, `receives for ${counted(row.takenUpStreams, 'deleted stream')}`),
               ],

@@ -179,7 +179,7 @@ function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
         { title: exactTime(purgeAfterMs) },
         `It can be undeleted for another ${duration(purgeAfterMs - nowMs)}.`,
       )
-    : 'Its grace period is over.';
+    : `Its grace period is over${row && UNDER_WAY.has(row.phase) ? ', and its purge is under way' : ''}.`;
   return {
     value: streamLink(stream),
     sentences: [
