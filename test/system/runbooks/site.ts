@@ -40,7 +40,9 @@ export class Site {
     ip('link add name switch address 02:00:00:00:00:01 up type bridge');
     ip(`address add ${SUBNET}.1/24 dev switch`);
     appendFileSync(join(directory, 'hosts'), '127.0.0.1 localhost\n');
-    return new Site(directory, programs, await S3Endpoint.start({ host: `${SUBNET}.1` }));
+    // This makes the store round its times down. Otherwise releases before 1.4.0 would raise CLOCK_OFFSET.
+    const now = () => Date.now() - 999;
+    return new Site(directory, programs, await S3Endpoint.start({ host: `${SUBNET}.1`, now }));
   }
 
   get storeReplacements(): Replacements {
