@@ -33,6 +33,7 @@ describe('an election storm', () => {
     const world = new World(stormPlan(seed), { trace: false });
     const random = new Prng(seed).fork('storm');
     let stalledLeaders = 0;
+    let terms = Infinity;
     const result = await world.run(() => {
       const flap = (): void => {
         // Both directions like a bad cable, or one direction like a bad firewall.
@@ -56,9 +57,12 @@ describe('an election storm', () => {
       };
       flap();
       stall();
+      // Afterwards the world brings faults of its own, such as a frozen leader.
+      world.scheduler.after(TEN_MINUTES_MS, () => {
+        terms = Math.max(...world.machines.map(({ status }) => status?.term ?? 0));
+      });
     });
     expect(result.violation).toBeUndefined();
-    const terms = Math.max(...world.machines.map(({ status }) => status?.term ?? 0));
     // The first election may need two terms if two candidates split the votes.
     expect(terms).toBeLessThanOrEqual(2 + stalledLeaders);
   });
