@@ -21,4 +21,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'c2f4fd69', commit: 'c2f4fd69694228ea6d2845ed7e097e4e14044e88', featureLevel: 43 },
   { name: 'a13aaf27', commit: 'a13aaf270494c5356867e0c4a5200be2a52d5f92', featureLevel: 44 },
   { name: '76fda14d', commit: '76fda14d76cd1756094d465e330499fdc6b983eb', featureLevel: 44 },
+  { name: '65635068', commit: '656350688ec2848cff93d28464fdace2ed7be69b', featureLevel: 44 },
 ];
