@@ -49,7 +49,7 @@ run_job() {
   trap - TERM
   kill_group "$pid"
   if ((status == 124 || status == 137)); then
-    if ((left_s < job_s_max)); then echo "$1 was stopped at the time limit, without a result." && return; fi
+    if ((left_s < job_s_max && SECONDS >= end_s)); then echo "$1 was stopped at the time limit, without a result." && return; fi
     echo "The job was killed after $(minutes_and_seconds $((SECONDS - start_s)))." >>"$log"
   fi
   # The random tests leave the search for mutants to a release, and count those as skipped.
