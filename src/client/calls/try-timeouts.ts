@@ -16,8 +16,8 @@ export function connectTimeoutMs(perTryTimeoutMs: number, remainingMs: number): 
  * The wait for an answer. Each earlier timeout doubles it: a large answer takes a round trip for each 64 KiB, from whichever node.
  *
  * The time that this try has needed to connect shows the distance. The node may need as long to connect to its leader, and as long
- * again for the call.
+ * again for the call. That addition is limited, so that a node that connects late and then hangs leaves time for another.
  */
 export function answerTimeoutMs(perTryTimeoutMs: number, timeouts: number, connectingMs: number): number {
-  return perTryTimeoutMs * 2 ** timeouts + 2 * connectingMs;
+  return perTryTimeoutMs * 2 ** timeouts + 2 * Math.min(connectingMs, perTryTimeoutMs);
 }

@@ -53,6 +53,10 @@ it('leaves a near node that hangs after one try', async () => {
   expect(await call([{ connectMs: 0, answerMs: Infinity }, NEAR])).toEqual({ node: 1, atMs: 2_000 });
 });
 
+it('keeps time for another node if one connects late and then hangs', async () => {
+  expect(await call([{ connectMs: 3_000, answerMs: Infinity }, NEAR])).toEqual({ node: 1, atMs: 9_000 });
+});
+
 it('leaves a node that never connects, and sooner if the call is short', async () => {
   const nodes = [{ connectMs: Infinity, answerMs: 0 }, NEAR];
   expect(await call(nodes)).toEqual({ node: 1, atMs: 3_000 });
