@@ -44,6 +44,17 @@ describe.each([
     expect([problemsOf(fake), fake.deletes, statusOf(sync, fake).missedTotal]).toEqual([{}, [], 1]);
   });
 
+  it('has a remedy that also covers the streams that the alarm does not name', async () => {
+    const fake = await node(mode);
+    for (const name of 'abcdefg') {
+      fake.streams.add(name);
+      catalog.purged(name, clock.wallMs() + DAY_MS);
+    }
+    run({ [flag]: [fake.url] });
+    await clock.advance(MINUTE_MS);
+    expect(problemsOf(fake)?.nodeProblem).toMatch(/and 2 more\).* all streams in 'sexton purge history'/);
+  });
+
   it.each([
     ['a later stream', 'createdAt', DAY_MS],
     ['a stream that was copied back', 'firstEventAt', -DAY_MS],
