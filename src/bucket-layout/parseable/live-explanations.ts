@@ -127,7 +127,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   DATA_OLDER_THAN_STREAM: ({ objects }) => ({
     effect: `The stream has ${count(objects, 'file')} with events from before it was created. Queries may return rows of an earlier stream of this name, even if that was purged.`,
     cause:
-      'A node has uploaded events that it had staged for the earlier stream, for example a released node after a reboot. Or the clock of a node was wrong.',
+      'A node has uploaded events that it had staged for the earlier stream, for example a released node after a reboot. Or somebody has restored the files without the old metadata in .stream/, or the clock of a node was wrong.',
     remedy:
       'Query the minutes in the names of these files. If those rows must not survive, delete this stream too. Do not remove single files: queries fail if a file of a manifest is missing.',
   }),

@@ -146,8 +146,10 @@ export class Comparison {
       }
       if (key.day !== this.#listing?.day) await this.#turnTo(key.day);
       this.#listing?.add(key, object);
-      if (key.kind === 'data' && this.snapshots)
-        reportIfOlder(this.#context, key.day, object, this.snapshots.eventsFromMs);
+      if (key.kind === 'data' && this.snapshots) {
+        const eventsFromMs = Math.min(this.snapshots.eventsFromMs, this.#options.stream.createTimeMs);
+        reportIfOlder(this.#context, key.day, object, eventsFromMs);
+      }
     }
     await this.#context.share.holdFiles(this.#listing?.objects ?? 0);
   }

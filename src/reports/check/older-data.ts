@@ -1,6 +1,6 @@
 /**
- * Finds events that a node had staged for an earlier stream of the same name: it accepted them before this stream was created, and
- * named their file afterwards. A restored file keeps its old name, and therefore does not count.
+ * Finds events that were accepted before their stream was created, such as those that a node had staged for an earlier stream of the
+ * same name.
  */
 import type { Listed } from '../audit/lister.js';
 import { SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
@@ -12,7 +12,10 @@ import type { CheckContext } from './metadata-reader.js';
 /** A folder covers one minute, and the clocks of two nodes may err in opposite directions. */
 const MARGIN_MS = MINUTE_MS + 2 * SKEW_MS;
 
-/** `eventsFromMs` comes from the writer's metadata, because an adopted stream is older than its record in the catalog. */
+/**
+ * `eventsFromMs` is the earlier of two times of creation. An adopted or recovered stream is older in the writer's metadata. One that
+ * was deleted past Sexton and then restored is older in the catalog.
+ */
 export function reportIfOlder(
   { prefix, report }: CheckContext,
   day: Day,
@@ -20,10 +23,7 @@ export function reportIfOlder(
   eventsFromMs: number,
 ): void {
   if (Date.parse(day) > eventsFromMs) return;
-  const relative = key.slice(prefix.length);
-  const minuteMs = WRITER_LAYOUT.keys.eventTimeMs(relative);
-  if (minuteMs === undefined || minuteMs + MARGIN_MS > eventsFromMs) return;
-  const part = WRITER_LAYOUT.keys.partOf(relative);
-  if (part.kind === 'data' && part.namedMs !== undefined && part.namedMs >= eventsFromMs)
+  const minuteMs = WRITER_LAYOUT.keys.eventTimeMs(key.slice(prefix.length));
+  if (minuteMs !== undefined && minuteMs + MARGIN_MS <= eventsFromMs)
     report.add({ kind: 'DATA_OLDER_THAN_STREAM', day, file: { key, sizeBytes } });
 }

@@ -6,18 +6,21 @@ import { Streams } from './streams.js';
 const DAY = '2026-05-20';
 const at = (time: string): string => `${DAY}T${time}Z`;
 
-// The events are from 07:05. The catalog's record of the stream plays no part.
+// The events are from 07:05. `created` is the writer's time, and `recorded` the catalog's.
 it.each([
   { about: 'staged for an earlier stream', created: '07:06:10', isReported: true },
   { about: 'of an adopted stream', created: '06:00:00' },
   { about: 'of a node whose clock is behind', created: '07:06:09' },
-  { about: 'restored into a new stream', created: '08:00:00', named: '07:06:00' },
+  { about: 'converted before their node died', created: '08:00:00', named: '07:06:00', isReported: true },
+  { about: 'recovered with their metadata', created: '06:00:00', named: '07:06:00' },
+  { about: 'restored after a delete past Sexton', created: '08:00:00', recorded: '06:00:00' },
   { about: 'with their own time', created: '08:00:00', ofQueryNode: { time_partition: 'time' } },
   { about: 'that one snapshot expects', created: '08:00:00', ofQueryNode: { 'created-at': at('06:00:00') } },
   { about: 'of a stream of unknown age', created: 'unknown' },
-])('judges events $about', async ({ created, named = '09:00:00', ofQueryNode, isReported }) => {
+])('judges events $about', async (row) => {
+  const { created, recorded = '08:00:00', named = '09:00:00', ofQueryNode, isReported } = row;
   const streams = new Streams();
-  const stream = streams.create('web', []);
+  const stream = { ...streams.create('web', []), createTimeMs: Date.parse(at(recorded)) };
   const key = `web/date=${DAY}/hour=07/minute=05/pod.data.${ulidAt(Date.parse(at(named)))}.parquet`;
   const manifest = files.manifestKey('web/', DAY, 'pod', 'a');
   const dated = (snapshot: Buffer, fields = {}): Buffer =>
