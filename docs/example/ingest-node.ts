@@ -25,8 +25,6 @@ const {
 } = process.env;
 
 const BATCHES_AT_ONCE_MAX = 4;
-/** On a slow link, the large files of several streams would all reach their timeout together, again and again. */
-const LARGE_BATCHES_AT_ONCE_MAX = 1;
 const LARGE_FILE_BYTES = 1024 * 1024;
 const BATCH_FILES_MAX = 8;
 /** A third of the time that the guard allows for a request. */
@@ -48,6 +46,59 @@ interface Lane {
   readonly waiting: (() => void)[];
 }
 
+interface Requests {
+  running: number;
+  readonly waiting: (() => void)[];
+}
+
+/**
+ * On a slow link, requests that share it would reach their timeout together, again and again. After a large request has timed out,
+ * fewer requests therefore run beside a large one, until the link has proved that it can carry more.
+ */
+class Link {
+  readonly #large: Requests = { running: 0, waiting: [] };
+  readonly #small: Requests = { running: 0, waiting: [] };
+  /** For each of the two kinds. */
+  #requestsMax = Infinity;
+  #timedOutBytes = 0;
+
+  async carry<T>(sizeBytes: number, request: () => Promise<T>): Promise<T> {
+    const isLarge = sizeBytes >= LARGE_FILE_BYTES;
+    const kind = isLarge ? this.#large : this.#small;
+    const mustWait = !this.#hasRoom(kind);
+    if (mustWait) await new Promise<void>((begin) => kind.waiting.push(begin));
+    else kind.running++;
+    const startMs = performance.now();
+    try {
+      if (mustWait) stopping.signal.throwIfAborted();
+      const answer = await request();
+      const msPerByte = (performance.now() - startMs) / sizeBytes;
+      if (isLarge && msPerByte * this.#timedOutBytes < SLOW_BATCH_MS) this.#requestsMax++;
+      return answer;
+    } catch (error) {
+      if (isLarge && performance.now() - startMs > SLOW_BATCH_MS) {
+        this.#requestsMax = Math.ceil(kind.running / 2);
+        this.#timedOutBytes = Math.max(this.#timedOutBytes, sizeBytes);
+      }
+      throw error;
+    } finally {
+      kind.running--;
+      for (const each of [this.#large, this.#small]) this.#admit(each);
+    }
+  }
+
+  #hasRoom(kind: Requests): boolean {
+    return this.#large.running === 0 || kind.running < this.#requestsMax;
+  }
+
+  #admit(kind: Requests): void {
+    while (kind.waiting.length > 0 && this.#hasRoom(kind)) {
+      kind.running++;
+      kind.waiting.shift()?.();
+    }
+  }
+}
+
 // On Node 20 the SDK warns about its own future versions.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
 
@@ -60,9 +111,10 @@ const S3_OPTIONS = { region: AWS_REGION, forcePathStyle: true, maxAttempts: 1 };
 const httpsAgent = AWS_CA_BUNDLE ? new Agent({ keepAlive: true, ca: await readFile(AWS_CA_BUNDLE) }) : {};
 const store = new S3({ ...S3_OPTIONS, requestHandler: { httpsAgent } });
 const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, store);
+const link = new Link();
 const lanes: readonly Lane[] = [
   { isLarge: false, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [] },
-  { isLarge: true, freeTurns: LARGE_BATCHES_AT_ONCE_MAX, waiting: [] },
+  { isLarge: true, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [] },
 ];
 
 const stopping = new AbortController();
@@ -182,11 +234,13 @@ async function discard(name: string, file: string): Promise<void> {
 
 /** Each request has its own guard. The upload deadline therefore limits the time for a part, not for the file. */
 async function uploadToS3(client: S3, path: string, Key: string, guard: Guard): Promise<void> {
-  const send = <T>(request: (s3: S3, abortSignal: AbortSignal) => Promise<T>): Promise<T> =>
-    guard((abortSignal, context) => request(expiring(client, context), abortSignal).catch(markRefusal));
+  const send = <T>(request: (s3: S3, abortSignal: AbortSignal) => Promise<T>, sizeBytes = 0): Promise<T> =>
+    link.carry(sizeBytes, () =>
+      guard((abortSignal, context) => request(expiring(client, context), abortSignal).catch(markRefusal)),
+    );
   if ((await stat(path)).size <= PART_BYTES) {
     const Body = await readFile(path);
-    await send((s3, abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }));
+    await send((s3, abortSignal) => s3.putObject({ Bucket, Key, Body }, { abortSignal }), Body.length);
     return;
   }
   // If the SDK is set to send a checksum with each part, the upload must announce it.
@@ -197,7 +251,10 @@ async function uploadToS3(client: S3, path: string, Key: string, guard: Guard): 
     const Parts: CompletedPart[] = [];
     for await (const Body of createReadStream(path, { highWaterMark: PART_BYTES }) as AsyncIterable<Buffer>) {
       const part = { ...create, UploadId, PartNumber: Parts.length + 1, Body };
-      const { ETag, ChecksumCRC32 } = await send((s3, abortSignal) => s3.uploadPart(part, { abortSignal }));
+      const { ETag, ChecksumCRC32 } = await send(
+        (s3, abortSignal) => s3.uploadPart(part, { abortSignal }),
+        Body.length,
+      );
       Parts.push({ PartNumber: part.PartNumber, ETag, ChecksumCRC32 });
     }
     const complete = { Bucket, Key, UploadId, MultipartUpload: { Parts } };

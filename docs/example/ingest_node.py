@@ -21,7 +21,7 @@ import uuid
 import zlib
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
-from contextlib import asynccontextmanager, contextmanager, suppress
+from contextlib import asynccontextmanager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from time import monotonic, time
@@ -61,7 +61,6 @@ PAUSE_S = 1
 STOP_WAIT_S = 10
 SLOW_BATCH_S = 15  # A third of the time that a permit allows for a request.
 BATCHES_AT_ONCE_MAX = 4
-LARGE_BATCHES_AT_ONCE_MAX = 1  # On a slow link, the large files of several streams would time out together.
 LARGE_FILE_BYTES = 1024 * 1024
 BATCH_FILES_MAX = 8
 PART_BYTES = 5 * 1024 * 1024  # The smallest part that S3 allows.
@@ -361,6 +360,52 @@ def xml_field(response: httpx.Response, name: str) -> str:
     raise OSError(f"the store answered without {name}: {response.text[:300]}")
 
 
+class Link:
+    """On a slow link, requests that share it would reach their timeout together, again and again.
+
+    After a large request has timed out, fewer requests therefore run beside a large one, until the link has
+    proved that it can carry more.
+    """
+
+    def __init__(self) -> None:
+        self._large: list[asyncio.Event] = []  # The running requests come first. Their events are set.
+        self._small: list[asyncio.Event] = []
+        self._requests_max: int | None = None  # For each of the two kinds.
+        self._timed_out_bytes = 0
+
+    @asynccontextmanager
+    async def carry(self, body: bytes) -> AsyncIterator[None]:
+        is_large = len(body) >= LARGE_FILE_BYTES
+        kind, turn = self._large if is_large else self._small, asyncio.Event()
+        kind.append(turn)
+        self._admit()
+        try:
+            await turn.wait()
+            with self._measure(len(body)) if is_large else nullcontext():
+                yield
+        finally:
+            kind.remove(turn)
+            self._admit()
+
+    def _admit(self) -> None:
+        limit = self._requests_max if self._large else None
+        for turn in self._large[:limit] + self._small[:limit]:
+            turn.set()
+
+    @contextmanager
+    def _measure(self, size_bytes: int) -> Iterator[None]:
+        start_s = monotonic()
+        try:
+            yield
+        except Exception:
+            if monotonic() - start_s > SLOW_BATCH_S:
+                self._requests_max = math.ceil(sum(turn.is_set() for turn in self._large) / 2)
+                self._timed_out_bytes = max(self._timed_out_bytes, size_bytes)
+            raise
+        if self._requests_max and (monotonic() - start_s) / size_bytes * self._timed_out_bytes < SLOW_BATCH_S:
+            self._requests_max += 1
+
+
 class S3Store:
     """boto3 cannot abort a request. It therefore only signs them, and httpx sends them (rule 10)."""
 
@@ -369,6 +414,7 @@ class S3Store:
         self._s3 = boto3.client("s3", region_name=os.getenv("AWS_REGION", "us-east-1"), config=config)
         self._has_checksums = vars(self._s3.meta.config)["request_checksum_calculation"] == "when_supported"
         self._bucket = bucket
+        self._link = Link()
         tls = ssl.create_default_context(cafile=os.getenv("AWS_CA_BUNDLE"))
         self._http = httpx.AsyncClient(verify=tls, timeout=None)  # The permit limits the time.
 
@@ -376,7 +422,7 @@ class S3Store:
         if path.stat().st_size > PART_BYTES:
             return await self._upload_in_parts(session, name, path)
         body = await asyncio.to_thread(path.read_bytes)
-        async with session.permit(name) as (stream, deadline_s):
+        async with self._link.carry(body), session.permit(name) as (stream, deadline_s):
             key = key_of(stream, path)
             await self._call("put_object", deadline_s, body, Key=key, **self._checksum(body))
         return key
@@ -401,7 +447,7 @@ class S3Store:
             with path.open("rb") as file:
                 while body := await asyncio.to_thread(file.read, PART_BYTES):
                     fields: dict[str, str | int] = {"PartNumber": len(parts) + 1, **self._checksum(body)}
-                    async with next_permit() as deadline_s:
+                    async with self._link.carry(body), next_permit() as deadline_s:
                         stored = await self._call("upload_part", deadline_s, body, **ids, **fields)
                     part = ElementTree.SubElement(parts, "Part")
                     for tag, value in {**fields, "ETag": stored.headers["etag"]}.items():
@@ -469,7 +515,7 @@ class Lane:
 
     def __init__(self, *, is_large: bool) -> None:
         self._is_large = is_large
-        self.turns = asyncio.Semaphore(LARGE_BATCHES_AT_ONCE_MAX if is_large else BATCHES_AT_ONCE_MAX)
+        self.turns = asyncio.Semaphore(BATCHES_AT_ONCE_MAX)
 
     def takes(self, entry: os.DirEntry[str]) -> bool:
         try:

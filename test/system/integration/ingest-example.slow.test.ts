@@ -6,6 +6,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { deferred } from '../../../src/shared/deferred.js';
 import { startProcess } from '../../support/run-process.js';
@@ -201,19 +202,18 @@ it.each(EXAMPLES)('$name serves the other streams while an upload takes long', a
 });
 
 it.each(EXAMPLES)(
-  '$name sends the large files of one stream at a time, and small ones beside them',
+  '$name sends fewer large files at once after they have timed out, and small ones beside them',
   async (language) => {
     const running = await oneMember();
     running.cluster.start();
-    const names = ['a', 'b', 'c', 'd', 'e'];
+    const names = ['a', 'b', 'c', 'd'];
     for (const name of names) await running.client.createStream({ name });
-    const answer = deferred<undefined>();
+    const [failure, answer] = [deferred<Action>(), deferred<undefined>()];
     let largeTries = 0;
     const s3 = await S3Endpoint.start({
       onRequest: ({ key }) => {
         if (!key.endsWith('large')) return undefined;
-        largeTries++;
-        return answer.promise;
+        return ++largeTries <= names.length ? failure.promise : answer.promise;
       },
     });
     onTestFinished(() => s3.stop());
@@ -221,11 +221,14 @@ it.each(EXAMPLES)(
     const env = { INGEST_BUCKET: 's3://logs', AWS_ENDPOINT_URL: s3.url, ...s3.environment };
     const example = startExample(running, env, language);
     for (const name of names) await example.add(name, 'large', Buffer.alloc(1024 * 1024));
-    await expect.poll(() => largeTries).toBeGreaterThan(0);
+    await expect.poll(() => largeTries).toBe(4);
+    await sleep(15_100); // An earlier failure says nothing about the link.
+    failure.resolve({ kind: 'error', status: 400, code: 'RequestTimeout' });
+    await expect.poll(() => largeTries).toBeGreaterThan(4);
 
     for (const name of names) await example.add(name, 'small', 'x');
     for (const name of names) await expect.poll(() => example.waiting(name)).toEqual(['large']);
-    expect(largeTries).toBe(1);
+    expect(largeTries).toBe(5);
 
     answer.resolve(undefined);
     for (const name of names) await expect.poll(() => example.waiting(name)).toEqual([]);
