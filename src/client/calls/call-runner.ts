@@ -12,7 +12,7 @@ import type { CallSlots } from './call-slots.js';
 import type { CallSpan } from './call-span.js';
 import type { LeaderRouting, Route } from './leader-routing.js';
 import type { Lifetime } from './lifetime.js';
-import { answerTimeoutMs, connectTimeoutMs } from './try-timeouts.js';
+import { answerTimeoutMs, connectTimeoutMs, tryLimitMs } from './try-timeouts.js';
 import { RetryPlan, type CallKind, type RetryLimits, type TryFailure } from './retry.js';
 import { TransportError, type ClientTransport, type TrySettings } from '../transport/transport.js';
 
@@ -102,16 +102,17 @@ export class CallRunner {
       const remainingMs = deadlineMs - beganMs;
       if (remainingMs <= 0) throw plan.outOfTime(`within ${timeoutMs} ms`);
       const endpoint = routing.next(call.route, tried, beganMs);
+      const limitMs = tryLimitMs(perTryTimeoutMs, remainingMs, routing.untried(tried).length);
       try {
         const connecting = transport?.connectForTry?.(endpoint, {
-          timeoutMs: connectTimeoutMs(perTryTimeoutMs, remainingMs),
+          timeoutMs: Math.min(connectTimeoutMs(perTryTimeoutMs), limitMs),
           signal,
         });
         if (connecting !== undefined) await connecting;
         const connectingMs = connecting === undefined ? 0 : clock.monotonicMs() - beganMs;
         const patienceMs = answerTimeoutMs(perTryTimeoutMs, Math.min(timeouts, DOUBLINGS_MAX), connectingMs);
         const answer = await call.attempt(endpoint, {
-          timeoutMs: Math.max(1, Math.min(patienceMs, remainingMs - connectingMs)),
+          timeoutMs: Math.max(1, Math.min(patienceMs, limitMs - connectingMs)),
           signal,
         });
         routing.onAnswered(endpoint);

@@ -76,13 +76,18 @@ export class LeaderRouting {
     return this.#order.includes(address) || this.#hinted.get(address) === true;
   }
 
+  /** The configured endpoints that are left in this round. */
+  untried(tried: ReadonlySet<string>): readonly string[] {
+    return this.#order.filter((endpoint) => !tried.has(endpoint));
+  }
+
   /** Returns the next endpoint, or undefined if all endpoints were tried in this round. */
   pick(route: Route, tried: ReadonlySet<string>, nowMs: number): string | undefined {
     const leader = this.#leader;
     if (route === 'leader' && leader !== undefined && this.mayUse(leader)) {
       if (!tried.has(leader) && !this.#coolsDown(leader, nowMs)) return leader;
     }
-    const untried = this.#order.filter((endpoint) => !tried.has(endpoint));
+    const untried = this.untried(tried);
     if (untried.length === 0) return undefined;
     const available = untried.find((endpoint) => !this.#coolsDown(endpoint, nowMs));
     return available ?? this.#firstAvailable(untried);

@@ -24,6 +24,10 @@ export class Reconnector {
     this.#route = route;
   }
 
+  get untriedNodes(): number {
+    return this.#deps.routing.untried(this.#tried).length;
+  }
+
   /** The endpoint for the next connection. */
   next(): string {
     const { routing, clock } = this.#deps;

@@ -64,6 +64,11 @@ export class MutationWindow {
     return this.#waiting.length > 0;
   }
 
+  /** That of the mutation that is sent next. */
+  get nextDeadlineMs(): number {
+    return this.#waiting[0]?.deadlineMs ?? Infinity;
+  }
+
   /** The next mutation needs a new call. */
   get callIsFull(): boolean {
     const [next] = this.#waiting;

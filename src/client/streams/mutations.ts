@@ -15,7 +15,7 @@ import { SextonError, invalidArgument } from '../../shared/errors.js';
 import { failureOf, learnFrom, type CallRunnerDeps } from '../calls/call-runner.js';
 import type { Scope } from '../calls/lifetime.js';
 import { isConclusive, requestedWaitMs, type TryFailure } from '../calls/retry.js';
-import { answerTimeoutMs, connectTimeoutMs } from '../calls/try-timeouts.js';
+import { answerTimeoutMs, connectTimeoutMs, tryLimitMs } from '../calls/try-timeouts.js';
 import { within } from '../options.js';
 import { Reconnector } from '../streaming/reconnector.js';
 import {
@@ -110,8 +110,8 @@ class Pipeline {
   #attempt: Scope | undefined;
   /** Calls in a row that went silent: each makes the next one more patient, so that a busy server gets no more work. */
   #silentCalls = 0;
-  /** How long the current call has waited for its connection. */
-  #connectingMs = 0;
+  /** How long the current call may be silent. */
+  #patienceMs = Infinity;
 
   constructor(deps: MutateDeps, options: MutateOptions, scope: Scope) {
     this.#deps = deps;
@@ -218,7 +218,7 @@ class Pipeline {
         continue;
       }
       const endpoint = reconnector.next();
-      const { failure, answered } = await this.#oneCall(endpoint);
+      const { failure, answered } = await this.#oneCall(endpoint, reconnector.untriedNodes);
       if (this.#scope.signal.aborted) return;
       if (failure === undefined) {
         reconnector.reset();
@@ -250,6 +250,7 @@ class Pipeline {
   /** Runs one call until it ends. Without a failure, every mutation that it carried is answered. */
   async #oneCall(
     endpoint: string,
+    untriedNodes: number,
   ): Promise<{ readonly failure: TryFailure | undefined; readonly answered: boolean }> {
     const attempt = this.#deps.lifetime.begin(this.#scope.signal);
     let answered = false;
@@ -259,10 +260,16 @@ class Pipeline {
     try {
       const { transport, clock, perTryTimeoutMs } = this.#deps;
       const beganMs = clock.monotonicMs();
-      const timeoutMs = connectTimeoutMs(perTryTimeoutMs, this.#timeoutMs);
+      // Later mutations have more time than the first, so a call always gets one whole try.
+      const limitMs = (remainingMs: number): number =>
+        Math.max(perTryTimeoutMs, tryLimitMs(perTryTimeoutMs, remainingMs, untriedNodes));
+      const firstLimitMs = limitMs(this.#window.nextDeadlineMs - beganMs);
+      const timeoutMs = Math.min(connectTimeoutMs(perTryTimeoutMs), firstLimitMs);
       const connecting = transport.connectForTry?.(endpoint, { timeoutMs, signal: attempt.signal });
       if (connecting !== undefined) await connecting;
-      this.#connectingMs = clock.monotonicMs() - beganMs;
+      const connectingMs = clock.monotonicMs() - beganMs;
+      const wantedMs = (): number => answerTimeoutMs(perTryTimeoutMs, this.#silentCalls, connectingMs);
+      this.#patienceMs = Math.min(wantedMs(), firstLimitMs - connectingMs);
       const call = transport.mutateStreams(endpoint, attempt.signal);
       sending = this.#send(call, attempt);
       // If sending fails, receiving fails too, with a more useful error.
@@ -270,6 +277,7 @@ class Pipeline {
       for await (const answers of call.answers) {
         answered = true;
         this.#silentCalls = 0;
+        this.#patienceMs = Math.min(wantedMs(), limitMs(this.#timeoutMs));
         this.#lastProgressMs = this.#deps.clock.monotonicMs();
         this.#deps.routing.onAnswered(endpoint);
         const redirect = this.#take(answers);
@@ -359,8 +367,7 @@ class Pipeline {
       const nowMs = clock.monotonicMs();
       this.#giveUp((mutation) => mutation.deadlineMs <= nowMs);
       const silentMs = this.#window.unanswered === 0 ? 0 : nowMs - (this.#lastProgressMs ?? nowMs);
-      const patienceMs = answerTimeoutMs(perTryTimeoutMs, this.#silentCalls, this.#connectingMs);
-      if (silentMs >= patienceMs && this.#attempt !== undefined) {
+      if (silentMs >= Math.max(1, this.#patienceMs) && this.#attempt !== undefined) {
         this.#silentCalls += 1;
         this.#attempt.abort(
           new TransportError('timeout', 'pipeline', `no answer in ${Math.round(silentMs)} ms`),

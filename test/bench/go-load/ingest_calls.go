@@ -17,13 +17,14 @@ const (
 
 // call makes a call as the library does, with as many tries as its time allows.
 func (n *ingestNode) call(s *session, path string, request message, timeout time.Duration) (answer message, failed *failure) {
-	until, timeouts := time.Now().Add(timeout), 0
+	until, tries, timeouts := time.Now().Add(timeout), 0, 0
 	kind := callKind{prefersLeader: true, isUnary: true, until: &until}
 	failed = n.routing.repeat(s, kind, func(member int, _ func()) *failure {
-		began := time.Now()
-		failed := n.channels[member].awaitAttempt(connectWait(time.Until(until)))
+		began, limit := time.Now(), tryLimit(time.Until(until), tries)
+		tries++
+		failed := n.channels[member].awaitAttempt(min(tryConnectTimeout, limit))
 		if failed == nil {
-			answer, failed = n.invoke(member, path, request, min(answerWait(time.Since(began), timeouts), time.Until(until)))
+			answer, failed = n.invoke(member, path, request, min(answerWait(time.Since(began), timeouts), limit-time.Since(began)))
 		}
 		if failed == nil {
 			go n.discoverLeader(member)

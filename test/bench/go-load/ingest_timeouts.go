@@ -9,9 +9,10 @@ const (
 	tryDoublingsMax   = 2
 )
 
-// connectWait is the wait for a connection, in a call that has so much time left.
-func connectWait(left time.Duration) time.Duration {
-	return min(left, max(libraryTryTimeout, min(tryConnectTimeout, left/2)))
+// tryLimit limits a whole try, in a call that has so much time left after so many tries. It keeps time for the untried members.
+func tryLimit(left time.Duration, tries int) time.Duration {
+	kept := [memberCount]time.Duration{libraryTryTimeout * 3 / 2, libraryTryTimeout / 2, 0}
+	return min(left, max(libraryTryTimeout, left-kept[tries%memberCount]))
 }
 
 // answerWait is the wait for an answer, after the try has spent some time connecting, and so many earlier tries have timed out.

@@ -86,7 +86,7 @@ async function timeoutsOf(clock: VirtualClock, kind: TransportFailure, tookMs: n
 describe('CallRunner', () => {
   it('gives the last try the rest of the time, and never exceeds the deadline', async () => {
     const clock = new VirtualClock();
-    expect(await timeoutsOf(clock, 'timeout', 300)).toEqual([300, 600, 380, 80]);
+    expect(await timeoutsOf(clock, 'timeout', 300)).toEqual([300, 600, 300, 80]);
     expect(clock.monotonicMs()).toBe(1_000);
   });
 

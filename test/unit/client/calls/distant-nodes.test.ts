@@ -5,6 +5,7 @@ import { LeaderRouting } from '../../../../src/client/calls/leader-routing.js';
 import { Lifetime } from '../../../../src/client/calls/lifetime.js';
 import { COOLDOWN } from '../../../../src/client/calls/unary-caller.js';
 import { resolveOptions } from '../../../../src/client/options.js';
+import { mutateStreams, type MutateDeps } from '../../../../src/client/streams/mutations.js';
 import { TransportError, type TrySettings } from '../../../../src/client/transport/transport.js';
 import { delay } from '../../../../src/shared/clock.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -53,12 +54,50 @@ it('leaves a near node that hangs after one try', async () => {
   expect(await call([{ connectMs: 0, answerMs: Infinity }, NEAR])).toEqual({ node: 1, atMs: 2_000 });
 });
 
-it('keeps time for another node if one connects late and then hangs', async () => {
-  expect(await call([{ connectMs: 3_000, answerMs: Infinity }, NEAR])).toEqual({ node: 1, atMs: 9_000 });
+it.each([
+  { hanging: 1, timeoutMs: 3_000 },
+  { hanging: 1, timeoutMs: 10_000 },
+  { hanging: 2, timeoutMs: 5_000 },
+  { hanging: 2, timeoutMs: 10_000 },
+])('gets past $hanging hanging nodes within $timeoutMs ms', async ({ hanging, timeoutMs }) => {
+  for (const connectMs of [0, 800, 1_500, 2_500, 3_000, Infinity]) {
+    const nodes = [0, 1, 2].map((at) =>
+      at < hanging ? { connectMs, answerMs: Infinity } : { connectMs: 300, answerMs: 600 },
+    );
+    expect(await call(nodes, { timeoutMs })).toMatchObject({ node: hanging });
+  }
 });
 
 it('leaves a node that never connects, and sooner if the call is short', async () => {
   const nodes = [{ connectMs: Infinity, answerMs: 0 }, NEAR];
   expect(await call(nodes)).toEqual({ node: 1, atMs: 3_000 });
   expect(await call(nodes, { timeoutMs: 2_500 })).toEqual({ node: 1, atMs: 2_000 });
+});
+
+it('lets a pipeline reach the third node after two that connect late and hang', async () => {
+  const clock = new VirtualClock();
+  const endpoints = ['a:1', 'b:1', 'c:1'];
+  const called: string[] = [];
+  const transport = {
+    connectForTry: (endpoint: string) => delay(clock, endpoint === 'c:1' ? 500 : 1_500),
+    mutateStreams: (endpoint: string, signal: AbortSignal) => ({
+      send: () => Promise.resolve(called.push(endpoint)),
+      halfClose: () => undefined,
+      answers: (async function* () {
+        await delay(clock, endpoint === 'c:1' ? 100 : 60_000, signal);
+        yield [{ sequence: 1 }];
+      })(),
+    }),
+  };
+  const deps = {
+    ...resolveOptions({ endpoints, clock }),
+    routing: new LeaderRouting({ endpoints, startAt: 0, ...COOLDOWN }),
+    lifetime: new Lifetime(),
+    newRequestId: () => 'id',
+    transport,
+  } as unknown as MutateDeps;
+  const results = mutateStreams(deps, [{ kind: 'delete', name: 'web' }], {});
+  expect((await clock.run(results.next())).value).toMatchObject({ ok: true });
+  expect(called).toEqual(endpoints);
+  await clock.run(results.return());
 });
