@@ -44,6 +44,8 @@ interface Lane {
   /** Negative while streams wait. */
   freeTurns: number;
   readonly waiting: (() => void)[];
+  /** The files of each stream's task. The other lane need not ask for their sizes every second. */
+  readonly files: Map<string, ReadonlySet<string>>;
 }
 
 interface Requests {
@@ -113,8 +115,8 @@ const store = new S3({ ...S3_OPTIONS, requestHandler: { httpsAgent } });
 const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, store);
 const link = new Link();
 const lanes: readonly Lane[] = [
-  { isLarge: false, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [] },
-  { isLarge: true, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [] },
+  { isLarge: false, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], files: new Map() },
+  { isLarge: true, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], files: new Map() },
 ];
 
 const stopping = new AbortController();
@@ -177,7 +179,8 @@ async function ingestFolder(
   lane: Lane,
   mayContinue: () => boolean,
 ): Promise<void> {
-  const files = await filesOf(lane, join(INGEST_SPOOL, name));
+  const files = await filesOf(lane, name);
+  lane.files.set(name, new Set(files));
   let count = 1;
   while (files.length > 0 && mayContinue()) {
     // The streams take turns, which limits the memory and the load on the link.
@@ -192,6 +195,7 @@ async function ingestFolder(
     count = isSlow ? Math.ceil(count / 2) : Math.min(count + 1, BATCH_FILES_MAX);
     if (!results.includes(true)) await sleep(PAUSE_MS);
   }
+  lane.files.delete(name);
 }
 
 /** Never rejects. False: the file has not left the spool. */
@@ -297,9 +301,11 @@ async function copyToDirectory(path: string, key: string, guard: Guard): Promise
   });
 }
 
-async function filesOf({ isLarge }: Lane, folder: string): Promise<string[]> {
+async function filesOf({ isLarge }: Lane, name: string): Promise<string[]> {
+  const folder = join(INGEST_SPOOL, name);
   const files: string[] = [];
   for (const file of await namesIn(folder, 'isFile')) {
+    if (lanes.some((lane) => lane.files.get(name)?.has(file))) continue;
     try {
       const { size } = await stat(join(folder, file));
       if (isLarge ? size >= LARGE_FILE_BYTES : size < LARGE_FILE_BYTES) files.push(file);

@@ -23,6 +23,7 @@ from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
 from contextlib import asynccontextmanager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from time import monotonic, time
 from xml.etree import ElementTree
@@ -516,8 +517,12 @@ class Lane:
     def __init__(self, *, is_large: bool) -> None:
         self._is_large = is_large
         self.turns = asyncio.Semaphore(BATCHES_AT_ONCE_MAX)
+        # The files of each stream's task. The other lane need not ask for their sizes every second.
+        self.files: dict[str, set[str]] = {}
 
-    def takes(self, entry: os.DirEntry[str]) -> bool:
+    def takes(self, taken: set[str], entry: os.DirEntry[str]) -> bool:
+        if entry.name in taken:
+            return False
         try:
             return entry.is_file() and (entry.stat().st_size >= LARGE_FILE_BYTES) == self._is_large
         except FileNotFoundError:  # The other lane has taken the file.
@@ -543,16 +548,19 @@ class Spool:
 
     async def _ingest_folder(self, session: Session, name: str, lane: Lane) -> None:
         """Gives each file of one stream and lane a single try, so files that always fail hide no others."""
+        other = next(each for each in self._lanes if each is not lane)
+        takes = partial(lane.takes, other.files.get(name, set()))
         try:
-            files = deque(await asyncio.to_thread(names_in, SPOOL / name, lane.takes))
+            files = deque(await asyncio.to_thread(names_in, SPOOL / name, takes))
         except OSError as error:
             log.warning("skipped the folder %s: %s", name, error)
             return
+        lane.files[name] = set(files)
         count = 1
         while files:
             async with lane.turns:  # Limits the memory and the load on the link.
                 if not session.may_continue():
-                    return
+                    break
                 start_s = monotonic()
                 batch = [SPOOL / name / files.popleft() for _ in range(min(count, len(files)))]
                 results = await asyncio.gather(*(self._try(session, name, path) for path in batch))
@@ -561,6 +569,7 @@ class Spool:
             count = math.ceil(count / 2) if is_slow else min(count + 1, BATCH_FILES_MAX)
             if not any(results):
                 await asyncio.sleep(PAUSE_S)
+        del lane.files[name]
 
     async def _try(self, session: Session, name: str, path: Path) -> bool:
         try:
