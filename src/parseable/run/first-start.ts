@@ -169,7 +169,7 @@ export async function adoptStreams(client: SextonClient, voice: Voice, signal: A
 
 /** Adopts the complete streams, and nothing else. It deletes nothing: residue is only counted. */
 async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal: AbortSignal): Promise<void> {
-  let adopted = 0;
+  const problems = new Map<string, string>();
   let residue = 0;
   for await (const item of client.auditStorage({}, { signal })) {
     if (item.kind === 'summary' && !item.complete)
@@ -180,19 +180,28 @@ async function adoptFindings(client: SextonClient, { say, warn }: Voice, signal:
     const { tenant, name, prefix } = item;
     if (WRITER_LAYOUT.deployment.isInternalStream(name)) continue;
     if (!item.adoptable) {
-      warn(`${prefix} is not adopted: ${item.note}`);
+      problems.set(prefix, item.note);
       continue;
     }
     try {
       await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
-      adopted++;
     } catch (error) {
       const isOfStream =
         error instanceof SextonError && (error.advice === 'never' || error.reason === 'STORAGE_NOT_READY');
       if (!isOfStream || signal.aborted) throw error;
-      warn(`${prefix} is not adopted: ${error.message}`);
+      problems.set(prefix, error.message);
     }
   }
+  // The helper and the gateway adopt streams at the same time, so only the catalog knows the result.
+  let adopted = 0;
+  for await (const { prefix } of client.listStreams(
+    { states: ['ACTIVE', 'DELETED', 'PURGING'] },
+    { signal },
+  )) {
+    adopted++;
+    problems.delete(prefix);
+  }
+  for (const [prefix, problem] of problems) warn(`${prefix} is not adopted: ${problem}`);
   say(`Adopted ${adopted === 1 ? '1 stream' : `${adopted} streams`}.`);
   if (residue > 0)
     say(

@@ -128,7 +128,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       warn(`the catalog is damaged. ${restoreAdvice(member, directory, clusterId)}`);
   }
 
-  /** The first start. The gateway opens before the adoption, which can take long. */
+  /** The first start. All parts run before the adoption, which can take long. */
   async function setUp(client: SextonClient, clusterId: string, isCatalogNew: boolean): Promise<void> {
     begin(keepMember(clusterId));
     const leader = await client.leaderStatus({ signal });
@@ -139,11 +139,12 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       );
     begin(keep('gateway', clusterId));
     await setPolicyIfNone(client, settings.defaultGracePeriodMs, hooks, signal);
+    // A purge would not wait for Parseable without the helper's sessions.
+    begin(keep('helper', clusterId));
     say(`Looking for streams in ${store.description} ...`);
     await adoptStreams(client, hooks, signal);
     if (isCatalogNew) await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
-    begin(keep('helper', clusterId));
     await tellOfStatistics(client, queryUrls, hooks, signal);
   }
 
