@@ -22,7 +22,7 @@ export function diskAlarms({
     // The node keeps running, because its open files may be the last copy of the catalog.
     const remedy = missingFile.endsWith('.log')
       ? "it may not survive a crash. Run 'sexton backup save FILE' now, and then restart such members one at a time: an orderly stop repairs this. Keep cleanup jobs and log rotation out of that directory"
-      : "it will not survive a restart. Run 'sexton backup save FILE' now, and then replace such members one at a time. If it is the only member, restore that backup instead";
+      : "it will not survive a restart, possibly not even if you put the file back. Run 'sexton backup save FILE' now, and then replace such members one at a time. If it is the only member, restore that backup instead";
     const message = `its data directory has lost the file ${missingFile}, so ${remedy}`;
     return [{ kind: 'DISK_STALLED', message }];
   }
