@@ -7,7 +7,7 @@ import type { SextonClient, Timed, WatchItem, WatchOptions } from '../client/ind
 import { followStreams } from '../client/streaming/follow.js';
 import type { BackoffOptions } from '../shared/backoff.js';
 import type { Clock } from '../shared/clock.js';
-import type { SextonError } from '../shared/errors.js';
+import { SextonError } from '../shared/errors.js';
 import type { Logger } from '../shared/logger.js';
 import type { Random } from '../shared/random.js';
 
@@ -17,6 +17,11 @@ export interface CatalogHandler {
   wantsListing(): boolean;
   /** Retry after UNIMPLEMENTED too. It may be the answer of a proxy that has no member behind it at the moment. */
   readonly outlastsUnimplemented?: boolean;
+  /**
+   * After a rollback, a watch can resume behind revisions that the cluster has used again, and only a listing shows what was lost.
+   * The helper does without, because it asks the leader before each delete, and a listing costs it requests to every node.
+   */
+  readonly listsAfterDisconnect?: boolean;
 }
 
 export interface CatalogFollowerDeps {
@@ -64,23 +69,34 @@ export class CatalogFollower {
       },
       (item) => this.#handler.onItem(item),
     );
-    if (failure !== undefined) throw failure;
+    if (failure === undefined) return;
+    if (!showsRollback(failure)) throw failure;
+    const text = 'the catalog has lost changes, for example because its disks were rolled back; start again';
+    throw new SextonError('CLUSTER_REPLACED', text, { cause: failure });
   }
 
   async *#watch(options: WatchOptions): AsyncGenerator<Timed<WatchItem>, void, undefined> {
     const { client, logger } = this.#deps;
+    let disconnects = 0;
     const onDisconnect = (error: Error): void => {
+      if (this.#handler.listsAfterDisconnect === true) disconnects += 1;
       this.#error = error.message;
       logger.debug({ err: error.message }, 'watch continues on another node');
     };
-    for await (const item of client.watchStreams({ ...options, onCompacted: 'relist', onDisconnect })) {
-      this.#error = undefined;
-      yield item;
-      if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
-    }
+    do {
+      disconnects = 0;
+      for await (const item of client.watchStreams({ ...options, onCompacted: 'relist', onDisconnect })) {
+        this.#error = undefined;
+        if (item.kind === 'snapshot' && item.first) disconnects = 0;
+        yield item;
+        if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
+        if (item.kind === 'progress' && disconnects > 0) break;
+      }
+    } while (disconnects > 0);
   }
 
   #onError(error: SextonError): 'retry' | 'end' {
+    if (showsRollback(error)) return 'end';
     const isOutlasted = error.reason === 'UNIMPLEMENTED' && this.#handler.outlastsUnimplemented === true;
     if (FATAL.has(error.reason) && !isOutlasted) return 'end';
     this.#error = error.message;
@@ -90,4 +106,9 @@ export class CatalogFollower {
     );
     return 'retry';
   }
+}
+
+/** The cluster's revision is lower than one that it has sent. It will use those revisions again, as a restored cluster does. */
+function showsRollback({ metadata }: SextonError): boolean {
+  return metadata['confirmed_revision'] !== undefined;
 }

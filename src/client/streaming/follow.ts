@@ -54,7 +54,9 @@ export async function followStreams(
       for await (const item of deps.watch({ ...filter, from: 'list', signal })) {
         if (item.kind === 'snapshot' && item.revision < revision) {
           const text = `the cluster went back from revision ${revision} to ${item.revision}: it is not the same cluster`;
-          throw new SextonError('INTERNAL', text);
+          throw new SextonError('INTERNAL', text, {
+            metadata: { confirmed_revision: String(item.revision) },
+          });
         }
         revision = Math.max(revision, item.revision);
         onItem(item);

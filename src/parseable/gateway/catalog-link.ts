@@ -125,6 +125,7 @@ export class CatalogLink {
         wantsListing: () => this.states.isOverflowed && this.states.size < entriesMax * 0.9,
         // The end of the program would be the end of ingestion.
         outlastsUnimplemented: true,
+        listsAfterDisconnect: true,
       },
     );
     this.#keeper = new SessionKeeper({

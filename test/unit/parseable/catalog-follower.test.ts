@@ -1,34 +1,77 @@
-/** Errors that end the follower of the catalog, and errors that it retries. */
+/** Errors that end the follower of the catalog, errors that it retries, and when it lists again. */
 import { describe, expect, it } from 'vitest';
+import type { SextonClient, WatchItem, WatchOptions } from '../../../src/client/index.js';
 import { CatalogFollower } from '../../../src/parseable/catalog-follower.js';
 import { SextonError, type Reason } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
 
+function followerOf(
+  watchStreams: SextonClient['watchStreams'],
+  onItem: (item: WatchItem) => void = () => undefined,
+) {
+  const deps = {
+    clock: systemClock,
+    random: systemRandom,
+    logger: silentLogger,
+    backoff: { initialMs: 1, maxMs: 1 },
+  };
+  return new CatalogFollower(
+    { ...deps, client: { watchStreams } },
+    { onItem, wantsListing: () => false, listsAfterDisconnect: true },
+  );
+}
+
 describe('the follower of the catalog', () => {
   it('retries while the cluster is down, and ends when the cluster was replaced', async () => {
     const answers: Reason[] = ['NO_LEADER', 'REVISION_COMPACTED', 'CLUSTER_REPLACED', 'NO_LEADER'];
-    const follower = new CatalogFollower(
-      {
-        client: {
-          watchStreams: () => {
-            throw new SextonError(answers.shift() ?? 'INTERNAL', 'refused');
-          },
-        },
-        clock: systemClock,
-        random: systemRandom,
-        logger: silentLogger,
-        backoff: { initialMs: 1, maxMs: 1 },
-      },
-      {
-        onItem: () => undefined,
-        wantsListing: () => false,
-      },
-    );
+    const follower = followerOf(() => {
+      throw new SextonError(answers.shift() ?? 'INTERNAL', 'refused');
+    });
     await expect(follower.run(new AbortController().signal)).rejects.toMatchObject({
       reason: 'CLUSTER_REPLACED',
     });
     expect(answers).toEqual(['NO_LEADER']);
+  });
+
+  it.each([
+    [true, ['snapshot', 'progress', 'progress', 'snapshot', 'progress', 'progress', 'progress']],
+    [false, ['snapshot', 'progress', 'progress', 'progress']],
+  ])('lists again only after its watch was interrupted (%s)', async (isInterrupted, expected) => {
+    const kinds: string[] = [];
+    async function* watchStreams({ onDisconnect }: WatchOptions = {}) {
+      const progress = { kind: 'progress' as const, revision: 9, clusterTimeMs: 0 };
+      yield await Promise.resolve({
+        ...progress,
+        kind: 'snapshot' as const,
+        streams: [],
+        first: true,
+        last: true,
+      });
+      yield progress;
+      if (isInterrupted && kinds.length === 2) onDisconnect?.(new Error('broken'), 'a:1');
+      yield* [progress, progress];
+      throw new SextonError('UNIMPLEMENTED', 'far enough');
+    }
+    const follower = followerOf(watchStreams, ({ kind }) => kinds.push(kind));
+    await expect(follower.run(new AbortController().signal)).rejects.toThrow('far enough');
+    expect(kinds).toEqual(expected);
+  });
+
+  const refusal = (metadata = {}) => new SextonError('INVALID_ARGUMENT', 'refused', { metadata });
+  it.each([
+    ['a watch beyond the catalog', refusal({ confirmed_revision: '8' }), 'CLUSTER_REPLACED'],
+    ['a list that goes back', new SextonError('NO_LEADER', 'refused'), 'CLUSTER_REPLACED'],
+    ['another invalid argument', refusal(), 'INVALID_ARGUMENT'],
+  ])('ends after %s', async (_about, error, reason) => {
+    let revision = 9;
+    async function* watchStreams() {
+      const page = { streams: [], revision: revision--, clusterTimeMs: 0, first: true, last: true };
+      yield await Promise.resolve({ kind: 'snapshot' as const, ...page });
+      throw error;
+    }
+    const follower = followerOf(watchStreams);
+    await expect(follower.run(new AbortController().signal)).rejects.toMatchObject({ reason });
   });
 });
