@@ -3,12 +3,12 @@
  * any error the file stays and is tried again, so the program may be killed at any time. docs/client.md explains the settings.
  */
 import { randomBytes } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { Agent } from 'node:https';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { S3, S3ServiceException, type CompletedPart } from '@aws-sdk/client-s3';
 import type { RequestPresigner, RequestSigner } from '@smithy/types';
 import { SextonClient, UploadNotApplied, type IngestSession, type UploadContext } from 'sexton';
@@ -306,12 +306,11 @@ async function filesOf({ isLarge }: Lane, name: string): Promise<string[]> {
   const files: string[] = [];
   for (const file of await namesIn(folder, 'isFile')) {
     if (lanes.some((lane) => lane.files.get(name)?.has(file))) continue;
-    try {
-      const { size } = await stat(join(folder, file));
-      if (isLarge ? size >= LARGE_FILE_BYTES : size < LARGE_FILE_BYTES) files.push(file);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error; // The other lane may have taken the file.
-    }
+    // This is many times faster than `stat`. The other lane may have taken the file.
+    const size = statSync(join(folder, file), { throwIfNoEntry: false })?.size;
+    if (size !== undefined && (isLarge ? size >= LARGE_FILE_BYTES : size < LARGE_FILE_BYTES))
+      files.push(file);
+    await setImmediate(); // A long backlog must not delay the renewal of the session.
   }
   return files;
 }
