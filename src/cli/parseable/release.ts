@@ -127,10 +127,16 @@ async function release(
 }
 
 async function warnOfRetirement(io: CliIo, client: SextonClient): Promise<void> {
-  for await (const session of client.sessions.list({}))
-    if (session.state === 'OPEN' && holderOf(session) === 'helper') return;
+  let hasQueryNode = false;
+  for await (const session of client.sessions.list({})) {
+    if (session.state !== 'OPEN' || holderOf(session) !== 'helper') continue;
+    if (session.nodeKind !== 'QUERY') return;
+    hasQueryNode = true;
+  }
   io.stderr(
-    'warning: every node is released now. A gateway takes that to mean that you have retired the helper, and uses all its addresses, whoever answers there. If a node is gone, stop the gateway, or remove that node from its flags\n',
+    hasQueryNode
+      ? 'warning: every ingest node is released now, so a gateway can refuse all events. Start an ingest node. If you are retiring the helper, release the query nodes too\n'
+      : 'warning: every node is released now. A gateway takes that to mean that you have retired the helper, and uses all its addresses, whoever answers there. If a node is gone, stop the gateway, or remove that node from its flags\n',
   );
 }
 

@@ -32,6 +32,16 @@ it('says once, about all nodes that stage events, to disable their service', asy
   expect(stderr.match(/disable its service/g)).toHaveLength(1);
 });
 
+it('warns when only query nodes are left', async () => {
+  const { openFor, sexton } = await served();
+  await openFor('http://a:1', 'INGEST');
+  await openFor('http://b:1', 'INGEST');
+  await openFor('http://q:1', 'QUERY');
+  expect((await sexton('parseable release a:1')).stderr).not.toContain('is released now');
+  expect((await sexton('parseable release b:1')).stderr).toContain('release the query nodes too');
+  expect((await sexton('parseable release q:1')).stderr).toContain('every node is released now');
+});
+
 describe('parseable release --unregister-at', () => {
   it('releases the node, removes each of its rows, and may be repeated', async () => {
     const { query, openFor, leave, released } = await deployment([
