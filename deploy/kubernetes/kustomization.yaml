@@ -24,4 +24,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 1.4.0
+    newTag: 1.5.0
