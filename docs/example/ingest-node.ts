@@ -32,6 +32,7 @@ const SLOW_BATCH_MS = 15_000;
 /** The smallest part that S3 allows. */
 const PART_BYTES = 5 * 1024 * 1024;
 const PAUSE_MS = 1_000;
+const FILES_PER_PAUSE = 100;
 const ABORT_TIMEOUT_MS = 10_000;
 const CLAIMED = /^[\da-f]{16}_/;
 
@@ -44,8 +45,8 @@ interface Lane {
   /** Negative while streams wait. */
   freeTurns: number;
   readonly waiting: (() => void)[];
-  /** The files of each stream's task. The other lane need not ask for their sizes every second. */
-  readonly files: Map<string, ReadonlySet<string>>;
+  /** The number of files with which each stream's task has begun. */
+  readonly backlogs: Map<string, number>;
 }
 
 interface Requests {
@@ -115,8 +116,8 @@ const store = new S3({ ...S3_OPTIONS, requestHandler: { httpsAgent } });
 const upload = Bucket === undefined ? copyToDirectory : uploadToS3.bind(undefined, store);
 const link = new Link();
 const lanes: readonly Lane[] = [
-  { isLarge: false, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], files: new Map() },
-  { isLarge: true, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], files: new Map() },
+  { isLarge: false, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], backlogs: new Map() },
+  { isLarge: true, freeTurns: BATCHES_AT_ONCE_MAX, waiting: [], backlogs: new Map() },
 ];
 
 const stopping = new AbortController();
@@ -179,8 +180,11 @@ async function ingestFolder(
   lane: Lane,
   mayContinue: () => boolean,
 ): Promise<void> {
-  const files = await filesOf(lane, name);
-  lane.files.set(name, new Set(files));
+  // Listing the other lane's backlog every second would cost more than uploading it.
+  const backlog = (): number => Math.max(...lanes.map(({ backlogs }) => backlogs.get(name) ?? 0));
+  for (let pauses = 1; pauses * FILES_PER_PAUSE < backlog() && mayContinue(); pauses++) await sleep(PAUSE_MS);
+  const files = await filesOf(lane, join(INGEST_SPOOL, name));
+  lane.backlogs.set(name, files.length);
   let count = 1;
   while (files.length > 0 && mayContinue()) {
     // The streams take turns, which limits the memory and the load on the link.
@@ -195,7 +199,7 @@ async function ingestFolder(
     count = isSlow ? Math.ceil(count / 2) : Math.min(count + 1, BATCH_FILES_MAX);
     if (!results.includes(true)) await sleep(PAUSE_MS);
   }
-  lane.files.delete(name);
+  lane.backlogs.delete(name);
 }
 
 /** Never rejects. False: the file has not left the spool. */
@@ -301,11 +305,9 @@ async function copyToDirectory(path: string, key: string, guard: Guard): Promise
   });
 }
 
-async function filesOf({ isLarge }: Lane, name: string): Promise<string[]> {
-  const folder = join(INGEST_SPOOL, name);
+async function filesOf({ isLarge }: Lane, folder: string): Promise<string[]> {
   const files: string[] = [];
   for (const file of await namesIn(folder, 'isFile')) {
-    if (lanes.some((lane) => lane.files.get(name)?.has(file))) continue;
     // This is many times faster than `stat`. The other lane may have taken the file.
     const size = statSync(join(folder, file), { throwIfNoEntry: false })?.size;
     if (size !== undefined && (isLarge ? size >= LARGE_FILE_BYTES : size < LARGE_FILE_BYTES))

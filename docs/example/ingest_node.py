@@ -23,7 +23,6 @@ from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
 from contextlib import asynccontextmanager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 from time import monotonic, time
 from xml.etree import ElementTree
@@ -59,6 +58,7 @@ TOKEN_FILE = os.getenv("SEXTON_TOKEN_FILE")
 CALL_TIMEOUT_S = 5
 FRAME_GAP_S = 0.1
 PAUSE_S = 1
+FILES_PER_PAUSE = 100
 STOP_WAIT_S = 10
 SLOW_BATCH_S = 15  # A third of the time that a permit allows for a request.
 BATCHES_AT_ONCE_MAX = 4
@@ -517,12 +517,9 @@ class Lane:
     def __init__(self, *, is_large: bool) -> None:
         self._is_large = is_large
         self.turns = asyncio.Semaphore(BATCHES_AT_ONCE_MAX)
-        # The files of each stream's task. The other lane need not ask for their sizes every second.
-        self.files: dict[str, set[str]] = {}
+        self.backlogs: dict[str, int] = {}  # The number of files with which each stream's task has begun.
 
-    def takes(self, taken: set[str], entry: os.DirEntry[str]) -> bool:
-        if entry.name in taken:
-            return False
+    def takes(self, entry: os.DirEntry[str]) -> bool:
         try:
             return entry.is_file() and (entry.stat().st_size >= LARGE_FILE_BYTES) == self._is_large
         except FileNotFoundError:  # The other lane has taken the file.
@@ -549,13 +546,16 @@ class Spool:
     async def _ingest_folder(self, session: Session, name: str, lane: Lane) -> None:
         """Gives each file of one stream and lane a single try, so files that always fail hide no others."""
         other = next(each for each in self._lanes if each is not lane)
-        takes = partial(lane.takes, other.files.get(name, set()))
+        pauses = 1  # Listing the other lane's backlog every second would cost more than uploading it.
+        while pauses * FILES_PER_PAUSE < other.backlogs.get(name, 0) and session.may_continue():
+            await asyncio.sleep(PAUSE_S)
+            pauses += 1
         try:
-            files = deque(await asyncio.to_thread(names_in, SPOOL / name, takes))
+            files = deque(await asyncio.to_thread(names_in, SPOOL / name, lane.takes))
         except OSError as error:
             log.warning("skipped the folder %s: %s", name, error)
             return
-        lane.files[name] = set(files)
+        lane.backlogs[name] = len(files)
         count = 1
         while files:
             async with lane.turns:  # Limits the memory and the load on the link.
@@ -569,7 +569,7 @@ class Spool:
             count = math.ceil(count / 2) if is_slow else min(count + 1, BATCH_FILES_MAX)
             if not any(results):
                 await asyncio.sleep(PAUSE_S)
-        del lane.files[name]
+        del lane.backlogs[name]
 
     async def _try(self, session: Session, name: str, path: Path) -> bool:
         try:
