@@ -14,6 +14,7 @@ import { hasNginx, startNginx, streamingSite } from '../../support/nginx.js';
 import { buildGoProgram } from '../load/go-load.js';
 import type { Bench, Contestant, Context, Measure } from '../suite/bench.js';
 import { cpuSecondsDuring, peakMiBDuring } from '../suite/processes.js';
+import { earlierBuild } from '../systems/builds.js';
 import { IMAGE_FLAGS } from '../systems/image-flags.js';
 
 const HOST = '127.0.0.1';
@@ -37,7 +38,7 @@ interface Proxy {
 
 export const gatewayBench: Bench = {
   name: 'gateway',
-  summary: `events over ${CONNECTIONS} connections, beside a bare node:http proxy and nginx`,
+  summary: `events over ${CONNECTIONS} connections, beside a bare node:http proxy, nginx and the commit of --against`,
   measures: [
     ...BODIES.flatMap(({ name }): Measure[] => [
       { key: `cpu ${name}`, label: `${name}: CPU for a request, µs`, better: 'lower' },
@@ -63,7 +64,10 @@ export const gatewayBench: Bench = {
   },
 };
 
-async function startProxies({ directory, cleanup, say }: Context, serverPort: number): Promise<Proxy[]> {
+async function startProxies(
+  { directory, cleanup, say, against }: Context,
+  serverPort: number,
+): Promise<Proxy[]> {
   const bucket = join(directory, 'bucket');
   await mkdir(bucket);
   const cluster = await LocalCluster.create({
@@ -89,6 +93,10 @@ async function startProxies({ directory, cleanup, say }: Context, serverPort: nu
     spawn(process.execPath, [...IMAGE_FLAGS, ...args], { stdio: ['ignore', 'ignore', 'inherit'] });
   const flags = [`--endpoints=${cluster.endpoints.join()}`, `--node=${HOST}:${serverPort}`];
   await add('gateway', (port) => node(PROGRAM, 'parseable', 'gateway', `--listen=${HOST}:${port}`, ...flags));
+  if (against !== undefined) {
+    const { name, program } = await earlierBuild(against);
+    await add(name, (port) => node(program, 'parseable', 'gateway', `--listen=${HOST}:${port}`, ...flags));
+  }
   await add('bare proxy', (port) =>
     node(join(import.meta.dirname, 'bare-proxy.js'), `${port}`, `${serverPort}`),
   );
