@@ -36,6 +36,7 @@ export class Network {
   readonly #cuts = new Set<string>();
   readonly #slow = new Map<string, number>();
   readonly #lastArrivalMs = new Map<string, number>();
+  readonly #lastBreakMs = new Map<string, number>();
   readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, reordered: 0, cutOff: 0 };
 
   constructor(options: NetworkOptions) {
@@ -44,6 +45,11 @@ export class Network {
 
   isCut(from: string, to: string): boolean {
     return this.#cuts.size > 0 && this.#cuts.has(link(from, to));
+  }
+
+  /** A message has met a cut, and its sender does not know yet. The cut may be over. */
+  hidesBreak(from: string, to: string): boolean {
+    return (this.#lastBreakMs.get(link(from, to)) ?? 0) > this.#options.scheduler.nowMs;
   }
 
   cut(from: string, to: string): void {
@@ -89,7 +95,9 @@ export class Network {
     this.counts.sent += 1;
     if (this.isCut(from, to)) {
       this.counts.cutOff += 1;
-      scheduler.after(RETRANSMIT_MS * random.between(1, 5), broken);
+      const [key, waitMs] = [link(from, to), RETRANSMIT_MS * random.between(1, 5)];
+      this.#lastBreakMs.set(key, Math.max(this.#lastBreakMs.get(key) ?? 0, scheduler.nowMs + waitMs));
+      scheduler.after(waitMs, broken);
       return;
     }
     const retransmissionMs = faults.loss > 0 && random.chance(faults.loss) ? RETRANSMIT_MS : 0;

@@ -99,6 +99,8 @@ export class RelayOracle {
       member.core?.term === leader.core?.term &&
       member.status?.leader === leader.member &&
       !network.isCut(member.host, leader.host) &&
+      !network.hidesBreak(member.host, leader.host) &&
+      !network.hidesBreak(leader.host, member.host) &&
       this.#world.machines.some((other) => other !== leader && !network.isCut(other.host, leader.host)) &&
       // A lost batch keeps its frames until its deadline.
       scheduler.nowMs > lastRelayFaultMs + HOLD_MS
