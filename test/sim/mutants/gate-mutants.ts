@@ -21,6 +21,12 @@ const ANY_LISTED_KEY_ACCEPTED: Edit = {
   replace: "if (key !== '') return key;",
 };
 
+const STRAY_KEY_ACCEPTED: Edit = {
+  file: 'src/objectstore/lister.ts',
+  find: 'if (stray !== undefined) throw',
+  replace: 'if (false) throw',
+};
+
 export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'adoption-of-an-occupied-prefix',
@@ -101,17 +107,14 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'probe-deletes-what-is-listed',
     'The probe deletes old objects of streams on a server that ignores the prefix of a listing.',
     { file: SCRATCH, find: 'clearScratch(key, SCRATCH_PREFIX)', replace: "clearScratch(key, '')" },
-    {
-      file: 'src/objectstore/lister.ts',
-      find: 'if (stray !== undefined) throw',
-      replace: 'if (false) throw',
-    },
+    STRAY_KEY_ACCEPTED,
     ANY_LISTED_KEY_ACCEPTED,
   ),
   mutant(
     'probe-aborts-what-is-listed',
     'The probe aborts old uploads of streams on a server that ignores the prefix of a listing.',
     { file: 'src/objectstore/s3/probe.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
+    STRAY_KEY_ACCEPTED,
     ANY_LISTED_KEY_ACCEPTED,
   ),
   mutant(
