@@ -253,7 +253,7 @@ export class Comparison {
     if (ended === undefined) return;
     this.#listedDays.add(ended.day);
     // The remedy would delete data that is held.
-    if (this.#options.stream.hold === undefined) await judgeAge(this.#context, ended, this.policy);
+    if (this.#options.stream.hold === undefined) await judgeAge(this.#context, ended, this.policy, snapshots);
     const unmatched = withoutManifest(snapshots.entriesOf(ended.day), ended);
     if (unmatched.length > 0) this.#unmatched.set(ended.day, unmatched);
     await this.days?.firstRound(ended);

@@ -36,7 +36,12 @@ export async function judgePolicy(
 }
 
 /** Reports an overdue day. Throws ListingFailed. */
-export async function judgeAge(context: CheckContext, listing: DayListing, policy: Policy): Promise<void> {
+export async function judgeAge(
+  context: CheckContext,
+  listing: DayListing,
+  policy: Policy,
+  snapshots: Snapshots,
+): Promise<void> {
   if (policy?.sinceMs === undefined) return;
   const { format, prefix, report, settledMs } = context;
   const { day, objects, bytes, newestMs } = listing;
@@ -47,6 +52,9 @@ export async function judgeAge(context: CheckContext, listing: DayListing, polic
   if (!hasSurvivedRun && awaitsRepair) return;
   // The listing may be older than the policy.
   if (!(await hasObjects(context, day))) return;
+  // The remedy deletes the day, and the policy may have been extended since it was read.
+  const latestDays = await latestPolicy(context, snapshots);
+  if (typeof latestDays !== 'number' || !isOverdue(context, day, latestDays)) return;
   const file = { key: prefix + format.folderOf(day), sizeBytes: bytes };
   report.add({ kind: hasSurvivedRun ? 'RETENTION_STALLED' : 'PAST_RETENTION', day, file, objects });
 }
