@@ -162,6 +162,13 @@ export class PeerReports implements ClockReadings {
     return best === undefined ? undefined : { offsetMs: best.offsetMs, errorMs: best.errorMs };
   }
 
+  /** Relative to our wall clock as it is now, so that an alarm does not blame an absent member for an error that our own clock had. */
+  currentClockOf(member: MemberId): ClockMeasurement | undefined {
+    const best = this.#bestOf(member);
+    if (best === undefined || !this.#isOffsetCurrent(member)) return undefined;
+    return { offsetMs: this.#offsetNowMs(best), errorMs: best.errorMs };
+  }
+
   /** Measured by this node, or by another member when this node has not heard the member since it started. */
   aheadOfMonotonicMs(member: MemberId): number | undefined {
     const own = this.#bestOf(member);
@@ -378,11 +385,13 @@ export class PeerReports implements ClockReadings {
    * clock would then count as two, and decide the median.
    */
   #isOffsetCurrent(member: MemberId): boolean {
-    const { clock } = this.#deps;
     const best = this.#bestOf(member);
-    if (best === undefined) return false;
-    const offsetNowMs = best.aheadMs + clock.monotonicMs() - clock.wallMs();
-    return Math.abs(offsetNowMs - best.offsetMs) <= CLOCK_SET_MS;
+    return best !== undefined && Math.abs(this.#offsetNowMs(best) - best.offsetMs) <= CLOCK_SET_MS;
+  }
+
+  #offsetNowMs({ aheadMs }: Measurement): number {
+    const { clock } = this.#deps;
+    return aheadMs + clock.monotonicMs() - clock.wallMs();
   }
 
   #sendAll(members: readonly MemberId[]): void {

@@ -95,7 +95,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       directoryId: member.directoryId,
       promotionObstacle: role === 'learner' ? engine.membership.whyCannotServe(member.id) : undefined,
       digestEqualIndex,
-      clock: engine.reports.clockOf(member.id),
+      clock: engine.reports.currentClockOf(member.id),
       ...(snapshot === undefined ? {} : { snapshot }),
     };
   });

@@ -143,6 +143,19 @@ describe('clocks of members', () => {
     expect(cluster.at(1).clockOf(2)?.errorMs).toBeGreaterThan(300);
   });
 
+  it.each([
+    [0, { offsetMs: 100, errorMs: 1 }],
+    [-700, { offsetMs: 100, errorMs: 1 }],
+    [-60_000, undefined],
+  ])('that are away do not keep an error of %i ms that our own clock had', (wrongByMs, expected) => {
+    const cluster = new Cluster({ 1: wrongByMs, 2: 100 });
+    cluster.run(3 * INTERVAL_MS);
+    cluster.delayMs = () => undefined;
+    cluster.run(INTERVAL_MS);
+    cluster.setByMs.set(1, -wrongByMs);
+    expect(cluster.at(1).currentClockOf(2)).toEqual(expected);
+  });
+
   it('are warned of once when they are certainly too far off, and not when they only may be', () => {
     const cluster = new Cluster({ 1: 0, 2: 600, 3: 510 });
     cluster.delayMs = (from, to) => (from === 3 || to === 3 ? 30 : 2);
