@@ -280,13 +280,12 @@ export class RecoveryWorld {
 
   async #demandEnd(): Promise<void> {
     const stage = this.#stage;
-    const { bucket, client } = stage;
+    const { client } = stage;
     const deleted = this.#owners.streams.filter(({ wish }) => wish === 'deleted');
     for (const { name } of deleted) if (name !== NAME) this.#writers.hand(name);
     this.#writers.hand('never-created');
     await this.#disturb();
-    for (const { prefix } of deleted)
-      await stage.until(() => bucket.countUnder(prefix) === 0, `${prefix} to be empty`);
+    for (const stream of deleted) await this.#owners.untilEmpty(stream);
     await stage.until(() => !this.#writers.hasWaiting(), 'the spools to be empty');
     await stage.until(
       async () => !(await client.leaderStatus()).alarms.some(isRecoveryAlarm),
