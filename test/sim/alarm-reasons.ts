@@ -1,5 +1,6 @@
 /** The reasons in docs/operating/troubleshooting.md for which an alarm may outlast the faults of a world. Every other alarm must end. */
 import { readSummary } from '../../src/catalog/queries.js';
+import type { StreamRecord } from '../../src/catalog/types.js';
 import type { Stream } from '../../src/client/index.js';
 import type { AlarmView } from '../../src/node/api/alarm.js';
 import { quorumSize } from '../../src/raft/quorum.js';
@@ -49,6 +50,19 @@ export const UNDECIDED_DELETES: Reasons = {
   EVENTS_REFUSED: hasDeletedStream,
   PURGES_STOPPED: ({ leader }) => summaryOf(leader).purgesPaused,
 };
+
+/** A known limit: the helper serves one tenant, so the purges of another wait for ever. */
+export function unservedTenants(streams: () => Iterable<StreamRecord>, servedTenant: string): Reasons {
+  return {
+    PURGE_OVERDUE: (_circumstances, { message }) =>
+      [...streams()].some(
+        ({ tenant, name, state }) =>
+          tenant !== servedTenant &&
+          (state === 'DELETED' || state === 'PURGING') &&
+          message.startsWith(`the purge of ${tenant}/${name} `),
+      ),
+  };
+}
 
 /** A purge that was held while it was blocked is not tried again, and therefore keeps its alarm. No other purge may be blocked. */
 export function blockedWhileHeld(held: readonly Pick<Stream, 'incarnation'>[]): Reasons {

@@ -7,7 +7,7 @@
 import type { NamedPrincipal } from '../../../src/access/roles.js';
 import { readMeta } from '../../../src/catalog/queries.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
-import { BESIDE_PARSEABLE, UNDECIDED_DELETES } from '../alarm-reasons.js';
+import { BESIDE_PARSEABLE, UNDECIDED_DELETES, unservedTenants } from '../alarm-reasons.js';
 import { ANSWER_WITHIN_MS } from '../demands.js';
 import { GuardedCluster, type ClusterDeps } from '../guards/cluster.js';
 import { ROOT, SECOND_ADMIN } from '../guards/principals.js';
@@ -21,7 +21,7 @@ import type { RunOptions, RunResult } from '../world.js';
 import { EventOracle } from './event-oracle.js';
 import { GatewayOracle } from './oracle.js';
 import { Outage } from './outage.js';
-import { GuardedParseable } from './parseable.js';
+import { EDITOR, GuardedParseable } from './parseable.js';
 import { People } from './people.js';
 import type { GatewayPlan } from './plan.js';
 import { followingHelper, Gateway, type ProgramDeps } from './programs.js';
@@ -87,7 +87,11 @@ export class GatewayWorld {
     const giveBack = this.#turns.take();
     try {
       await this.#run();
-      await quiet.demandAlarmsEnd({ ...BESIDE_PARSEABLE, ...UNDECIDED_DELETES });
+      await quiet.demandAlarmsEnd({
+        ...BESIDE_PARSEABLE,
+        ...UNDECIDED_DELETES,
+        ...unservedTenants(() => this.#cluster.committed.streams.values(), EDITOR.tenant),
+      });
       return this.#result();
     } finally {
       giveBack();
