@@ -31,6 +31,10 @@ it('gives the helper its sessions in a cluster that cannot agree on a feature le
   expect(await failuresIn(simulator, [9_103_152])).toBeUndefined();
 });
 
+it('takes no overtaken report from a member whose clock has just been set', async () => {
+  expect(await failuresIn(simulator, [105_000_141], 'relay')).toBeUndefined();
+});
+
 /** Returns one trace for each seed, in the order in which the runs end. */
 async function tracesOf(seeds: Iterable<number>, world?: WorldKind): Promise<readonly string[]> {
   const traces: string[] = [];

@@ -171,6 +171,8 @@ export interface ClusterApi {
   clusterUid(): string | undefined;
   /** The cluster's time, which deadlines in the catalog are compared with. Undefined while this node does not know it. */
   clusterTimeMs(): number | undefined;
+  /** The same, or the best estimate while it is not known. Not for deadlines. Undefined before this node belongs to a cluster. */
+  estimatedTimeMs(): number | undefined;
   /** The highest log index applied on this node; 0 before it belongs to a cluster. */
   appliedIndex(): LogIndex;
   /** Resolves after a real linearizable read (quorum round trip and apply). */

@@ -49,7 +49,8 @@ export async function relayTo(
 ): Promise<readonly RenewalOutcome[]> {
   const { clock, cluster, members } = deps;
   const renewals = batch.map((received) => renewalOf(received, clock));
-  const sendTimeMs = cluster.clusterTimeMs();
+  // A batch without a time counts as new, however late it arrives. An estimate is safer.
+  const sendTimeMs = cluster.estimatedTimeMs();
   const request = { frames: toFrames(renewals), ...(sendTimeMs !== undefined && { sendTimeMs }) };
   try {
     const { answers } = await members.unary(RELAY, address, request, { ...context, principal: ANYONE });
@@ -67,7 +68,8 @@ export function relayHandler(
   deps: RenewalDeps & { readonly calls: Calls },
 ): handleUnaryCall<RelayKeepAlivesRequest__Output, RelayKeepAlivesResponse> {
   return deps.calls.fromMember('RelayService/RelayKeepAlives', async ({ frames, sendTimeMs = Infinity }) => {
-    const transitMs = Math.min(Math.max(0, (deps.cluster.clusterTimeMs() ?? 0) - sendTimeMs), TRANSIT_MS_MAX);
+    const nowMs = deps.cluster.estimatedTimeMs() ?? 0;
+    const transitMs = Math.min(Math.max(0, nowMs - sendTimeMs), TRANSIT_MS_MAX);
     const renewals = frames.map((frame) => fromFrame(frame, transitMs));
     const outcomes = await Promise.all(renewals.map((renewal) => renewAsLeader(deps, renewal)));
     return { answers: outcomes.map(toAnswer) };

@@ -15,6 +15,7 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
   /** Undefined: the cluster has none yet. */
   uid: string | undefined;
   timeMs: number | undefined;
+  estimateMs: number | undefined;
 
   get memberId(): MemberId {
     return this.node.memberId;
@@ -26,6 +27,10 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
 
   clusterTimeMs(): number | undefined {
     return this.timeMs;
+  }
+
+  estimatedTimeMs(): number | undefined {
+    return this.timeMs ?? this.estimateMs;
   }
 
   appliedIndex(): number {

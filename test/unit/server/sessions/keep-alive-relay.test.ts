@@ -189,8 +189,8 @@ describe('a batch', () => {
     [1_000, undefined, 0],
   ])('that leaves at %s and arrives at %s ages its frames by %i ms', async (sentMs, arrivedMs, ageMs) => {
     const { clock, leader, follower, keepAlive, send } = setUp();
-    follower.cluster.timeMs = sentMs;
-    leader.cluster.timeMs = arrivedMs;
+    follower.cluster.estimateMs = sentMs;
+    leader.cluster.estimateMs = arrivedMs;
     await clock.run(send().outcome);
     expect(keepAlive.mock.calls[0]?.[1]).toBe(ageMs);
   });
