@@ -22,4 +22,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'a13aaf27', commit: 'a13aaf270494c5356867e0c4a5200be2a52d5f92', featureLevel: 44 },
   { name: '76fda14d', commit: '76fda14d76cd1756094d465e330499fdc6b983eb', featureLevel: 44 },
   { name: '65635068', commit: '656350688ec2848cff93d28464fdace2ed7be69b', featureLevel: 44 },
+  { name: 'ddb10c32', commit: 'ddb10c32a2843bbc47430960b19a908db0118310', featureLevel: 44 },
 ];
