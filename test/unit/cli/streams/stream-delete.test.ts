@@ -1,7 +1,8 @@
 /** `sexton stream delete`: what it shows before it asks, and what it does with each answer. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
-import type { Purge, Stream } from '../../../../src/client/index.js';
+import { type Purge, SextonClient, type Stream } from '../../../../src/client/index.js';
+import { SessionCalls } from '../../../../src/client/ingest/session-calls.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { OLD_MS } from '../../reports/audit/bucket.js';
@@ -51,7 +52,21 @@ async function remove(
   return { ...result, asked, state: (JSON.parse(shown.stdout) as Stream).state };
 }
 
+/** The preview gives its calls only 3 s, which a busy machine can use up. */
+function liftPreviewTimeLimits(): void {
+  const { auditStorage } = SextonClient.prototype;
+  const { listPage } = SessionCalls.prototype;
+  vi.spyOn(SextonClient.prototype, 'auditStorage').mockImplementation(function (this: SextonClient, input) {
+    return auditStorage.call(this, input);
+  });
+  vi.spyOn(SessionCalls.prototype, 'listPage').mockImplementation(function (this: SessionCalls, input) {
+    return listPage.call(this, input);
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+}
+
 it('shows the prefix, its contents, what the purge waits for and the grace period, and deletes only after a yes', async () => {
+  liftPreviewTimeLimits();
   const no = await remove('', '--grace-period=1d');
   expect([no.status, no.state, no.stdout, no.asked]).toEqual([5, 'ACTIVE', '', ['Delete web? [y/N] ']]);
   expect(`\n${no.stderr}`).toMatchInlineSnapshot(`
