@@ -110,6 +110,9 @@ export const STORIES: Readonly<Record<string, Story>> = {
     await demandStop(world, leader, 'a token that stays absent stops all purges');
     bucket.tokenLagMs = 0;
     await world.purgeOne();
+    // A voter that dies while a follower still takes its token for missing stops that follower's purges, as in the story above.
+    // Members look again every 10 s, and their reports may be late.
+    await world.stage.wait(15_000);
   },
   'the store returns with an empty bucket': async (world, leader) => {
     const { stage } = world;
