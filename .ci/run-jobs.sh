@@ -33,17 +33,17 @@ causes_file() { since_release causes; }
 #   closed   its output, after a fix or an explanation
 failures() { [[ ! -d $state/failed ]] || ls "$state/failed"; }
 
-# Only the contents count, whether they are committed or not. A change to a page is not taken for a fix.
+# Only the contents of tracked files count, whether they are committed or not. Neither a changed page nor a file such as nohup.out is a fix.
 code_hash() {
   local file
-  git ls-files --cached --others --exclude-standard -- . ':!*.md' ':!*.png' ':!.github' | LC_ALL=C sort |
+  git ls-files -- . ':!*.md' ':!*.png' ':!.github' | LC_ALL=C sort |
     while read -r file; do [[ ! -f $file ]] || echo "$file"; done | git hash-object --stdin-paths | git hash-object --stdin
 }
 
-# Takes a failure and its log.
+# Takes a failure, its log, and the hash of the code at the job's start. The job may also have read later edits.
 open_failure() {
   cat "$2" >>"$state/failed/$1"
-  code_hash >>"$state/code/$1"
+  { echo "$3" && code_hash; } >>"$state/code/$1"
   rm -f "$state/flaky/$1"
 }
 
@@ -52,11 +52,9 @@ close_failure() {
   rm -f "$state"/{failed,code,flaky}/"$1"
 }
 
-# A seed does not determine the timing, so a repeat that passes on the same code explains nothing.
+# A seed does not determine the timing, so a repeat that passes on the same code explains nothing. Takes a failure and a hash.
 note_passed_repeat() {
-  local hash
-  hash=$(code_hash)
-  if grep -sqx "$hash" "$state/code/$1"; then touch "$state/flaky/$1"; else close_failure "$1"; fi
+  if grep -sqx "$2" "$state/code/$1"; then touch "$state/flaky/$1"; else close_failure "$1"; fi
 }
 
 explain() {
@@ -82,8 +80,9 @@ kill_group() { bash -c 'kill -KILL -- "-$0"' "$1" 2>/dev/null || true; }
 
 # Takes a job, a seed and, if the run may stop the job, the seconds that are left.
 run_job() {
-  local log=$state/$1.log start_s=$SECONDS left_s=${3:-$job_s_max} status=0 pid
+  local log=$state/$1.log start_s=$SECONDS left_s=${3:-$job_s_max} status=0 hash pid
   ((left_s > 0)) || return 0
+  hash=$(code_hash)
   echo "== $1: SEXTON_TEST_SEED=$2 ${commands[$1]}"
   # timeout gives the job its own process group, and passes a signal on to all of it.
   SEXTON_TEST_SEED=$2 timeout --kill-after=20 $((left_s < job_s_max ? left_s : job_s_max)) bash -c "${commands[$1]}" >"$log" 2>&1 &
@@ -100,9 +99,9 @@ run_job() {
   if ((status == 0)) && ! skips_in "$log" '[0-9] skipped'; then
     echo "$1 has passed after $(minutes_and_seconds $((SECONDS - start_s)))."
     echo "$1" >>"$state/passed"
-    if [[ -f $state/failed/$1.$2 ]]; then note_passed_repeat "$1.$2"; fi
+    if [[ -f $state/failed/$1.$2 ]]; then note_passed_repeat "$1.$2" "$hash"; fi
   else
-    open_failure "$1.$2" "$log"
+    open_failure "$1.$2" "$log" "$hash"
     tail -n 20 "$log"
     print_failure "$1" "$2"
     has_failed[$1]=true

@@ -1,5 +1,5 @@
 /** The runner of `.ci/soak`, with stand-in jobs. */
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { bash, checkout, commit, IS_LINUX, read, useScratchCheckout } from './scratch-checkout.js';
@@ -51,9 +51,10 @@ describe.runIf(IS_LINUX)('the soak', () => {
 
     it('blocks the release until the code changes, and keeps the log', () => {
       commit({ 'README.md': 'other words' });
+      writeFileSync(join(checkout, 'nohup.out'), 'output that git does not track');
       expect(soak('--failed')).toMatchObject(FLAKY);
       expect(soak('--status')).toMatchObject(FLAKY);
-      writeFileSync(join(checkout, 'fix.ts'), 'not committed');
+      appendFileSync(join(checkout, '.ci/soak'), '# Not committed.\n');
       expect([soak('--status').status, soak('--failed').status]).toEqual([1, 0]);
       expect(read(`.tmp/soak/closed/${failure()}`)).toBe('no leader\n');
     });
@@ -65,6 +66,14 @@ describe.runIf(IS_LINUX)('the soak', () => {
       expect(soak('--explain', failure(), 'a full disk').status).toBe(0);
       expect(soak('--status')).toMatchObject({ status: 0, output: expect.stringContaining('a full disk') });
     });
+  });
+
+  it.each(['before', 'after'])('takes the code from %s an edit during the failure for unchanged', (text) => {
+    define(`job one foreground 'test -f seeds.log || { ${NOTE_SEED}; printf after >code; false; }'`);
+    commit({ code: 'before' });
+    soak('--once');
+    writeFileSync(join(checkout, 'code'), text);
+    expect(soak('--failed')).toMatchObject({ status: 1, output: expect.stringContaining('FLAKY: one') });
   });
 
   it('fails a job that hangs, or that has tested nothing', () => {
