@@ -28,46 +28,23 @@ causes_file() { since_release causes; }
 
 # A failure is named JOB.SEED, and has a file of that name in these folders:
 #   failed   its output, while it is open
-#   code     a hash of each state of the code with which it has failed
-#   flaky    an empty file, if it has passed since with such a state
-#   closed   its output, after a fix or an explanation
+#   flaky    an empty file, if its latest repeat has passed
+#   closed   its output, after an explanation
 failures() { [[ ! -d $state/failed ]] || ls "$state/failed"; }
 
-# Only the contents of tracked files count, whether they are committed or not. Neither a changed page nor a file such as nohup.out is a fix.
-code_hash() {
-  local file
-  git ls-files -- . ':!*.md' ':!*.png' ':!.github' | LC_ALL=C sort |
-    while read -r file; do [[ ! -f $file ]] || echo "$file"; done | git hash-object --stdin-paths | git hash-object --stdin
-}
-
-# Takes a failure, its log, and the hash of the code at the job's start. The job may also have read later edits.
-open_failure() {
-  cat "$2" >>"$state/failed/$1"
-  { echo "$3" && code_hash; } >>"$state/code/$1"
-  rm -f "$state/flaky/$1"
-}
-
-close_failure() {
-  cat "$state/failed/$1" >>"$state/closed/$1"
-  rm -f "$state"/{failed,code,flaky}/"$1"
-}
-
-# A seed does not determine the timing, so a repeat that passes on the same code explains nothing. Takes a failure and a hash.
-note_passed_repeat() {
-  if grep -sqx "$2" "$state/code/$1"; then touch "$state/flaky/$1"; else close_failure "$1"; fi
-}
-
+# Only this closes a failure. A repeat that passes explains nothing: a seed does not determine the timing, and not every edit is a fix.
 explain() {
   [[ $# == 2 && $2 == *[![:space:]]* ]] || refuse "Usage: .ci/soak --explain JOB.SEED 'THE CAUSE'"
-  [[ $1 != */* && -f $state/flaky/$1 ]] || refuse "'$1' is not the JOB.SEED of a job that has failed and then passed unchanged."
+  [[ $1 != */* && -f $state/flaky/$1 ]] || refuse "'$1' is not the JOB.SEED of a job that has failed and then passed."
   printf '%s has failed before: %s\n' "$1" "$2" >>"$(causes_file)"
-  close_failure "$1"
+  cat "$state/failed/$1" >>"$state/closed/$1"
+  rm "$state"/{failed,flaky}/"$1"
 }
 
 print_failure() {
   if [[ -f $state/flaky/$1.$2 ]]; then
-    echo "FLAKY: $1 has failed with the seed $2, and then passed unchanged. Find the cause in $state/failed/$1.$2"
-    echo "  Mend it and run .ci/soak --failed, or if it lies outside the code, run: .ci/soak --explain $1.$2 'THE CAUSE'"
+    echo "FLAKY: $1 has failed with the seed $2, and then passed. The output of the failure is in $state/failed/$1.$2"
+    echo "  Once you have mended the cause, or know that it lies outside the code, run: .ci/soak --explain $1.$2 'THE CAUSE'"
   else
     echo "FAILED: $1 with the seed $2. Its output is in $state/failed/$1.$2"
     echo "  To repeat it: SEXTON_TEST_SEED=$2 .ci/soak --once $1"
@@ -80,9 +57,8 @@ kill_group() { bash -c 'kill -KILL -- "-$0"' "$1" 2>/dev/null || true; }
 
 # Takes a job, a seed and, if the run may stop the job, the seconds that are left.
 run_job() {
-  local log=$state/$1.log start_s=$SECONDS left_s=${3:-$job_s_max} status=0 hash pid
+  local log=$state/$1.log start_s=$SECONDS left_s=${3:-$job_s_max} status=0 pid
   ((left_s > 0)) || return 0
-  hash=$(code_hash)
   echo "== $1: SEXTON_TEST_SEED=$2 ${commands[$1]}"
   # timeout gives the job its own process group, and passes a signal on to all of it.
   SEXTON_TEST_SEED=$2 timeout --kill-after=20 $((left_s < job_s_max ? left_s : job_s_max)) bash -c "${commands[$1]}" >"$log" 2>&1 &
@@ -99,9 +75,10 @@ run_job() {
   if ((status == 0)) && ! skips_in "$log" '[0-9] skipped'; then
     echo "$1 has passed after $(minutes_and_seconds $((SECONDS - start_s)))."
     echo "$1" >>"$state/passed"
-    if [[ -f $state/failed/$1.$2 ]]; then note_passed_repeat "$1.$2" "$hash"; fi
+    if [[ -f $state/failed/$1.$2 ]]; then touch "$state/flaky/$1.$2"; fi
   else
-    open_failure "$1.$2" "$log" "$hash"
+    cat "$log" >>"$state/failed/$1.$2"
+    rm -f "$state/flaky/$1.$2"
     tail -n 20 "$log"
     print_failure "$1" "$2"
     has_failed[$1]=true
@@ -197,7 +174,7 @@ run_jobs() {
 
   install_packages
   build
-  mkdir -p "$state"/{failed,code,flaky,closed}
+  mkdir -p "$state"/{failed,flaky,closed}
   : >"$state/passed"
   start_s=$SECONDS end_s=$((SECONDS + minutes * 60))
   if $is_repeat; then

@@ -1,5 +1,5 @@
 /** The runner of `.ci/soak`, with stand-in jobs. */
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { bash, checkout, commit, IS_LINUX, read, useScratchCheckout } from './scratch-checkout.js';
@@ -31,12 +31,12 @@ describe.runIf(IS_LINUX)('the soak', () => {
     expect(seeds().slice(3)).toEqual([seeds()[2]]);
   });
 
-  it('keeps a failure until its own seed has passed, and repeats nothing else', () => {
+  it('repeats a failure with its own seed, and nothing else', () => {
     define(`job good alone true; job bad foreground 'test -f mended'`);
     expect(soak('--once')).toMatchObject({ status: 1, ran: ['good', 'bad'] });
     commit({ mended: '' });
-    expect(soak('--once').status).toBe(1);
-    expect(soak('--failed')).toMatchObject({ status: 0, ran: ['bad'] });
+    expect(soak('--once').output).toContain('FAILED: bad');
+    expect(soak('--failed')).toMatchObject({ ran: ['bad'], output: expect.stringContaining('FLAKY: bad') });
   });
 
   describe('with a job that fails only once', () => {
@@ -49,14 +49,18 @@ describe.runIf(IS_LINUX)('the soak', () => {
       soak('--once');
     });
 
-    it('blocks the release until the code changes, and keeps the log', () => {
-      commit({ 'README.md': 'other words' });
-      writeFileSync(join(checkout, 'nohup.out'), 'output that git does not track');
+    it('blocks the release after a repeat, whether or not the code has changed', () => {
+      expect(soak('--failed')).toMatchObject(FLAKY);
+      commit({ 'unrelated.ts': '' });
       expect(soak('--failed')).toMatchObject(FLAKY);
       expect(soak('--status')).toMatchObject(FLAKY);
-      appendFileSync(join(checkout, '.ci/soak'), '# Not committed.\n');
-      expect([soak('--status').status, soak('--failed').status]).toEqual([1, 0]);
-      expect(read(`.tmp/soak/closed/${failure()}`)).toBe('no leader\n');
+    });
+
+    it('accepts no cause if the latest repeat has failed', () => {
+      soak('--failed');
+      define('job one foreground false');
+      soak('--failed');
+      expect(soak('--explain', failure(), 'a full disk').status).toBe(2);
     });
 
     it('accepts a cause only after the job has passed, and shows it from then on', () => {
@@ -65,15 +69,8 @@ describe.runIf(IS_LINUX)('the soak', () => {
       expect(soak('--explain', failure(), ' ').status).toBe(2);
       expect(soak('--explain', failure(), 'a full disk').status).toBe(0);
       expect(soak('--status')).toMatchObject({ status: 0, output: expect.stringContaining('a full disk') });
+      expect(read(`.tmp/soak/closed/${failure()}`)).toBe('no leader\n');
     });
-  });
-
-  it.each(['before', 'after'])('takes the code from %s an edit during the failure for unchanged', (text) => {
-    define(`job one foreground 'test -f seeds.log || { ${NOTE_SEED}; printf after >code; false; }'`);
-    commit({ code: 'before' });
-    soak('--once');
-    writeFileSync(join(checkout, 'code'), text);
-    expect(soak('--failed')).toMatchObject({ status: 1, output: expect.stringContaining('FLAKY: one') });
   });
 
   it('fails a job that hangs, or that has tested nothing', () => {
