@@ -34,7 +34,7 @@ failures() { [[ ! -d $state/failed ]] || ls "$state/failed"; }
 
 # Only this closes a failure. A repeat that passes explains nothing: a seed does not determine the timing, and not every edit is a fix.
 explain() {
-  [[ $# == 2 && $2 == *[![:space:]]* ]] || refuse "Usage: .ci/soak --explain JOB.SEED 'THE CAUSE'"
+  [[ $# == 2 && $2 == *[![:space:]]* && $2 != 'THE CAUSE' ]] || refuse "Usage: .ci/soak --explain JOB.SEED CAUSE, in your own words"
   [[ $1 != */* && -f $state/flaky/$1 ]] || refuse "'$1' is not the JOB.SEED of a job that has failed and then passed."
   printf '%s has failed before: %s\n' "$1" "$2" >>"$(causes_file)"
   cat "$state/failed/$1" >>"$state/closed/$1"

@@ -138,7 +138,7 @@ print_table() {
 
 explain() {
   local at record=''
-  [[ $# == 2 && $2 == *[![:space:]]* ]] || refuse "Usage: .ci/release --explain STEP 'THE CAUSE'"
+  [[ $# == 2 && $2 == *[![:space:]]* && $2 != 'THE CAUSE' ]] || refuse "Usage: .ci/release --explain STEP CAUSE, in your own words"
   for at in "${!names[@]}"; do
     if [[ ${names[at]} == "$1" ]]; then record=$(record_of "$at"); fi
   done

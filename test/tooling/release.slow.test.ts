@@ -62,7 +62,7 @@ describe.runIf(IS_LINUX)('the runner', () => {
     expect(run(steps).status).toBe(1);
     expect(run(steps, '--explain', 'one', 'too early').status).toBe(2);
     expect(run(steps)).toMatchObject({ status: 1, ran: ['one'], output: expect.stringContaining('FLAKY') });
-    expect(run(steps, '--explain', 'one', ' ').status).toBe(2);
+    for (const cause of [' ', 'THE CAUSE']) expect(run(steps, '--explain', 'one', cause).status).toBe(2);
     expect(run(steps, '--explain', 'one', 'a full disk').status).toBe(0);
     expect(run(steps).output).toContain('one has failed before: a full disk');
   });

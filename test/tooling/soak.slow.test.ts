@@ -66,7 +66,7 @@ describe.runIf(IS_LINUX)('the soak', () => {
     it('accepts a cause only after the job has passed, and shows it from then on', () => {
       expect(soak('--explain', failure(), 'a full disk').status).toBe(2);
       soak('--failed');
-      expect(soak('--explain', failure(), ' ').status).toBe(2);
+      for (const cause of [' ', 'THE CAUSE']) expect(soak('--explain', failure(), cause).status).toBe(2);
       expect(soak('--explain', failure(), 'a full disk').status).toBe(0);
       expect(soak('--status')).toMatchObject({ status: 0, output: expect.stringContaining('a full disk') });
       expect(read(`.tmp/soak/closed/${failure()}`)).toBe('no leader\n');
