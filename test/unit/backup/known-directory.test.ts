@@ -108,17 +108,12 @@ it('writes the note of version 1.1.0 until the feature level rises, also on a fo
 
   const clock = new VirtualClock();
   const looking = lookUntilNoted(place, () => hasRisen, clock, silentLogger, new AbortController().signal);
+  // The first look must be over, or its pause could begin after the clock has advanced.
+  await expect.poll(() => clock.pendingTimers, { timeout: 20_000 }).toBe(1);
   hasRisen = true;
-  await expect
-    .poll(
-      async () => {
-        await clock.advance(5_000);
-        return readFileSync(file, 'utf8');
-      },
-      { timeout: 20_000 },
-    )
-    .toContain(` ${Date.UTC(2020, 0)}\n`);
+  await clock.advance(5_000);
   await looking;
+  expect(readFileSync(file, 'utf8')).toContain(` ${Date.UTC(2020, 0)}\n`);
 });
 
 it('is also noted by a member that never leads', async () => {
