@@ -26,7 +26,7 @@ Examples:
 
 const CONFORMANCE_FLAGS = [
   flag('--scenario <name>', 'run only this scenario; may be repeated', {
-    parse: (name, names: readonly string[]) => [...names, name],
+    add: (name, names: readonly string[]) => [...names, name],
     default: [],
     defaultText: 'all',
   }),

@@ -3,7 +3,7 @@ import { printable } from '../../shared/text.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import type { CliIo } from '../io.js';
 import { durationFlag, flag, numberFlag, onlyGiven, switchFlag } from './flag.js';
-import { duration, parseLabel, parseTime } from './parsers.js';
+import { addLabel, duration, parseTime } from './parsers.js';
 
 export const TEN_YEARS_MS = 3_650 * DAY_MS;
 
@@ -31,7 +31,7 @@ export function writeOptions({
 }
 
 export const LABEL = flag('--label <key=value>', 'label of the stream; repeat it for each label', {
-  parse: parseLabel,
+  add: addLabel,
   default: {},
   defaultText: 'none',
 });

@@ -9,7 +9,7 @@ export const PARSEABLE_ENV = flag(
   '--parseable-env <path>',
   "Parseable's env file, which overrides the environment; if repeated, a later file overrides an earlier one",
   {
-    parse: (path: string, before: readonly string[] | undefined): readonly string[] => [
+    add: (path: string, before: readonly string[] | undefined): readonly string[] => [
       ...(before ?? []),
       path,
     ],

@@ -2,9 +2,12 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { duration, wholeNumber } from './parsers.js';
 
-interface Settings<Value> {
-  /** `before`: the value so far, for a flag that may be repeated. Throws InvalidArgumentError. */
-  readonly parse?: (text: string, before: never) => Value;
+/** Both functions throw InvalidArgumentError. */
+interface Settings<Value, Before> {
+  /** For a flag whose last value counts. */
+  readonly parse?: (text: string) => Value;
+  /** For a flag whose repeats add up. `before` is the value so far, which begins as the default. */
+  readonly add?: (text: string, before: Before) => Value;
   readonly choices?: readonly (Value & string)[];
   /** How the help shows the default. */
   readonly defaultText?: string | undefined;
@@ -14,7 +17,10 @@ interface Settings<Value> {
   readonly conflicts?: string;
 }
 
-export interface Flag<Syntax extends string = string, Value = unknown> extends Settings<Value> {
+/** Commander keeps one parser for each flag, and `choices` is a parser too. */
+type OneParser = { readonly add?: never } | { readonly parse?: never; readonly choices?: never };
+
+export interface Flag<Syntax extends string = string, Value = unknown> extends Settings<Value, never> {
   /** As the help shows it: `-w, --watch` or `--data-dir <path>`. */
   readonly flags: Syntax;
   readonly description: string;
@@ -53,14 +59,16 @@ type Unparsed<Syntax> = Syntax extends `${string}...>`
 export function flag<Syntax extends string, Value = Unparsed<Syntax>>(
   flags: Syntax,
   description: string,
-  settings: Settings<Value> & ({ readonly default: NoInfer<Value> } | { readonly isRequired: true }),
+  settings: OneParser &
+    Settings<Value, Value> &
+    ({ readonly default: NoInfer<Value> } | { readonly isRequired: true; readonly add?: never }),
 ): Flag<Syntax, NoInfer<Value>>;
 export function flag<Syntax extends string, Value = Unparsed<Syntax>>(
   flags: Syntax,
   description: string,
-  settings?: Settings<Value>,
+  settings?: OneParser & Settings<Value, Value | undefined>,
 ): Flag<Syntax, NoInfer<Value> | undefined>;
-export function flag(flags: string, description: string, settings: Settings<unknown> = {}): Flag {
+export function flag(flags: string, description: string, settings: Settings<unknown, never> = {}): Flag {
   return { flags, description, ...settings };
 }
 
@@ -113,22 +121,23 @@ export function listFlag<Syntax extends string, Choice extends string>(
   return {
     flags,
     description: `${description}, separated by commas: ${words}`,
-    parse: (text, before: readonly Choice[]) => [...before, ...text.split(',').map(choiceOf)],
+    add: (text, before: readonly Choice[]) => [...before, ...text.split(',').map(choiceOf)],
     default: [],
     defaultText,
   };
 }
 
-/** Whether a repeat adds to the value: the parser takes the value so far, or the flag takes several words. */
-export function addsUp({ flags, parse }: Flag): boolean {
-  return parse?.length === 2 || flags.endsWith('...>');
+/** Whether a repeat adds to the value. Commander itself collects the values of a flag that takes several words. */
+export function addsUp({ flags, add }: Flag): boolean {
+  return add !== undefined || flags.endsWith('...>');
 }
 
 export function optionOf(row: Flag): Option {
   const option = new Option(row.flags, row.description).makeOptionMandatory(row.isRequired === true);
-  const { parse } = row;
-  if (parse !== undefined && !option.isBoolean())
-    option.argParser((text, before) => parse(text, before as never));
+  const { parse, add } = row;
+  // Commander always passes the value so far, which a parser could take for an optional parameter of its own.
+  if (parse !== undefined && !option.isBoolean()) option.argParser((text) => parse(text));
+  if (add !== undefined) option.argParser((text, before) => add(text, before as never));
   if (row.choices !== undefined) option.choices(row.choices);
   if (row.default !== undefined) option.default(row.default, row.defaultText);
   if (row.preset !== undefined) option.preset(row.preset);

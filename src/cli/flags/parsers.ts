@@ -19,7 +19,7 @@ export function duration(minMs: number, maxMs: number): (text: string) => number
 }
 
 /** `key=value`; the flag may be repeated, once for each label. */
-export function parseLabel(text: string, before: Readonly<Record<string, string>>): Record<string, string> {
+export function addLabel(text: string, before: Readonly<Record<string, string>>): Record<string, string> {
   const at = text.indexOf('=');
   if (at < 1) throw new InvalidArgumentError('It must be key=value, for example team=shop.');
   const key = text.slice(0, at);

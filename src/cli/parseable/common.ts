@@ -39,9 +39,9 @@ export function nodesFlag<Syntax extends string>(
   flags: Syntax,
   description: string,
 ): Flag<Syntax, readonly string[]> {
-  const parse = (text: string, before: readonly string[]): readonly string[] =>
+  const add = (text: string, before: readonly string[]): readonly string[] =>
     [...before, ...text.split(',').map((part) => part.trim())].filter((part) => part !== '');
-  return { flags, description, parse, default: [], defaultText: 'none' };
+  return { flags, description, add, default: [], defaultText: 'none' };
 }
 
 /**

@@ -27,7 +27,7 @@ export const finishRecoveryCommand = clientCommand({
       'finish the recovery; without this flag, the command only shows what it would release',
     ),
     flag('--ignore <name>', 'override the blocker with this name; repeat it for each', {
-      parse: (name, before: readonly string[]): readonly string[] => [...before, name],
+      add: (name, before: readonly string[]): readonly string[] => [...before, name],
       default: [],
       defaultText: 'none',
     }),
