@@ -4,7 +4,9 @@
  * - Every new connection asks the system's resolver. While that answers promptly, no old address is ever used.
  * - Callers with the same question share one lookup. Only a few lookups run at once (`thread-pool.ts`),
  *   and Node cannot cancel one. Lookups of abandoned connections would pile up without end.
- * - If the resolver is slow or fails, the last known addresses are used. The answer that the name does not exist removes them.
+ * - If the resolver is slow or fails, the last known addresses are used. A prompt answer that the name does not exist removes them.
+ * - A slow "does not exist" proves little. After a timeout the resolver skips the rest of its search list, and reports the answer for
+ *   the bare name. It removes the addresses only if it keeps coming, as it does for a removed name when every lookup is slow.
  */
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
@@ -18,6 +20,7 @@ import { waitAtMost } from './time-limit.js';
 /** How long a lookup may delay a connection whose address is known. */
 const PATIENCE_MS = 250;
 const SLOW_MS = 1_000;
+const SLOW_DENIALS_MAX = 10;
 const NAMES_MAX = 4_096;
 
 /** What `net.connect` asks. gRPC asks without hints. */
@@ -31,6 +34,8 @@ interface Name {
   known?: Addresses | undefined;
   /** What callers get until the running lookup ends. */
   pending?: Promise<Addresses> | undefined;
+  /** How often the resolver has said "does not exist" since it last gave an address. */
+  denials: number;
   isTroubled: boolean;
 }
 
@@ -51,7 +56,7 @@ export class NameLookups {
   addressesOf(host: string, options: LookupOptions = {}): Promise<Addresses> {
     if (isIP(host) !== 0) return Promise.resolve([{ address: host, family: isIP(host) }]);
     const key = [host, options.family ?? 0, options.hints ?? 0, options.order].join(' ');
-    const name = this.#names.get(key) ?? { host, isTroubled: false };
+    const name = this.#names.get(key) ?? { host, denials: 0, isTroubled: false };
     this.#names.delete(key);
     this.#names.set(key, name);
     keepNewest(this.#names, NAMES_MAX);
@@ -87,11 +92,16 @@ export class NameLookups {
     const startMs = this.#clock.monotonicMs();
     try {
       name.known = await this.#system(name.host, options);
+      name.denials = 0;
       const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
       this.#report(name, tookMs < SLOW_MS ? undefined : `it took ${tookMs} ms`);
     } catch (error) {
-      // The old address of a removed name may belong to another machine by now.
-      if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') name.known = undefined;
+      if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') {
+        name.denials += 1;
+        const isPrompt = this.#clock.monotonicMs() - startMs < SLOW_MS;
+        // The old address of a removed name may belong to another machine by now.
+        if (isPrompt || name.denials >= SLOW_DENIALS_MAX) name.known = undefined;
+      }
       this.#report(name, errorText(error));
       if (name.known === undefined) throw error;
     }

@@ -79,6 +79,24 @@ it('keeps an address when the resolver fails, but not when the name is gone', as
   expect(await lookUp('EAI_AGAIN')).toBe('EAI_AGAIN');
 });
 
+it('keeps an address after a slow "does not exist", unless ten of them come without an address between', async () => {
+  const { clock, ask, answer, lookUp } = world();
+  const denySlowly = async (times: number) => {
+    for (let n = 0; n < times; n++) {
+      const asked = ask();
+      await clock.advance(1_000);
+      await Promise.all([asked, answer('ENOTFOUND')]);
+    }
+  };
+  for (const address of ['192.0.2.1', '192.0.2.2']) {
+    await lookUp(address);
+    await denySlowly(9);
+    expect(await lookUp('EAI_AGAIN')).toBe(address);
+  }
+  await denySlowly(1);
+  expect(await lookUp('EAI_AGAIN')).toBe('EAI_AGAIN');
+});
+
 it('forgets the name that was unused for longest', async () => {
   const { names, running, lookUp } = world();
   await lookUp('192.0.2.1');
