@@ -77,6 +77,8 @@ export class PeerLink {
   #failures = 0;
   /** There was a connection, and `unreachable` has not been called since. */
   #wasConnected = false;
+  /** The peer's process that this link has last heard from. */
+  #peerBootId: number | undefined;
 
   constructor(deps: PeerLinkDeps) {
     this.#deps = deps;
@@ -127,17 +129,20 @@ export class PeerLink {
    * end. Until then this node would hear the peer but could not answer. If a leader died in that time, its
    * replacement would take an election timeout longer.
    *
-   * A peer that has restarted at another address never closes its old connection. Its new `bootId` shows that this one is dead.
+   * A peer that has restarted may be at another address, and its old one neither closes a connection nor refuses an attempt. Its new
+   * `bootId` therefore ends both. That happens once for each restart.
    *
-   * An attempt stays, whatever its age. Its Hello may be on the way, so two distant members would cancel each other's attempts for
+   * Any other attempt stays, whatever its age. Its Hello may be on the way, so two distant members would cancel each other's attempts for
    * ever. If it goes to an old address, the connect limit ends it, and the next one follows with the shortest back-off.
    */
   peerIsUp(bootId: number): void {
     const state = this.#state;
+    const hasRestarted = (this.#peerBootId ?? bootId) !== bootId;
+    this.#peerBootId = bootId;
     if (state.kind === 'connecting') this.#failures = 0;
     const isWorthKeeping =
       state.kind === 'closed' ||
-      state.kind === 'connecting' ||
+      (state.kind === 'connecting' && !hasRestarted) ||
       (state.kind === 'connected' && state.bootId === bootId);
     if (isWorthKeeping) return;
     this.close();
@@ -234,6 +239,7 @@ export class PeerLink {
     }
     state.timer.cancel();
     this.#state = { kind: 'connected', call, client: state.client, bootId: response.helloAck?.bootId };
+    this.#peerBootId = response.helloAck?.bootId;
     this.#failures = 0;
     this.#wasConnected = true;
     this.#deps.failures.forget(this.member.id);

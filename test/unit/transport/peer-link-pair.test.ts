@@ -78,6 +78,11 @@ function pair(roundTripMs: number, seed: number) {
     random,
     counts,
     start,
+    stop: (member: number) => {
+      running.get(member)?.link.close();
+      running.delete(member);
+      open.forEach(fail);
+    },
     /** The longest time from the beginning of an attempt to the answer to its Hello. */
     attemptMs: 4 * roundTripMs * JITTER,
     /** Each side notices the break at its own time. */
@@ -101,13 +106,36 @@ it.each([2, 80, 300, 600])('each break costs one attempt in each direction at %i
   }
 });
 
-it.each([2, 600])('tries a moved member within the connect limit at %i ms', (roundTripMs) => {
-  for (const seed of SEEDS) {
-    const { clock, random, start, attemptMs, connected } = pair(roundTripMs, seed);
-    start(1);
-    clock.advanceSync(random.next() * 120_000);
-    start(2);
-    clock.advanceSync(CONNECT_TIMEOUT_MS + 20 + attemptMs);
-    expect(connected(), `seed ${seed}`).toBe(2);
-  }
-});
+it.each([2, 600])(
+  'connects to a member that returns at a new address in one attempt at %i ms',
+  (roundTripMs) => {
+    for (const seed of SEEDS) {
+      const { clock, random, counts, start, stop, attemptMs, connected } = pair(roundTripMs, seed);
+      start(1);
+      start(2);
+      clock.advanceSync(10_000);
+      stop(2);
+      clock.advanceSync(random.next() * 120_000);
+      counts.attempts = 0;
+      start(2);
+      clock.advanceSync(2 * attemptMs);
+      expect(connected(), `seed ${seed}`).toBe(2);
+      // The first member may have begun an attempt of its own just before the other's Hello arrived.
+      expect(counts.attempts, `seed ${seed}`).toBeLessThanOrEqual(3);
+    }
+  },
+);
+
+it.each([2, 600])(
+  'tries a member that it has never heard from within the connect limit at %i ms',
+  (roundTripMs) => {
+    for (const seed of SEEDS) {
+      const { clock, random, start, attemptMs, connected } = pair(roundTripMs, seed);
+      start(1);
+      clock.advanceSync(random.next() * 120_000);
+      start(2);
+      clock.advanceSync(CONNECT_TIMEOUT_MS + 20 + attemptMs);
+      expect(connected(), `seed ${seed}`).toBe(2);
+    }
+  },
+);
