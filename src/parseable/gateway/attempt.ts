@@ -67,6 +67,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   readonly #sentAtMs: number;
   readonly #answerDueMs: number;
   #phase: 'connecting' | 'sending' | 'answered' | 'over' = 'connecting';
+  /** What the attempt says about the node's ability to store events. It counts as a failure unless a branch knows better. */
+  #verdict: 'failed' | 'accepted' | 'none' = 'failed';
   #lastByteMs: number;
   #timer: Timer | undefined;
   #answerLeftBytes = Infinity;
@@ -129,6 +131,11 @@ export class Attempt implements Dispatcher.DispatchHandler {
     if (status < 200 || this.#phase !== 'sending') return;
     // After a pause of the node or the gateway, Parseable gives up on the new connection. Most shippers drop their events after 408.
     if (status === 408 && this.#options.hasEvents === true) {
+      this.#settings.onFailure(
+        this.#upstream.url,
+        'did not get the request in time, and answered with status 408',
+      );
+      this.#upstream.countError(this.#settings.clock.monotonicMs());
       this.#fail({
         status: 503,
         reason: 'NODE_TIMEOUT',
@@ -136,6 +143,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
       });
       return;
     }
+    if (status < 500) this.#verdict = status < 300 ? 'accepted' : 'none';
     this.#leave('answered');
     this.#options.onSettled?.('answered');
     this.#lastByteMs = this.#settings.clock.monotonicMs();
@@ -145,8 +153,6 @@ export class Attempt implements Dispatcher.DispatchHandler {
     if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
     else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs, this.#lastByteMs);
-    if (status >= 500) this.#noteFailedEvents();
-    else if (status < 300 && this.#options.hasEvents === true) this.#upstream.failedEvents.accepted();
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
     // These answers never have a body, but undici treats one that states a length as incomplete.
@@ -202,7 +208,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
   onResponseError(_controller: Controller, error: Error): void {
     if (this.#phase === 'answered') this.#failAnswer('is incomplete');
     else if (error instanceof errors.InvalidArgumentError)
-      this.#fail({
+      this.#blameClient({
         status: 400,
         reason: 'INVALID_ARGUMENT',
         error: `the request cannot be forwarded: ${error.message}`,
@@ -231,13 +237,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   #timeOut(what: string): void {
-    const waitsForClient =
-      this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.waitsForNode !== true);
-    if (waitsForClient) this.#fail(lateBodyRefusal(what, 504));
+    if (this.#waitsForClient()) this.#blameClient(lateBodyRefusal(what, 504));
     else {
       this.#settings.onFailure(this.#upstream.url, `sent ${what}`);
       this.#upstream.requestFailed(`it sent ${what}`, this.#settings.clock.monotonicMs());
-      this.#noteFailedEvents();
       this.#fail({ status: 504, reason: 'NODE_TIMEOUT', error: `the Parseable node sent ${what}` });
     }
   }
@@ -245,6 +248,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   #onBroken(problem: string): void {
     if (this.#phase === 'connecting') {
       const nowMs = this.#settings.clock.monotonicMs();
+      // The outage of a node is reported by itself, and must not count against the node after its return.
+      if (this.#upstream.isDown) this.#verdict = 'none';
       this.#upstream.requestFailed(`it cannot be reached: ${problem}`, nowMs);
       this.#res.off('close', this.#onClientDone);
       this.#leave('over');
@@ -253,7 +258,6 @@ export class Attempt implements Dispatcher.DispatchHandler {
     } else if (this.#phase === 'sending') {
       this.#settings.onFailure(this.#upstream.url, `closed the connection before it answered: ${problem}`);
       this.#upstream.countError(this.#settings.clock.monotonicMs());
-      this.#noteFailedEvents();
       // If the node has died, the next request finds that out on a new connection, and can still move.
       this.#upstream.connections.closeIdle();
       const error =
@@ -262,9 +266,13 @@ export class Attempt implements Dispatcher.DispatchHandler {
     }
   }
 
-  #noteFailedEvents(): void {
-    if (this.#options.hasEvents === true)
-      this.#upstream.failedEvents.failed(this.#settings.clock.monotonicMs());
+  #waitsForClient(): boolean {
+    return this.#res.writableNeedDrain || (!this.#req.complete && this.#body?.waitsForNode !== true);
+  }
+
+  #blameClient(refusal: Refusal): void {
+    this.#verdict = 'none';
+    this.#fail(refusal);
   }
 
   #failAnswer(why: string): void {
@@ -285,6 +293,8 @@ export class Attempt implements Dispatcher.DispatchHandler {
   readonly #onClientDone = (): void => {
     // After a complete answer, the end of the node's message follows by itself.
     if (this.#phase === 'over' || this.#res.writableFinished) return;
+    // A client whose time limit is shorter than the gateway's is the first to give up on a node that answers no events.
+    if (this.#upstream.isDown || this.#waitsForClient()) this.#verdict = 'none';
     this.#resolve({ kind: 'aborted' });
     this.#end('cut');
   };
@@ -304,8 +314,18 @@ export class Attempt implements Dispatcher.DispatchHandler {
   }
 
   #leave(next: 'answered' | 'over'): void {
-    if (this.#phase === 'connecting' || this.#phase === 'sending') this.#upstream.inFlight -= 1;
+    if (this.#phase === 'connecting' || this.#phase === 'sending') {
+      this.#upstream.inFlight -= 1;
+      if (this.#options.hasEvents === true) this.#countEvents();
+    }
     if (next === 'over') this.#timer?.cancel();
     this.#phase = next;
+  }
+
+  /** Every attempt with events passes here once, however it ends. */
+  #countEvents(): void {
+    const { failedEvents } = this.#upstream;
+    if (this.#verdict === 'accepted') failedEvents.accepted();
+    else if (this.#verdict === 'failed') failedEvents.failed(this.#settings.clock.monotonicMs());
   }
 }

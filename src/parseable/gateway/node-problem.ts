@@ -23,8 +23,9 @@ export function nodeProblem({ ingest, query }: Pools, nowMs: number): string | u
       `reaches no query node, so the console and queries fail (${queryOutage}). Start that node, or restart the gateway with another one in --query`,
     needsReleasedNode && NEEDS_RELEASED_NODE,
     failing.length > 0 &&
-      `has had only errors for the events that it sent to ${failing.join(', ')} for over a minute. Parseable's log there has the cause: a P_STAGING_DIR that is full or not writable, or events that it cannot store. ` +
-        'After you have repaired that directory, stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
+      `has had only errors or timeouts for the events that it sent to ${failing.join(', ')} for over a minute. See the gateway's log, and Parseable's log there. ` +
+        'Possible causes are overload, a network that loses large packets (check the MTU), events that Parseable cannot store, and a P_STAGING_DIR that is full or not writable. ' +
+        'If you have to repair that directory, then stop the node, remove the folders of streams that were purged meanwhile from it, and start the node again',
   ].filter((problem) => typeof problem === 'string');
   return problems.length === 0 ? undefined : problems.join('. It also ');
 }

@@ -1,4 +1,5 @@
 /** What the gateway reports about its nodes. */
+import { request } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { nodeProblem } from '../../../../src/parseable/gateway/node-problem.js';
 import { type Upstream, UpstreamPool } from '../../../../src/parseable/gateway/upstreams.js';
@@ -38,6 +39,19 @@ it('leaves room for its advice when many nodes are out', () => {
 });
 
 describe('a node that fails events', () => {
+  const headers = { authorization: WRITER, 'x-p-stream': 'web' };
+
+  async function watchedNode() {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url });
+    await untilReady(world);
+    const seen: string[] = [];
+    const [upstream] = world.pools.ingest.upstreams as [Upstream];
+    upstream.failedEvents.accepted = () => void seen.push('accepted');
+    upstream.failedEvents.failed = () => void seen.push('failed');
+    return { node, world, upstream, seen };
+  }
+
   it.each([
     { events: '-----', everyMs: 15_000, isNamed: true },
     { events: '--------', everyMs: 1_000, isNamed: false },
@@ -55,15 +69,8 @@ describe('a node that fails events', () => {
   });
 
   it('is judged by its answers to events alone', async () => {
-    const node = await fakeNode();
-    const world = await gateway({ node: node.url });
-    await untilReady(world);
-    const seen: string[] = [];
-    const [{ failedEvents }] = world.pools.ingest.upstreams as [Upstream];
-    failedEvents.accepted = () => void seen.push('accepted');
-    failedEvents.failed = () => void seen.push('failed');
-    const headers = { authorization: WRITER, 'x-p-stream': 'web' };
-    for (const status of [500, 400, 200, 'broken'] as const) {
+    const { node, world, seen } = await watchedNode();
+    for (const status of [500, 400, 200, 'broken', 408] as const) {
       node.handler = (_request, response) => {
         if (status === 'broken') response.destroy();
         else response.writeHead(status).end();
@@ -72,6 +79,31 @@ describe('a node that fails events', () => {
       await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' });
       await call(world.port, 'GET', '/api/v1/liveness');
     }
-    expect(seen).toEqual(['failed', 'accepted', 'failed']);
+    expect(seen).toEqual(['failed', 'accepted', 'failed', 'failed']);
+  });
+
+  it.each([
+    { sent: '{}', counted: ['failed'] },
+    { sent: '{', counted: [] },
+  ])('is blamed for a client that gives up only if the body was complete: %j', async ({ sent, counted }) => {
+    const { world, upstream, node, seen } = await watchedNode();
+    node.handler = ({ method }) => method === 'POST';
+    const client = request(`http://127.0.0.1:${world.port}/api/v1/ingest`, {
+      method: 'POST',
+      headers: { ...headers, 'content-length': 2 },
+    });
+    client.on('error', () => undefined).write(sent);
+    await expect.poll(() => upstream.inFlight).toBe(1);
+    client.destroy();
+    await expect.poll(() => upstream.inFlight).toBe(0);
+    expect(seen).toEqual(counted);
+  });
+
+  it('is not blamed for the events that find it down', async () => {
+    const { world, upstream, node, seen } = await watchedNode();
+    await node.stop();
+    upstream.checkFailed('refused', Infinity);
+    expect((await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' })).status).toBe(503);
+    expect(seen).toEqual([]);
   });
 });
