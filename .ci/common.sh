@@ -52,6 +52,54 @@ build() { npm run --silent build || refuse 'The program cannot be built.'; }
 # skips_in LOG [REGEX] prints the lines that report a skip, except those that match. It fails if there are none.
 skips_in() { grep -aE 'SKIPPED|NOT TESTED|WAS NOT CHECKED|[1-9][0-9]* skipped' "$1" | grep -avE "${2:-^$}"; }
 
+# A failure has a name, which is JOB.SEED in the soak and STEP in a release. It has a file of that name in these folders of $state:
+#   failed   its output, while it is open
+#   flaky    an empty file, if its latest repeat has passed
+#   closed   its output, after an explanation
+failures() { [[ ! -d $state/failed ]] || ls "$state/failed"; }
+has_failed() { [[ -f $state/failed/$1 ]]; }
+is_flaky() { [[ -f $state/flaky/$1 ]]; }
+
+# Takes the name and the log.
+record_failure() {
+  mkdir -p "$state"/{failed,flaky,closed}
+  cat "$2" >>"$state/failed/$1"
+  rm -f "$state/flaky/$1"
+}
+
+record_pass() { if has_failed "$1"; then touch "$state/flaky/$1"; fi; }
+
+# Whether the job or step of this failure is still in the list.
+is_repeatable() { [[ " ${names[*]} " == *" ${1%.[0-9]*} "* ]]; }
+
+# The names of these files change when a release is added to the list, and not with a fix.
+since_release() { echo "$state/$1.$(git hash-object test/released/releases.ts)"; }
+print_causes() { if [[ -f $(since_release causes) ]]; then cat "$(since_release causes)"; fi; }
+
+# explain USAGE NAME CAUSE
+# Only this closes a failure. A repeat that passes explains nothing: a seed does not determine the timing, and not every edit is a fix.
+explain() {
+  [[ $# == 3 && $3 == *[![:space:]]* && $3 != 'THE CAUSE' ]] || refuse "Usage: $1, in your own words"
+  [[ $2 != */* ]] && has_failed "$2" || refuse "There is no open failure '$2'."
+  is_flaky "$2" || ! is_repeatable "$2" || refuse "$2 has not passed since its failure. Repeat it first."
+  printf '%s has failed before: %s\n' "$2" "$3" >>"$(since_release causes)"
+  cat "$state/failed/$2" >>"$state/closed/$2"
+  rm -f "$state"/{failed,flaky}/"$2"
+}
+
+# print_failure SCRIPT NAME TITLE REPEAT_COMMAND
+print_failure() {
+  local output="The output of the failure is in $state/failed/$2"
+  local closing="  Once you have mended the cause, or know that it lies outside the code, run: $1 --explain $2 'THE CAUSE'"
+  if is_flaky "$2"; then
+    printf '%s\n' "FLAKY: $3 has failed, and then passed. $output" "$closing"
+  elif is_repeatable "$2"; then
+    printf '%s\n' "FAILED: $3. $output" "  To repeat it: $4"
+  else
+    printf '%s\n' "FAILED: $3, which is no longer in the list. $output" "$closing"
+  fi
+}
+
 # Runs a function in the background, in a process group that ends when this shell is interrupted.
 start_lane() {
   trap 'stop_lanes; exit 130' INT TERM HUP

@@ -21,35 +21,10 @@ job() {
   lanes[$1]=$2 commands[$1]=$3 needs[$1]=${4:-}
 }
 
-# The names of these files change when a release is added to the list, and not with a fix.
-since_release() { echo "$state/$1.$(git hash-object test/released/releases.ts)"; }
 minutes_file() { since_release minutes; }
-causes_file() { since_release causes; }
 
-# A failure is named JOB.SEED, and has a file of that name in these folders:
-#   failed   its output, while it is open
-#   flaky    an empty file, if its latest repeat has passed
-#   closed   its output, after an explanation
-failures() { [[ ! -d $state/failed ]] || ls "$state/failed"; }
-
-# Only this closes a failure. A repeat that passes explains nothing: a seed does not determine the timing, and not every edit is a fix.
-explain() {
-  [[ $# == 2 && $2 == *[![:space:]]* && $2 != 'THE CAUSE' ]] || refuse "Usage: .ci/soak --explain JOB.SEED CAUSE, in your own words"
-  [[ $1 != */* && -f $state/flaky/$1 ]] || refuse "'$1' is not the JOB.SEED of a job that has failed and then passed."
-  printf '%s has failed before: %s\n' "$1" "$2" >>"$(causes_file)"
-  cat "$state/failed/$1" >>"$state/closed/$1"
-  rm "$state"/{failed,flaky}/"$1"
-}
-
-print_failure() {
-  if [[ -f $state/flaky/$1.$2 ]]; then
-    echo "FLAKY: $1 has failed with the seed $2, and then passed. The output of the failure is in $state/failed/$1.$2"
-    echo "  Once you have mended the cause, or know that it lies outside the code, run: .ci/soak --explain $1.$2 'THE CAUSE'"
-  else
-    echo "FAILED: $1 with the seed $2. Its output is in $state/failed/$1.$2"
-    echo "  To repeat it: SEXTON_TEST_SEED=$2 .ci/soak --once $1"
-  fi
-}
+# Takes a job and a seed.
+print_failed_job() { print_failure .ci/soak "$1.$2" "$1 with the seed $2" "SEXTON_TEST_SEED=$2 .ci/soak --once $1"; }
 
 # Frozen processes, and those that hold namespaces, survive SIGTERM. Usually none is left. Another shell sends the signal, because
 # this one believes that its child is still in its own group, and would kill itself.
@@ -75,26 +50,25 @@ run_job() {
   if ((status == 0)) && ! skips_in "$log" '[0-9] skipped'; then
     echo "$1 has passed after $(minutes_and_seconds $((SECONDS - start_s)))."
     echo "$1" >>"$state/passed"
-    if [[ -f $state/failed/$1.$2 ]]; then touch "$state/flaky/$1.$2"; fi
+    record_pass "$1.$2"
   else
-    cat "$log" >>"$state/failed/$1.$2"
-    rm -f "$state/flaky/$1.$2"
+    record_failure "$1.$2" "$log"
     tail -n 20 "$log"
-    print_failure "$1" "$2"
-    has_failed[$1]=true
+    print_failed_job "$1" "$2"
+    sits_out[$1]=true
   fi
 }
 
 # Takes a lane and the greatest number of rounds. A job that has failed sits out, so that a broken one cannot fill the disk with logs.
 run_lane() {
   local name round left_s has_jobs=true
-  local -A has_failed=()
+  local -A sits_out=()
   if [[ $1 == background ]]; then lower_priority; fi
   for ((round = 0; round < $2 && (round == 0 || SECONDS < end_s); round++)); do
     $has_jobs || break
     has_jobs=false
     for name in "${chosen[@]}"; do
-      [[ ${lanes[$name]} == "$1" && -z ${has_failed[$name]:-} ]] || continue
+      [[ ${lanes[$name]} == "$1" && -z ${sits_out[$name]:-} ]] || continue
       has_jobs=true
       # The first round always finishes. Otherwise a slow machine would never reach the last jobs.
       left_s=$((round == 0 ? job_s_max : end_s - SECONDS))
@@ -114,10 +88,15 @@ run_rounds() {
   wait "$background_pid"
 }
 
+repeatable_failures() {
+  local failure
+  for failure in $(failures); do if is_repeatable "$failure"; then echo "$failure"; fi; done
+}
+
 repeat_failures() {
   local failure
-  local -A has_failed=()
-  for failure in $(failures); do run_job "${failure%.*}" "${failure##*.}"; done
+  local -A sits_out=()
+  for failure in $(repeatable_failures); do run_job "${failure%.*}" "${failure##*.}"; done
 }
 
 # Fails unless a release may go ahead.
@@ -125,8 +104,8 @@ print_status() {
   local failure minutes=0
   if [[ -f $(minutes_file) ]]; then minutes=$(awk '{ sum += $1 } END { print sum + 0 }' "$(minutes_file)"); fi
   echo "Since the last release, the soak has run all its jobs for $minutes minutes. A release needs $minutes_for_release."
-  if [[ -f $(causes_file) ]]; then cat "$(causes_file)"; fi
-  for failure in $(failures); do print_failure "${failure%.*}" "${failure##*.}"; done
+  print_causes
+  for failure in $(failures); do print_failed_job "${failure%.*}" "${failure##*.}"; done
   ((minutes >= minutes_for_release)) && [[ -z $(failures) ]]
 }
 
@@ -144,7 +123,7 @@ run_jobs() {
     case $1 in
       --status) print_status && exit || exit ;;
       --explain)
-        explain "${@:2}"
+        explain '.ci/soak --explain JOB.SEED CAUSE' "${@:2}"
         print_status || [[ -z $(failures) ]]
         exit
         ;;
@@ -165,7 +144,7 @@ run_jobs() {
   done
   if $is_repeat; then
     ((${#chosen[@]} == 0)) || refuse '--failed repeats all failures, and takes no job.'
-    mapfile -t chosen < <(failures | sed 's/\.[0-9]*$//' | uniq)
+    mapfile -t chosen < <(repeatable_failures | sed 's/\.[0-9]*$//' | uniq)
   elif ((${#chosen[@]} == 0)); then
     chosen=("${names[@]}")
   fi
@@ -174,7 +153,7 @@ run_jobs() {
 
   install_packages
   build
-  mkdir -p "$state"/{failed,flaky,closed}
+  mkdir -p "$state"
   : >"$state/passed"
   start_s=$SECONDS end_s=$((SECONDS + minutes * 60))
   if $is_repeat; then

@@ -47,7 +47,7 @@ inputs_of() (
 )
 
 # Prints the name of the file that exists if the step has passed with its present inputs. The file holds the elapsed seconds
-# and those of processor time. Beside it, NAME.failed is the log of a failure with the same inputs, and NAME.why its explanation.
+# and those of processor time.
 record_of() {
   local hash
   hash=$(inputs_of "$1" | git hash-object --stdin) || refuse "The files of the step ${names[$1]} cannot be read."
@@ -63,14 +63,15 @@ run_step() {
   elif skips=$(skips_in "$log" "${may_skip[$1]}"); then
     failure="it has skipped something:"$'\n'$skips
   fi
-  if [[ $(record_of "$1") != "$record" ]]; then
-    echo "The step $name has not passed: its files have changed while it ran."
-  elif [[ -n $failure ]]; then
-    cp "$log" "$record.failed"
+  if [[ -n $failure ]]; then
+    record_failure "$name" "$log"
     echo "The step $name has not passed: $failure"
+  elif [[ $(record_of "$1") != "$record" ]]; then
+    echo "The step $name has not passed: its files have changed while it ran."
   else
     read -r elapsed_s user_s system_s <<<"$times"
     echo "$elapsed_s $((user_s + system_s))" >"$record"
+    record_pass "$name"
     echo "The step $name has passed after $(minutes_and_seconds "$elapsed_s")."
   fi
 }
@@ -99,12 +100,14 @@ run_lanes() {
   wait
 }
 
-# Takes a record.
+# Takes the name of a step and its record. A failure stays open whatever has changed since.
 result_of() {
-  if [[ -f $1.failed && ! -f $1.why ]]; then
-    [[ -f $1 ]] && echo FLAKY || echo FAILED
+  if is_flaky "$1"; then
+    echo FLAKY
+  elif has_failed "$1"; then
+    echo FAILED
   else
-    [[ -f $1 ]] && echo passed || echo 'to do'
+    [[ -f $2 ]] && echo passed || echo 'to do'
   fi
 }
 
@@ -112,38 +115,24 @@ print_row() { printf '%-18s %-11s %-7s %8s %8s\n' "$1" "$2" "$3" "${4:-}" "${5:-
 
 # Sets `results`, by the index of the step.
 print_table() {
-  local at name record elapsed_s cpu_s total_cpu_s=0 times notes=()
+  local at name record elapsed_s cpu_s total_cpu_s=0 times
   echo
   print_row step lane result elapsed CPU
   for at in "${!names[@]}"; do
     name=${names[at]} times=()
     record=$(record_of "$at")
-    results[at]=$(result_of "$record")
+    results[at]=$(result_of "$name" "$record")
     if [[ -f $record ]]; then
       read -r elapsed_s cpu_s <"$record"
       total_cpu_s=$((total_cpu_s + cpu_s))
       times=("$(minutes_and_seconds "$elapsed_s")" "$(minutes_and_seconds "$cpu_s")")
     fi
     print_row "$name" "${lanes[at]}" "${results[at]}" "${times[@]}"
-    case ${results[at]} in
-      FAILED) notes+=("The output of $name is in $record.failed") ;;
-      FLAKY) notes+=("$name has failed, and then passed unchanged. Find the cause in $record.failed"
-        "Mend it, or if it lies outside the repository, run: .ci/release --explain $name 'THE CAUSE'") ;;
-      passed) [[ ! -f $record.why ]] || notes+=("$name has failed before: $(<"$record.why")") ;;
-    esac
   done
   print_row total '' '' '' "$(minutes_and_seconds "$total_cpu_s")"
-  printf '%s\n' '' "${notes[@]}"
-}
-
-explain() {
-  local at record=''
-  [[ $# == 2 && $2 == *[![:space:]]* && $2 != 'THE CAUSE' ]] || refuse "Usage: .ci/release --explain STEP CAUSE, in your own words"
-  for at in "${!names[@]}"; do
-    if [[ ${names[at]} == "$1" ]]; then record=$(record_of "$at"); fi
-  done
-  [[ $(result_of "$record") == FLAKY ]] || refuse "'$1' is not a step that has failed and then passed unchanged."
-  printf '%s\n' "$2" >"$record.why"
+  echo
+  print_causes
+  for name in $(failures); do print_failure .ci/release "$name" "$name" ".ci/release $name"; done
 }
 
 print_verdict() {
@@ -153,6 +142,8 @@ print_verdict() {
   .ci/soak --status || is_soaked=false
   if ((open_count > 0)); then
     echo "Commit $commit may not be released yet: $open_count of ${#names[@]} steps have not passed."
+  elif [[ -n $(failures) ]]; then
+    echo "Commit $commit may not be released yet: a failure has no explanation."
   elif $is_soaked; then
     echo "Commit $commit may be released."
   else
@@ -165,7 +156,11 @@ run_steps() {
   local is_status=false at word record missing chosen=() open=() results=()
   case ${1:-} in
     --status) is_status=true && shift ;;
-    --explain) explain "${@:2}" && is_status=true && set -- "$2" ;;
+    --explain)
+      explain '.ci/release --explain STEP CAUSE' "${@:2}"
+      is_status=true
+      if is_repeatable "$2"; then set -- "$2"; else set --; fi
+      ;;
   esac
   for word in "$@"; do
     [[ " ${names[*]} ${names[*]%-*} " == *" $word "* ]] || refuse "There is no step '$word'. The steps are: ${names[*]}"
@@ -178,7 +173,8 @@ run_steps() {
   [[ -z $(uncommitted) ]] || refuse 'The steps judge a commit. Commit or remove these changes first:' "$(uncommitted)"
   for at in "${chosen[@]}"; do
     record=$(record_of "$at")
-    [[ -f $record ]] || open+=("$at")
+    # An edit that is taken back brings an old record back, but the failure in between still needs its repeat.
+    [[ -f $record && $(result_of "${names[at]}" "$record") != FAILED ]] || open+=("$at")
   done
   missing=$(for at in "${open[@]}"; do print_missing "${names[at]}" "${needs[at]}"; done)
 

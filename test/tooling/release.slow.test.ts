@@ -1,6 +1,6 @@
 /** The runner of `.ci/release` with stand-in steps, what the real steps depend on, and `.ci/set-version`. Needs bash and git. */
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readText, readYaml, root } from './deploy/deploy-files.js';
@@ -48,9 +48,9 @@ describe.runIf(IS_LINUX)('the runner', () => {
       status: 0,
       output: expect.stringContaining('may not be released yet'),
     });
-    expect(run(steps)).toMatchObject({
+    expect(run(steps).ran).toEqual(['b']);
+    expect(run(steps, '--explain', 'b', 'a missing file')).toMatchObject({
       status: 0,
-      ran: ['b'],
       output: expect.stringContaining('also needs the soak'),
     });
     writeFileSync(join(checkout, 'soaked.log'), '');
@@ -65,6 +65,42 @@ describe.runIf(IS_LINUX)('the runner', () => {
     for (const cause of [' ', 'THE CAUSE']) expect(run(steps, '--explain', 'one', cause).status).toBe(2);
     expect(run(steps, '--explain', 'one', 'a full disk').status).toBe(0);
     expect(run(steps).output).toContain('one has failed before: a full disk');
+  });
+
+  describe('a failure', () => {
+    const steps = `step one 'test ! -f unlucky.log' --files .`;
+    const blocked = { status: 1, output: expect.stringContaining('may not be released yet') };
+    const failOnce = () => {
+      writeFileSync(join(checkout, 'unlucky.log'), '');
+      expect(run(steps)).toMatchObject(blocked);
+      rmSync(join(checkout, 'unlucky.log'));
+    };
+
+    it('stays open after an edit and a repeat that passes', () => {
+      failOnce();
+      commit({ 'README.md': 'more\n' });
+      expect(run(steps)).toMatchObject({ ...blocked, ran: ['one'] });
+      expect(run(steps)).toMatchObject({ ran: [], output: expect.stringContaining('FLAKY: one') });
+    });
+
+    it('is repeated after its edit has been taken back', () => {
+      run(steps);
+      commit({ 'README.md': 'more\n' });
+      failOnce();
+      git('reset', '--hard', 'HEAD~');
+      expect(run(steps)).toMatchObject({ ...blocked, ran: ['one'] });
+    });
+
+    it('needs its explanation after its step has been renamed', () => {
+      failOnce();
+      const renamed = steps.replace('one', 'two');
+      expect(run(renamed).output).toContain('a failure has no explanation');
+      expect(run(renamed, '--explain', 'one', 'bad luck').output).toContain('has passed all steps');
+    });
+
+    it('counts even if files have changed while the step ran', () => {
+      expect(run(`step one 'touch new && false' --files .`).output).toContain('FAILED: one');
+    });
   });
 
   it('runs the other lanes side by side before the last, and the background all the time', () => {
