@@ -1,6 +1,6 @@
 # The settings that all members share. Settings that differ between pods are in statefulset.yaml, and the
-# credentials are in a Secret. A change here takes effect when the pods restart:
-# kubectl -n sexton rollout restart statefulset/sexton
+# credentials are in a Secret. A change here takes effect when the pods restart: see "Restart the members" in
+# docs/operating/kubernetes.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -3,22 +3,20 @@
 # - Create the Secret sexton-parseable (secret.example.yaml).
 # - Put the URLs of your nodes into both `args`. The helper finds each ingest pod by its P_INGESTOR_ENDPOINT, and must reach every
 #   one. For a Parseable that runs as one process, use --standalone-node=URL and --node=URL instead.
+#   Give full names, with your cluster's domain.
 #
 # Clients and the console then use the Service sexton-gateway. Let only these pods and Parseable's own reach its nodes: a delete
 # that reaches a node directly cannot be undone.
 
-# One helper is enough. A second one would only stand by.
+# One helper is enough, and a second one does no harm. Kubernetes can therefore replace it while its node is silent.
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata:
   name: sexton-helper
   labels:
     app.kubernetes.io/name: sexton-helper
 spec:
-  serviceName: sexton-helper
   replicas: 1
-  # In order, a corrected setting would wait until the pod with the wrong one is ready.
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: sexton-helper
@@ -39,6 +37,10 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      # Purges wait for the helper, so it leaves a failed node after 30 s instead of the default 5 minutes.
+      tolerations:
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30 }
       containers:
         - name: helper
           image: sexton
@@ -47,7 +49,7 @@ spec:
             - parseable
             - sync
             - --output=json
-            - --discover=http://query.parseable.svc:8000
+            - --discover=http://query.parseable.svc.cluster.local:8000
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
@@ -127,8 +129,8 @@ spec:
             - gateway
             - --output=json
             - --listen=0.0.0.0:8080
-            - --ingest=http://ingest-0.ingest.parseable.svc:8000,http://ingest-1.ingest.parseable.svc:8000
-            - --query=http://query.parseable.svc:8000
+            - --ingest=http://ingest-0.ingest.parseable.svc.cluster.local:8000,http://ingest-1.ingest.parseable.svc.cluster.local:8000
+            - --query=http://query.parseable.svc.cluster.local:8000
           ports:
             - name: http
               containerPort: 8080

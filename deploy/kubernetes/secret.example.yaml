@@ -1,5 +1,6 @@
 # An example that is not part of the kustomization. Create the real Secret without writing it to a file:
 #
+#   kubectl apply -f deploy/kubernetes/namespace.yaml
 #   kubectl -n sexton create secret generic sexton-object-store \
 #     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 apiVersion: v1

@@ -1,5 +1,5 @@
 # Three members. Volumes are never deleted automatically, because a member that has lost its disk must return as a
-# new member and not under its old id: see "Replace a member in Kubernetes" in docs/operating/members.md.
+# new member and not under its old id: see "Replace a member" in docs/operating/kubernetes.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +13,8 @@ spec:
   ordinals:
     start: 1
   # Start all pods together. In order, the second pod would wait until the first is ready, but the first is
-  # ready only when a majority runs. Updates still restart one pod at a time.
+  # ready only when a majority runs. An update restarts one pod at a time, from the highest number down,
+  # and does not look at the lower ones.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -99,6 +100,9 @@ spec:
             - name: SEXTON_MEMBERS
               value: >-
                 1=sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,2=sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,3=sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
+            # For the command line in this pod. By default, it expects all three members on this machine.
+            - name: SEXTON_ENDPOINTS
+              value: 127.0.0.1:7401
           ports:
             - name: grpc
               containerPort: 7401

@@ -1,23 +1,4 @@
-# The three members need three Kubernetes nodes. With fewer, pods stay Pending and `helm install` times out.
-# Build and push the image of deploy/Dockerfile. Then create the Secrets, and install the chart:
-#
-#   peers=sexton-peers.sexton.svc
-#   sh deploy/certificates.sh certificates sexton.sexton.svc,sexton-1.$peers,sexton-2.$peers,sexton-3.$peers
-#   sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
-#   jq '.principals += [{name: "pods", role: "admin", certificates: ["sexton.sexton.svc"]}]' access.json >access.new
-#   mv access.new access.json
-#   kubectl create namespace sexton
-#   secret() { kubectl -n sexton create secret generic "$@"; }
-#   secret sexton-tls --from-file=certificates/ca.crt \
-#     --from-file=tls.crt=certificates/sexton.sexton.svc.crt --from-file=tls.key=certificates/sexton.sexton.svc.key
-#   secret sexton-access --from-file=access.json
-#   secret sexton-object-store --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
-#   helm install sexton deploy/helm/sexton --namespace sexton --set image.repository=example.com/sexton \
-#     --set settings.SEXTON_CLUSTER_ID=logs-eu-1 \
-#     --set settings.SEXTON_OBJECT_STORE='s3://parseable-logs?region=eu-central-1' \
-#     --set settings.SEXTON_BACKUP_TO='s3://logs-backup/sexton?region=eu-central-1' \
-#     --set tls.secret=sexton-tls --set accessSecret=sexton-access
-#   kubectl -n sexton exec sexton-1 -- sexton status
+# docs/operating/kubernetes.md has the commands that create the Secrets, install the chart, and change it later.
 
 image:
   repository: sexton
@@ -28,7 +9,7 @@ imagePullSecrets: []
 
 # The variables of `sexton serve`, the same for all members; sexton.env.example explains each of them. The chart sets
 # those that name a member: SEXTON_MEMBER_ID, SEXTON_MEMBERS, SEXTON_ADVERTISE and SEXTON_JOIN. Use strings.
-# A change restarts the members one at a time. After a change in the Secret credentialsSecret, use `kubectl rollout restart`.
+# A change restarts the members one at a time.
 # For pods with IPv6 addresses, set SEXTON_LISTEN: '[::]:7401' and SEXTON_HTTP_LISTEN: '[::]:7411'.
 settings:
   # Required. Can never be changed.
@@ -41,6 +22,7 @@ settings:
   SEXTON_SCAN_REQUESTS_PER_SECOND: '50'
 
 # An existing Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: no Secret, for example with a web identity.
+# The members read it only when they start: see "Restart the members" in docs/operating/kubernetes.md.
 credentialsSecret: sexton-object-store
 # An existing ServiceAccount, for a web identity.
 serviceAccountName: ''
@@ -62,9 +44,9 @@ tls:
   # Lets cert-manager create and renew that Secret, for example {name: logs-ca, kind: ClusterIssuer}. The issuer must supply
   # ca.crt, as the CA and Vault issuers do. Empty: the Secret must exist.
   issuerRef: {}
-# An existing Secret with access.json: who may do what. Needs TLS. The principal `pods` above lets `sexton`
-# work in the members' pods. Empty: everybody who reaches the port may do everything, which also needs
-# settings.SEXTON_INSECURE: 'true'.
+# An existing Secret with access.json: who may do what. Needs TLS. Empty: everybody who reaches the port may do
+# everything, which also needs settings.SEXTON_INSECURE: 'true'.
+# A changed Secret can take two minutes to reach the pods, and a revoked token works until then.
 accessSecret: ''
 
 # The policy of a cluster that has none. A Job sets it after `helm install`, which waits for that. The chart never changes
@@ -84,7 +66,7 @@ initialPolicy:
 # deploy/helm/beside-parseable.yaml is an example for Parseable's own chart.
 parseable:
   enabled: false
-  # The URL of a Parseable that runs as one process.
+  # The URL of a Parseable that runs as one process. Give full names here and below, such as logs.parseable.svc.cluster.local.
   standaloneNode: ''
   # Or the URLs of its nodes. Without `discover`, name each ingest pod, and not a Service: the helper must reach every one.
   ingestNodes: []
@@ -122,8 +104,12 @@ parseable:
         memory: 1Gi
 
 # The ids of members that replaced a lost one, by the number of the pod: {'2': 4} means that pod 2 now runs member 4. The
-# first three pods start as members 1 to 3.
+# first three pods start as members 1 to 3. `helm rollback` also takes these ids back, so set them again after it.
 memberIds: {}
+
+# The chart refuses an upgrade that would stop a second member while one is down. The refusal names the number to set here.
+# It counts only for that revision of the release.
+allowOutageInRevision: 0
 
 # The user may be any but root. On OpenShift, set runAsUser, runAsGroup and fsGroup to null: the platform chooses them.
 podSecurityContext:

@@ -1,10 +1,14 @@
 # Steps 1 and 2 of a restore (docs/operating/backup.md#restore) in Kubernetes, with Helm or without. They turn logs-eu-1 into
 # logs-eu-2. The new cluster gets its own folder on each volume, so the old files stay where they are.
 #
-# First set the members' image in the pod below.
+# First set the members' image in the pod below. If a node is dead, declare it out of service: see "A dead node" in
+# docs/operating/kubernetes.md. Then replace each volume that is lost, or cannot leave a dead node, here the second:
 #
-# 1. Stop the members, and start one such pod for each volume. If a volume is lost, first delete its claim and its pod, and wait
-#    until the StatefulSet has created a new claim.
+#   kubectl -n sexton delete pvc/data-sexton-2 pod/sexton-2 --force
+#   kubectl -n sexton wait --for create pod/sexton-2 --timeout 5m
+#   kubectl -n sexton wait --for condition=PodScheduled pod/sexton-2 --timeout 5m
+#
+# 1. Stop the members, and start one such pod for each volume.
 #
 #   kubectl -n sexton scale statefulset sexton --replicas 0
 #   kubectl -n sexton wait --for delete pod/sexton-1 pod/sexton-2 pod/sexton-3 --timeout 5m
@@ -27,16 +31,20 @@
 #   done
 #   kubectl -n sexton delete pod restore-1 restore-2 restore-3
 #
-# 4. Give the members these settings, in config.yaml or in the chart's `settings`. If you have replaced a member, set its id
-#    back and remove SEXTON_JOIN, or remove the chart's `memberIds`.
+# 4. Start the members with the new settings, and with the ids 1 to 3. With Helm, use the chart of the running release:
 #
-#   SEXTON_CLUSTER_ID: logs-eu-2
-#   SEXTON_DATA_DIR: /var/lib/sexton/logs-eu-2
-#   SEXTON_TAKE_OVER_BUCKET_FROM: logs-eu-1
+#   helm upgrade sexton deploy/helm/sexton -n sexton --reuse-values --set memberIds.1=1,memberIds.2=2,memberIds.3=3 \
+#     --set settings.SEXTON_CLUSTER_ID=logs-eu-2 --set settings.SEXTON_DATA_DIR=/var/lib/sexton/logs-eu-2 \
+#     --set settings.SEXTON_TAKE_OVER_BUCKET_FROM=logs-eu-1
 #
-# 5. Apply the manifests or upgrade the release, and start the members. Then read the end of step 2 in the guide, and continue.
+#    Keep these values, and never roll back to an earlier revision: it would start the old cluster.
+#    Without Helm, put the three settings into config.yaml, set the ids there back, remove SEXTON_JOIN, and apply the manifests:
 #
-#   kubectl -n sexton scale statefulset sexton --replicas 3
+#   kubectl apply -k deploy/kubernetes
+#
+# 5. Wait for the members. Then read the end of step 2 in the guide, and continue.
+#
+#   kubectl -n sexton rollout status statefulset/sexton --timeout 10m
 apiVersion: v1
 kind: Pod
 metadata:

@@ -31,11 +31,13 @@ interface Workload {
     readonly metadata: { readonly labels: object; readonly annotations?: object };
     readonly spec: {
       readonly volumes: readonly object[];
+      readonly tolerations?: readonly object[];
       readonly containers: [{ args: string[]; env: object[]; volumeMounts: object[] }];
     };
   };
 }
 
+const PAGE = 'docs/operating/kubernetes.md';
 const chart = 'deploy/helm/sexton';
 const MANIFESTS = ['config', 'services', 'statefulset', 'pod-disruption-budget', 'network-policy'].map(
   (name) => `deploy/kubernetes/${name}.yaml`,
@@ -126,8 +128,8 @@ describe('helm', () => {
 
   const distributed = {
     enabled: true,
-    ingestNodes: [0, 1].map((pod) => `http://ingest-${pod}.ingest.parseable.svc:8000`),
-    queryNode: 'http://query.parseable.svc:8000',
+    ingestNodes: [0, 1].map((pod) => `http://ingest-${pod}.ingest.parseable.svc.cluster.local:8000`),
+    queryNode: 'http://query.parseable.svc.cluster.local:8000',
   };
 
   it.each([
@@ -138,20 +140,19 @@ describe('helm', () => {
     const withImage = JSON.stringify(manifests).replaceAll('"image":"sexton"', `"image":"sexton:${version}"`);
     const found = JSON.stringify(rendered({ initialPolicy: { enabled: false }, parseable }));
     // Only Helm can compute the checksum.
-    expect(JSON.parse(found.replace(/"checksum\/settings":"\w+",/, ''))).toEqual(
+    expect(JSON.parse(found.replace(/"checksum\/pod":"\w+",/, ''))).toEqual(
       byKey(JSON.parse(withImage) as Manifest[]),
     );
   });
 
-  it("renders the example for Parseable's chart, whose commands create every Secret that the pods use", () => {
+  it("renders the example for Parseable's chart, and the manual creates every Secret that the pods use", () => {
     const file = 'deploy/helm/beside-parseable.yaml';
     const manifests = rendered(readYaml(file)[0] as object);
-    expect(JSON.stringify(manifests['StatefulSet/sexton-helper'])).toMatch(/"--discover=http:[^"]+"]/);
+    expect(JSON.stringify(manifests['Deployment/sexton-helper'])).toMatch(/"--discover=http:[^"]+"]/);
     const used = JSON.stringify(manifests).matchAll(/"secret(?:Name|(?:Key)?Ref":\{"name)":"(.+?)"/g);
-    const created = readText(file).matchAll(/^# +secret (\S+)/gm);
-    const { secretName: issued } = manifests['Certificate/sexton']!.spec as { secretName: string };
+    const created = readText(PAGE).matchAll(/^secret (\S+)/gm);
     expect(new Set(Array.from(used, ([, name]) => name))).toEqual(
-      new Set([issued, ...Array.from(created, ([, name]) => name)]),
+      new Set(Array.from(created, ([, name]) => name)),
     );
   });
 
@@ -171,16 +172,14 @@ describe('helm', () => {
     const [{ args, volumeMounts }] = spec.containers;
     const command = `sexton ${args.join(' ').replaceAll('=', ' ')}`;
     expect(await refusedCommands(command.replace(/ --\S+-file \S+/g, ''))).toEqual([]);
-    expect(command).toContain(
-      /sexton policy set .*/.exec(readText('deploy/kubernetes/kustomization.yaml'))?.[0],
-    );
+    expect(command).toContain(/sexton policy set .*/.exec(readText(PAGE))?.[0]);
     const folders = args.flatMap((argument) => /=(\/.*)\//.exec(argument)?.[1] ?? []);
     expect([...new Set(folders)]).toEqual(volumeMounts.map(({ mountPath }) => mountPath));
   });
 
   it.each([
     ['StatefulSet/sexton', 'store-ca', 'parseable-ca'],
-    ['StatefulSet/sexton-helper', 'parseable-ca', 'store-ca'],
+    ['Deployment/sexton-helper', 'parseable-ca', 'store-ca'],
     ['Deployment/sexton-gateway', 'parseable-ca', 'store-ca'],
   ])('gives %s its own labels, annotations and volumes, with strings as values', (key, own, other) => {
     const pod = podOf(rendered(ALL_OPTIONS)[key]);
@@ -193,9 +192,19 @@ describe('helm', () => {
     expect(JSON.stringify(pod)).not.toContain(other);
   });
 
+  it("lets only the helper leave a failed node early, and puts the operator's tolerations first", () => {
+    const manifests = rendered(ALL_OPTIONS);
+    expect(podOf(manifests['Deployment/sexton-helper']).spec.tolerations).toMatchObject([
+      ...ALL_OPTIONS.tolerations,
+      { key: 'node.kubernetes.io/unreachable', tolerationSeconds: 30 },
+      { key: 'node.kubernetes.io/not-ready', tolerationSeconds: 30 },
+    ]);
+    expect(podOf(manifests['StatefulSet/sexton']).spec.tolerations).toEqual(ALL_OPTIONS.tolerations);
+  });
+
   it("gives the helper and the gateway a token, but not a member's key, and only the helper Parseable's login", () => {
     const manifests = rendered(ALL_OPTIONS);
-    const helper = podOf(manifests['StatefulSet/sexton-helper']).spec;
+    const helper = podOf(manifests['Deployment/sexton-helper']).spec;
     const gateway = podOf(manifests['Deployment/sexton-gateway']).spec;
     for (const { volumes } of [helper, gateway]) {
       expect(volumes.slice(0, 2)).toEqual([

@@ -177,6 +177,10 @@ describe('deploy/kubernetes', () => {
     }
   });
 
+  it('lets the command line in a pod call only the member of that pod', () => {
+    expect(variable('SEXTON_ENDPOINTS')?.value).toBe('127.0.0.1:7401');
+  });
+
   it('keeps the variables that Kubernetes creates for services out of the settings', () => {
     expect(pod.enableServiceLinks).toBe(false);
     expect(pod.automountServiceAccountToken).toBe(false);

@@ -3,6 +3,14 @@
 {{ .pod }}.{{ .release }}-peers.$(POD_NAMESPACE).svc:7401
 {{- end -}}
 
+{{- /* For each pod, a file with the id of its member. */ -}}
+{{- define "sexton.memberFiles" -}}
+{{- range $pod := list "1" "2" "3" }}
+{{- $id := get $.Values.memberIds $pod | default $pod | toString }}
+{{ $.Release.Name }}-{{ $pod }}: {{ printf "SEXTON_MEMBER_ID=%s\n%s" $id (ternary "" "SEXTON_JOIN=true\n" (eq $id $pod)) | quote }}
+{{- end }}
+{{- end -}}
+
 {{- /* The metadata of a pod: the chart's `labels` and `annotations`, and podLabels and podAnnotations of `values`. */ -}}
 {{- define "sexton.podMetadata" -}}
 {{- range $name, $_ := .values.podLabels }}
@@ -23,15 +31,19 @@ annotations:
 {{- end }}
 {{- end -}}
 
-{{- /* What all pods share: their user, and where they may run. */ -}}
+{{- /* What all pods share: their user, and where they may run. `moreTolerations` come last, because the first match counts. */ -}}
 {{- define "sexton.podSettings" -}}
 securityContext:
   {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- range $name := list "imagePullSecrets" "nodeSelector" }}
 {{- with get $.Values $name }}
 {{ $name }}:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- end }}
+{{- with concat (.Values.tolerations | default list) (.moreTolerations | default list) }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
 

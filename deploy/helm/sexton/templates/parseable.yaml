@@ -87,18 +87,15 @@ volumes:
 {{- if and .Values.tls.secret (not (and .Values.accessSecret $parseable.tokenSecret)) }}
 {{- fail "with tls.secret, the helper and the gateway need accessSecret and parseable.tokenSecret" }}
 {{- end }}
-# One helper is enough. A second one would only stand by.
+# One helper is enough, and a second one does no harm. Kubernetes can therefore replace it while its node is silent.
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata:
   name: {{ $helper }}
   labels:
     app.kubernetes.io/name: {{ $helper }}
 spec:
-  serviceName: {{ $helper }}
   replicas: 1
-  # In order, a corrected setting would wait until the pod with the wrong one is ready.
-  podManagementPolicy: Parallel
   selector:
     matchLabels:
       app.kubernetes.io/name: {{ $helper }}
@@ -106,7 +103,12 @@ spec:
     metadata:
       {{- include "sexton.podMetadata" (dict "values" $parseable "labels" (dict "app.kubernetes.io/name" $helper "sexton.io/client" "true")) | nindent 6 }}
     spec:
-      {{- include "sexton.parseable.pod" . | nindent 6 }}
+      {{- /* Purges wait for the helper, so it leaves a failed node after 30 s instead of the default 5 minutes. */}}
+      {{- $tolerations := list }}
+      {{- range $taint := list "node.kubernetes.io/unreachable" "node.kubernetes.io/not-ready" }}
+      {{- $tolerations = append $tolerations (dict "key" $taint "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 30) }}
+      {{- end }}
+      {{- include "sexton.parseable.pod" (dict "Values" .Values "moreTolerations" $tolerations) | nindent 6 }}
       containers:
         - name: helper
           args:

@@ -1,5 +1,9 @@
+{{- $spec := include "sexton.memberPod" . }}
+{{- /* A pod reads the settings only when it starts, so they count too. The members restart exactly when this checksum changes. */}}
+{{- $checksum := list .Values.settings (.Values.podLabels | default dict) (.Values.podAnnotations | default dict) (fromYaml $spec) | toJson | sha256sum }}
+{{- include "sexton.checkRollout" (dict "root" . "checksum" $checksum) }}
 # Three members. Volumes are never deleted automatically, because a member that has lost its disk must return as a
-# new member and not under its old id: see "Replace a member in Kubernetes" in docs/operating/members.md.
+# new member and not under its old id: see "Replace a member" in docs/operating/kubernetes.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +17,8 @@ spec:
   ordinals:
     start: 1
   # Start all pods together. In order, the second pod would wait until the first is ready, but the first is
-  # ready only when a majority runs. Updates still restart one pod at a time.
+  # ready only when a majority runs. An update restarts one pod at a time, from the highest number down,
+  # and does not look at the lower ones.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -29,159 +34,10 @@ spec:
   template:
     metadata:
       {{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7411" "prometheus.io/path" "/metrics" }}
-      {{- /* A pod reads the settings only when it starts. With this checksum, a change restarts the members one at a time. */}}
-      {{- $_ := set $annotations "checksum/settings" (toJson .Values.settings | sha256sum) }}
+      {{- $_ := set $annotations "checksum/pod" $checksum }}
       {{- include "sexton.podMetadata" (dict "values" .Values "labels" (dict "app.kubernetes.io/name" .Release.Name) "annotations" $annotations) | nindent 6 }}
     spec:
-      automountServiceAccountToken: false
-      # Off, because the Service `sexton` would add SEXTON_PORT and similar variables to the environment, from
-      # which the settings are read.
-      enableServiceLinks: false
-      # After SIGTERM the node transfers leadership, finishes calls in flight and closes the database.
-      terminationGracePeriodSeconds: 60
-      {{- include "sexton.podSettings" . | nindent 6 }}
-      {{- with .Values.serviceAccountName }}
-      serviceAccountName: {{ . }}
-      {{- end }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  app.kubernetes.io/name: {{ .Release.Name }}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: {{ .Release.Name }}
-      containers:
-        - name: sexton
-          {{- include "sexton.containerSettings" . | nindent 10 }}
-          # As in the image, and the id of the member from a file.
-          command: [tini, --, node, --no-memory-reducer, --env-file=/etc/sexton/members/$(POD_NAME), /app/dist/cli/main.js]
-          args: [serve]
-          envFrom:
-            - configMapRef:
-                name: {{ .Release.Name }}
-            {{- with .Values.credentialsSecret }}
-            - secretRef:
-                name: {{ . }}
-            {{- end }}
-          env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: POD_NAMESPACE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.namespace
-            - name: SEXTON_PEER_PORT_OFFSET
-              value: '20'
-            - name: SEXTON_ADVERTISE
-              value: {{ include "sexton.address" (dict "pod" "$(POD_NAME)" "release" .Release.Name) }}
-            - name: SEXTON_MEMBERS
-              value: >-
-                {{ range $pod := list 1 2 3 }}{{ if gt $pod 1 }},{{ end }}{{ $pod }}={{ include "sexton.address" (dict "pod" (printf "%s-%d" $.Release.Name $pod) "release" $.Release.Name) }}{{ end }}
-            {{- if .Values.tls.secret }}
-            - name: SEXTON_TLS_CERT_FILE
-              value: /etc/sexton/tls/tls.crt
-            - name: SEXTON_TLS_KEY_FILE
-              value: /etc/sexton/tls/tls.key
-            - name: SEXTON_TLS_CLIENT_CA_FILE
-              value: /etc/sexton/tls/ca.crt
-            # For the command line in this pod. The certificate has the name of the pod, but not 127.0.0.1.
-            - name: SEXTON_TLS_CA_FILE
-              value: /etc/sexton/tls/ca.crt
-            - name: SEXTON_ENDPOINTS
-              value: {{ include "sexton.address" (dict "pod" "$(POD_NAME)" "release" .Release.Name) }}
-            {{- end }}
-            {{- if .Values.accessSecret }}
-            - name: SEXTON_ACCESS_FILE
-              value: /etc/sexton/access/access.json
-            {{- end }}
-          ports:
-            - name: grpc
-              containerPort: 7401
-            - name: http
-              containerPort: 7411
-            - name: peer
-              containerPort: 7421
-          # Five minutes, because a node verifies all checksums of its log when it opens it, and because the
-          # first start waits for the other members.
-          startupProbe:
-            httpGet:
-              path: /livez
-              port: http
-              {{- if .Values.tls.secret }}
-              scheme: HTTPS
-              {{- end }}
-            periodSeconds: 5
-            timeoutSeconds: 5
-            failureThreshold: 60
-          # Allows many failures, because a restart helps only if the process hangs.
-          livenessProbe:
-            httpGet:
-              path: /livez
-              port: http
-              {{- if .Values.tls.secret }}
-              scheme: HTTPS
-              {{- end }}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # Makes a linearizable read. Ready means that this member reaches a leader with a majority.
-          readinessProbe:
-            httpGet:
-              path: /readyz
-              port: http
-              {{- if .Values.tls.secret }}
-              scheme: HTTPS
-              {{- end }}
-            periodSeconds: 5
-            timeoutSeconds: 3
-            failureThreshold: 2
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - name: data
-              mountPath: /var/lib/sexton
-            - name: members
-              mountPath: /etc/sexton/members
-              readOnly: true
-            {{- if .Values.tls.secret }}
-            - name: tls
-              mountPath: /etc/sexton/tls
-              readOnly: true
-            {{- end }}
-            {{- if .Values.accessSecret }}
-            - name: access
-              mountPath: /etc/sexton/access
-              readOnly: true
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      volumes:
-        - name: members
-          configMap:
-            name: {{ .Release.Name }}-members
-        {{- with .Values.tls.secret }}
-        - name: tls
-          secret:
-            secretName: {{ . }}
-        {{- end }}
-        {{- with .Values.accessSecret }}
-        - name: access
-          secret:
-            secretName: {{ . }}
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- $spec | nindent 6 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -7,7 +7,7 @@ import type { Version } from '../site.js';
 import { onEach, type Stage } from './stage.js';
 
 const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
-const CHECK = lines(inlineScript(TEXT), 'cluster', 'store', 'helm', 'rollout');
+const CHECK = lines(inlineScript(TEXT), 'cluster', 'store');
 const ROLL = lines(blocks(TEXT, 'roll').roll, 'save', 'restart', 'health');
 
 export function upgrade(stage: Stage): Promise<void> {

@@ -1,0 +1,34 @@
+{{- /*
+Fails an upgrade that would stop a second member while one is down. Kubernetes restarts the pods from the highest number down,
+without looking at the lower ones, and the disruption budget does not apply to that.
+
+A repair always passes. So do `helm template`, where `lookup` finds nothing, and `helm rollback`, which renders no template.
+*/ -}}
+{{- define "sexton.checkRollout" -}}
+{{- $release := .root.Release }}
+{{- $live := lookup "apps/v1" "StatefulSet" $release.Namespace $release.Name }}
+{{- $restartsMembers := ne .checksum (dig "spec" "template" "metadata" "annotations" "checksum/pod" "" $live) }}
+{{- /* With fewer than two ready members, there is no majority to lose. */}}
+{{- $isOneDown := eq (dig "status" "readyReplicas" 0 $live | int) 2 }}
+{{- /* The override names one revision, so that it ends by itself although --reuse-values keeps it. */}}
+{{- $isOverridden := eq (.root.Values.allowOutageInRevision | int) $release.Revision }}
+{{- if and $restartsMembers $isOneDown (not $isOverridden) }}
+  {{- $liveIds := dig "data" dict (lookup "v1" "ConfigMap" $release.Namespace (printf "%s-members" $release.Name)) }}
+  {{- $changesIds := ne (toJson $liveIds) (include "sexton.memberFiles" .root | fromYaml | toJson) }}
+  {{- /* If pod 3 is down, the rollout begins with it, and waits for it. */}}
+  {{- range $number := list 1 2 }}
+    {{- $name := printf "%s-%d" $release.Name $number }}
+    {{- $pod := lookup "v1" "Pod" $release.Namespace $name }}
+    {{- $isReady := false }}
+    {{- range dig "status" "conditions" list $pod }}
+      {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
+    {{- end }}
+    {{- /* An unfinished rollout has reached this pod, and may be the reason why it is down. */}}
+    {{- $revision := dig "metadata" "labels" "controller-revision-hash" "" $pod }}
+    {{- $isStuck := and (eq $revision $live.status.updateRevision) (ne $revision $live.status.currentRevision) }}
+    {{- if not (or $isReady $isStuck $changesIds) }}
+      {{- fail (printf "%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see \"A dead node\" in docs/operating/kubernetes.md. To upgrade anyway, and have no writes while each other member restarts, add --set allowOutageInRevision=%d" $name $release.Revision) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end -}}
