@@ -27,7 +27,7 @@ A repair always passes. So do `helm template`, where `lookup` finds nothing, and
     {{- $revision := dig "metadata" "labels" "controller-revision-hash" "" $pod }}
     {{- $isStuck := and (eq $revision $live.status.updateRevision) (ne $revision $live.status.currentRevision) }}
     {{- if not (or $isReady $isStuck $changesIds) }}
-      {{- fail (printf "%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see \"A dead node\" in docs/operating/kubernetes.md. To upgrade anyway, and have no writes while each other member restarts, add --set allowOutageInRevision=%d" $name $release.Revision) }}
+      {{- fail (printf `%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see "A dead node" in docs/operating/kubernetes.md. To upgrade anyway, and have no writes while each other member restarts, add --set allowOutageInRevision=%d` $name $release.Revision) }}
     {{- end }}
   {{- end }}
 {{- end }}
