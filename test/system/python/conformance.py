@@ -5,8 +5,10 @@ import os
 import ssl
 import uuid
 
+import grpc_tools.protoc  # type: ignore[import-untyped]  # noqa: F401
 import httpx
-from ingest_node import Session, StreamGoneError, log, run_sessions, send
+from ingest_s3 import send
+from sexton_session import Session, Settings, StreamGoneError, log, run_sessions
 
 URL = os.environ["SEXTON_UPLOAD_URL"]
 # The kit speaks plain HTTP, so no time is spent on loading certificates.
@@ -28,4 +30,4 @@ async def ingest_some(session: Session) -> None:
     await asyncio.sleep(0.2)
 
 
-asyncio.run(run_sessions(ingest_some))
+asyncio.run(run_sessions(Settings("python", os.environ["SEXTON_ENDPOINTS"].split(",")), ingest_some))
