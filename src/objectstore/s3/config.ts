@@ -7,6 +7,7 @@
 import { parseCertificates } from '../../shared/pem-file.js';
 import { readUserFile } from '../../shared/user-file.js';
 import { configError, signable, variable, type Environment } from '../settings.js';
+import { ignoredVariables, type IgnoredVariables } from './ignored-variables.js';
 
 /** The settings from `--object-store`. Every field is optional, and many also have an environment variable. */
 export interface S3Options {
@@ -66,6 +67,8 @@ export interface S3Config {
   /** These two select one of the endpoints of AWS. They have no effect beside `endpoint`. */
   readonly usesFips?: boolean | undefined;
   readonly usesDualStack?: boolean | undefined;
+  /** Only for messages. */
+  readonly ignored?: IgnoredVariables | undefined;
 }
 
 export const PROFILE_HINT =
@@ -96,6 +99,7 @@ export function resolveS3Config(options: S3Options, env: Environment): S3Config 
   // The FIPS endpoints of AWS need the bucket in the host name.
   const isPathStyleUsual = endpoint !== undefined || usesFips !== true;
   const caPath = variable(env, 'AWS_CA_BUNDLE')?.value;
+  const proxy = readProxy(options, env);
   return {
     kind: 's3',
     bucket,
@@ -108,11 +112,12 @@ export function resolveS3Config(options: S3Options, env: Environment): S3Config 
     credentials: readCredentials(env),
     ...readEncryption(options, env),
     softDelete: options.softDelete,
-    proxy: readProxy(options, env),
+    proxy,
     caBundle: caPath && readUserFile({ field: 'AWS_CA_BUNDLE', path: caPath }, parseCertificates).pem,
     caBundlePath: caPath,
     usesFips,
     usesDualStack: readBoolean(env, 'AWS_USE_DUALSTACK_ENDPOINT'),
+    ignored: ignoredVariables(env, endpoint, proxy !== undefined),
   };
 }
 

@@ -7,6 +7,7 @@
  * that has none.
  */
 import type { S3Config, StaticCredentials } from './config.js';
+import { ignoredHint } from './ignored-variables.js';
 import { KeptConnections } from './kept-connections.js';
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
 import { sleep, systemClock } from '../../shared/clock.js';
@@ -99,7 +100,7 @@ export class S3Credentials {
       const limit = { clock: systemClock, limitMs: READ_MS_MAX, error: late };
       found = await withTimeLimit(limit, async () => (await chain)({ forceRefresh }));
     } catch (error) {
-      throw sourceError(error, this.#bucketUrl);
+      throw sourceError(error, this.#bucketUrl, this.#config);
     }
     // If its source fails, a chain returns the expired credentials instead of the error. A new chain has none, and reports it.
     if (forceRefresh && (found.expiration?.getTime() ?? Infinity) <= systemClock.wallMs()) {
@@ -119,7 +120,7 @@ export class S3Credentials {
 }
 
 /** Advice is added only if the SDK has found no source. Otherwise its error says what is wrong. */
-function sourceError(cause: unknown, bucketUrl: string): ObjectStoreError {
+function sourceError(cause: unknown, bucketUrl: string, { ignored }: S3Config): ObjectStoreError {
   const name = cause instanceof Error ? cause.name : 'Error';
   const said = `no credentials for ${bucketUrl}: ${errorText(cause)}`;
   let message = `no credentials for ${bucketUrl}: their source fails with ${name}: ${errorText(cause)}`;
@@ -128,7 +129,10 @@ function sourceError(cause: unknown, bucketUrl: string): ObjectStoreError {
       return new ObjectStoreError('BAD_CREDENTIALS', undefined, `${said}; ${MISSING_ADVICE}`, { cause });
     message = `${said}; unless a source such as the metadata service has an outage, ${MISSING_ADVICE}`;
   }
-  return new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', message, { cause });
+  return new ObjectStoreError('TRANSIENT', 'CredentialsUnavailable', message, {
+    cause,
+    remedy: ignoredHint(cause, ignored),
+  });
 }
 
 /** Whether the SDK asks a service for credentials, by the variables that it reads. */

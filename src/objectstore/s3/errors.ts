@@ -9,6 +9,7 @@ import { nameLookups } from '../../shared/name-lookups.js';
 import { ObjectStoreError, type StoreErrorKind } from '../object-store.js';
 import { PROFILE_HINT } from './config.js';
 import { googleRemedy } from './google.js';
+import { ignoredHint, UNTRUSTED, type IgnoredVariables } from './ignored-variables.js';
 import { TO_DELETE_WITH_CONDITION } from './permissions.js';
 import { childOf, childText, parseXml, XmlError, type XmlElement } from './xml.js';
 
@@ -155,7 +156,7 @@ const OTHER_REMEDY_BY_PERMISSION: Readonly<Record<string, string>> = {
 
 const NETWORK_REMEDY_BY_CODE: readonly (readonly [RegExp, string])[] = [
   [
-    /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/,
+    UNTRUSTED,
     'trust its certificate with AWS_CA_BUNDLE or NODE_EXTRA_CA_CERTS, or set P_S3_TLS_SKIP_VERIFY=true',
   ],
   [/ALTNAME_INVALID/, 'give the endpoint a host name that is in its certificate'],
@@ -325,9 +326,16 @@ export function findErrorElement(body: string): XmlElement | undefined {
 }
 
 /** An error of a socket, a name or a certificate. The request may have been applied. */
-export function networkError(error: unknown, doing: string, where: string, host = ''): ObjectStoreError {
+export function networkError(
+  error: unknown,
+  doing: string,
+  where: string,
+  host = '',
+  ignored?: IgnoredVariables,
+): ObjectStoreError {
   const code = (error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined) ?? '';
-  const remedy = NETWORK_REMEDY_BY_CODE.find(([codes]) => codes.test(code))?.[1];
+  const usual = NETWORK_REMEDY_BY_CODE.find(([codes]) => codes.test(code))?.[1];
+  const remedy = unlessEmpty([usual ?? [], ignoredHint(error, ignored) ?? []].flat().join('; '));
   const problem = `${doing} at ${where}: ${nameLookups.delayOf(host) ?? errorText(error)}`;
   return new ObjectStoreError('TRANSIENT', unlessEmpty(code), problem, { cause: error, remedy });
 }

@@ -161,7 +161,7 @@ export class S3LargeObjects implements LargeObjects {
       Details: details,
     } = error as SdkError;
     const { httpStatusCode: status = 0, requestId = '' } = $metadata ?? {};
-    if (status === 0) return networkError(error, doing, this.#where, this.#firstHost);
+    if (status === 0) return networkError(error, doing, this.#where, this.#firstHost, this.#config.ignored);
     const region = $response?.headers['x-amz-bucket-region'] ?? Region;
     return s3Error({ status, code, message, details, requestId, region, permission }, doing, this.#where);
   }

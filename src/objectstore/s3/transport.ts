@@ -37,6 +37,7 @@ import {
   s3Error,
   type S3Failure,
 } from './errors.js';
+import { proxyHint, type IgnoredVariables } from './ignored-variables.js';
 import { permissionFor } from './permissions.js';
 import { textOf } from './xml.js';
 import { StoreTime } from '../store-time.js';
@@ -110,11 +111,13 @@ export class S3Transport {
   readonly #bucketUrl: URL;
   /** The host to which connections are opened. */
   readonly #firstHost: string;
+  readonly #ignored: IgnoredVariables | undefined;
 
   constructor(config: S3Config, deps: S3TransportDeps) {
     this.#account = openS3Account(config, deps.clock);
     this.#bucketUrl = new URL(this.#account.bucketUrl);
     this.#firstHost = new URL(config.proxy ?? this.#bucketUrl).hostname;
+    this.#ignored = config.ignored;
     this.#clock = deps.clock;
     this.time = new StoreTime(deps.clock);
     this.turns = new LoopTurns(deps.clock, deps.areWritesWaiting);
@@ -266,12 +269,10 @@ export class S3Transport {
           'TRANSIENT',
           'DeadlineExceeded',
           `${doing} at ${this.where}: no response within ${this.#deadlineMs} ms`,
-          {
-            cause: error,
-          },
+          { cause: error, remedy: proxyHint(this.#ignored) },
         );
       }
-      throw networkError(error, doing, this.where, this.#firstHost);
+      throw networkError(error, doing, this.where, this.#firstHost, this.#ignored);
     } finally {
       deadline.cancel();
       forget();
