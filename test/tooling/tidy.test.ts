@@ -213,6 +213,13 @@ describe('symbols', () => {
   // Not ours, or not code: a newer language feature, Google's policies, and the names of alerts, which `docs/guides.test.ts` checks.
   const KNOWN_ELSEWHERE =
     /^(Promise\.withResolvers|iam\.\w+|storage\.restrictAuthTypes|Sexton(?!Client$|Error$)[A-Z]\w+)$/;
+  const OF_THE_AWS_SDK = [
+    'cacheMiddleware',
+    'ChecksumAlgorithm',
+    'createPresignedPost',
+    'getSignedUrl',
+    'maxAttempts',
+  ];
   const IS_FILE = /\.(ts|js|md|proto|json|cc)$/;
 
   it('a symbol that a comment of src/ or a page of docs/ names exists', () => {
@@ -230,7 +237,9 @@ describe('symbols', () => {
       const quoted = [...line.matchAll(/`((?:\w+\.)*\w+)(\(\))?`/g)]
         .filter(([, name = '', call]) => call !== undefined || /\.|[a-z][A-Z]/.test(name))
         .map(([, name = '']) => name)
-        .filter((name) => !KNOWN_ELSEWHERE.test(name) && !IS_FILE.test(name));
+        .filter(
+          (name) => !KNOWN_ELSEWHERE.test(name) && !OF_THE_AWS_SDK.includes(name) && !IS_FILE.test(name),
+        );
       return [...links, ...quoted];
     };
     const unknown = written

@@ -231,7 +231,9 @@ export class IngestSession {
    * Runs one upload, if it may begin, and resolves with its result. The signal that `upload` receives is aborted when
    * the stream is deleted, at the timeout, and when the lease is no longer certainly valid.
    *
-   * `upload` must keep three rules. It stops when the signal is aborted. After it has resolved, the store applies
+   * With the AWS SDK, use `guardS3` instead, which keeps the following rules for you.
+   *
+   * `upload` must keep four rules. It stops when the signal is aborted. After it has resolved, the store applies
    * nothing more that it sent: retry around `guard`, not inside `upload`, because an earlier try could still arrive.
    * The store applies nothing later than the upload deadline. If `upload` rejects, the outcome counts as unknown, and
    * purges of the stream wait for the upload deadline. Throw {@link UploadNotApplied} if the store certainly did
@@ -321,7 +323,10 @@ export class IngestSession {
         ? noWatchError(this.#firstWatch.failure)
         : notReadyError(this.#facts);
     const text = `opening a session took longer than ${this.#options.openTimeoutMs} ms`;
-    throw new SextonError('DEADLINE_EXCEEDED', `${text}: ${cause.rawMessage}`, { cause });
+    const advice = this.#ledger.viewIsReady
+      ? ''
+      : '; if there are many streams, raise openTimeoutMs, or list fewer with namePrefix';
+    throw new SextonError('DEADLINE_EXCEEDED', `${text}: ${cause.rawMessage}${advice}`, { cause });
   }
 
   get #facts(): RefusingSession {

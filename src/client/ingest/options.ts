@@ -95,6 +95,12 @@ export interface ResolvedIngestOptions {
 
 /** Throws INVALID_ARGUMENT, which names the option. */
 export function resolveIngestOptions(options: IngestSessionOptions): ResolvedIngestOptions {
+  // A caller in JavaScript may omit the options.
+  if (typeof (options as Partial<IngestSessionOptions> | undefined)?.nodeId !== 'string')
+    throw invalidArgument(
+      'nodeId',
+      "is required and must be a string, as in openIngestSession({ nodeId: 'ingest-1' })",
+    );
   const { nodeId, tenant, namePrefix } = options;
   if (nodeId === '' || Buffer.byteLength(nodeId) > 255) {
     throw invalidArgument(

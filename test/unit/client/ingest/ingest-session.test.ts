@@ -123,8 +123,8 @@ describe('opening', () => {
   it('keeps the lease alive during a long first listing, and fails at its timeout', async () => {
     const { clock, transport, client } = cluster();
     transport.listingMayBegin = never();
-    const opening = reasonOf(client.openIngestSession({ nodeId: 'n', openTimeoutMs: 50_000 }));
-    expect(await clock.run(opening)).toBe('DEADLINE_EXCEEDED');
+    const opening = client.openIngestSession({ nodeId: 'n', openTimeoutMs: 50_000 });
+    await expect(clock.run(opening)).rejects.toThrow(/DEADLINE_EXCEEDED.*openTimeoutMs.*namePrefix/);
     expect(clock.monotonicMs()).toBe(50_000);
     expect(transport.frames.length).toBeGreaterThan(4);
     await clock.advance(1);
@@ -157,6 +157,14 @@ describe('opening', () => {
     const opening = client.openIngestSession({ nodeId: 'n', ...options });
     await expect(opening).rejects.toMatchObject({ reason: 'INVALID_ARGUMENT', violations: [{ field }] });
   });
+
+  it.each([undefined, null, {}, 'ingest-1', { nodeId: 1 }])(
+    'asks for a nodeId if it gets %j',
+    async (options) => {
+      const opening = cluster().client.openIngestSession(options as IngestSessionOptions);
+      await expect(opening).rejects.toThrow('[INVALID_ARGUMENT] nodeId: is required');
+    },
+  );
 });
 
 describe('a view that is behind the cluster', () => {
