@@ -1,13 +1,17 @@
 /** The client package has only two pages of the manual, and has some files in other places than the repository. */
+import { readdirSync } from 'node:fs';
 import { posix } from 'node:path';
+
+const EXAMPLES = readdirSync(new URL('../../docs/example', import.meta.url), {
+  recursive: true,
+  encoding: 'utf8',
+}).filter((file) => /\.(ts|py|txt)$/.test(file));
 
 /** Where the package has each page and example, by its path in the repository. */
 export const DOCUMENTS: Readonly<Record<string, string>> = {
   'docs/client.md': 'README.md',
   'proto/INGEST_CLIENT.md': 'proto/INGEST_CLIENT.md',
-  'docs/example/ingest-node.ts': 'example/ingest-node.ts',
-  'docs/example/ingest_node.py': 'example/ingest_node.py',
-  'docs/example/requirements.txt': 'example/requirements.txt',
+  ...Object.fromEntries(EXAMPLES.map((file) => [`docs/example/${file}`, `example/${file}`])),
 };
 
 /** Adjusts the links of a page that is copied `from` the repository `to` the package. A link to a file that is not packed becomes text. */

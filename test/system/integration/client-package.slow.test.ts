@@ -3,6 +3,7 @@
  * documents are part of that project.
  */
 import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
@@ -24,7 +25,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { buildClientPackage } from '../../../deploy/client-package/build.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
-import { examplesIn } from './examples.js';
+import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
+import { examplesIn, firstProgramIn } from './examples.js';
+import { testCluster } from './processes.js';
 
 const run = promisify(execFile);
 const MODULES = fileURLToPath(new URL('../../../node_modules/', import.meta.url));
@@ -91,6 +94,50 @@ client.createStream({ name: 'web' }).then(({ state }) => console.log(state)).fin
   expect((await run(process.execPath, [outfile])).stdout).toBe('ACTIVE\n');
 });
 
+it.each(['as printed', 'minified'])(
+  "runs the README's program %s, and retries a refused part",
+  async (form) => {
+    const contents = firstProgramIn('README.md');
+    expect(firstProgramIn('docs/client.md')).toBe(contents);
+    const outfile = join(project, 'upload.mjs');
+    if (form === 'minified') {
+      const banner = {
+        js: /--banner:js="(.*)"/.exec(readFileSync(join(installed, 'README.md'), 'utf8'))![1]!,
+      };
+      const stdin = { contents, resolveDir: project };
+      await build({ stdin, outfile, banner, bundle: true, minify: true, platform: 'node', format: 'esm' });
+    } else writeFileSync(outfile, contents);
+
+    const running = await testCluster({ members: 1 });
+    onTestFinished(() => running.close());
+    const { client, cluster } = running;
+    cluster.start();
+    const expiries: unknown[] = [];
+    const store = await S3Endpoint.start({
+      onRequest: ({ query }) =>
+        expiries.push(query.get('X-Amz-Expires')) === 2
+          ? { kind: 'error', status: 429, code: 'SlowDown' }
+          : undefined,
+    });
+    onTestFinished(() => store.stop());
+    const bucket = store.createBucket('logs');
+    const { prefix } = await client.createStream({ name: 'web' });
+    const body = randomBytes(11_000_000);
+    writeFileSync(join(project, '1.log'), body);
+    const env = {
+      ...store.environment,
+      AWS_ENDPOINT_URL: store.url,
+      AWS_REGION: 'us-east-1',
+      SEXTON_ENDPOINTS: cluster.endpoints.join(','),
+    };
+
+    const { stdout } = await run(process.execPath, ['upload.mjs', 'web', '1.log'], { cwd: project, env });
+    expect(stdout).toBe(`stored ${prefix}1.log\n`);
+    expect(body.equals(bucket.current(`${prefix}1.log`)!.body)).toBe(true);
+    expect(expiries).toEqual(Array(6).fill(expect.any(String)));
+  },
+);
+
 /** What the examples use without declaring it, because an earlier example has done so. */
 const CONTEXT = `import type * as sexton from 'sexton-client';
 declare global {
@@ -127,6 +174,8 @@ it('compiles in a strict project, together with all examples, and runs those of 
   writeFileSync(join(project, 'context.d.ts'), CONTEXT);
   const examples = ['docs/client.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
   expect(examples.length).toBeGreaterThan(6);
+  cpSync(join(installed, 'example/ingest-node'), join(project, 'ingest-node'), { recursive: true });
+  examples.push({ name: 'upload', text: firstProgramIn('README.md') });
   examples.push({
     name: 'ingest-node',
     text: readFileSync(join(installed, 'example/ingest-node.ts'), 'utf8'),
@@ -154,6 +203,7 @@ try {
 `,
   );
   const options = ['--module', 'nodenext', '--target', 'es2023', '--strict', '--types', 'node'];
+  options.push('--rewriteRelativeImportExtensions');
   const compiled = await run(
     process.execPath,
     [join(MODULES, 'typescript/bin/tsc'), ...options, 'context.d.ts', 'app.ts', ...files],

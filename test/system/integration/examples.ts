@@ -16,3 +16,11 @@ export function examplesIn(document: string): Example[] {
     text: code,
   }));
 }
+
+/** The first fenced `js` block of a document. */
+export function firstProgramIn(document: string): string {
+  const text = readFileSync(fileURLToPath(new URL(`../../../${document}`, import.meta.url)), 'utf8');
+  const code = /^```js\n([\s\S]*?)^```$/m.exec(text)?.[1];
+  if (code === undefined) throw new Error(`${document} has no program`);
+  return code;
+}

@@ -19,7 +19,8 @@ import { SextonClient } from 'sexton-client';
 const client = new SextonClient();
 const INGEST_SPOOL = '', INGEST_NODE_ID = 'n1';
 const join = () => {}, rm = join, discard = join, console = { log: join };
-const upload = (path, key, guard) => guard(() => new S3Client().send({ Key: key.replace('n1.', '') }));
+const s3 = undefined;
+const copyToDirectory = (path, key) => new S3Client().send({ Key: key.replace('n1.', '') });
 async function ingest(files) {
   ${QUOTED}
   const session = await client.openIngestSession({ nodeId: 'n1' });
