@@ -125,8 +125,8 @@ export const ALARMS = {
     mayNameStreams: true,
   },
   DISK_STALLED: {
-    severity: 'warning',
-    title: 'A member answers, but cannot store its data.',
+    severity: 'critical',
+    title: 'A member answers, but cannot store its data safely.',
     next: MEMBERS,
     mayNameStreams: false,
   },

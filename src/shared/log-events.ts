@@ -45,7 +45,8 @@ export const LOG_EVENTS = {
   'store.taken_over': 'the cluster has taken over a bucket, as a flag requested',
   'storage.healed':
     'a damaged copy of journal records was rebuilt from the other copy; unless the node crashed, check the disk',
-  'storage.repaired': 'the last write before a crash was incomplete and was cut off',
+  'storage.repaired':
+    'a write that a crash left incomplete was cut off, or a lost write-ahead log was replaced; after a lost log, find the job that has touched it',
   'snapshot.installed': 'this node caught up from a snapshot',
   'snapshot.failed': 'a follower could not be given a snapshot; it is sent again',
   'backup.saved': 'a scheduled backup is complete',

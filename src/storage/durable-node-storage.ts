@@ -476,6 +476,11 @@ export class DurableNodeStorage implements NodeStorage {
     return this.#store.approximateSizeBytes();
   }
 
+  /** Repairs a lost write-ahead log, if it succeeds. See {@link KeyValueStore.flush}. */
+  async flushDatabase(): Promise<void> {
+    await this.#store.flush?.();
+  }
+
   /** Waits for what is in flight. Idempotent. */
   close(): Promise<void> {
     this.#closed ??= (async () => {

@@ -62,5 +62,7 @@ export interface KeyValueStore {
   snapshot(): KeyValueSnapshot;
   /** Rough bytes on disk, for status. */
   approximateSizeBytes(): Promise<number>;
+  /** Only of a store with a write-ahead log: tries to make that log unnecessary, and begins a new one. */
+  flush?(): Promise<void>;
   close(): Promise<void>;
 }

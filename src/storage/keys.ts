@@ -25,6 +25,8 @@ const META = 0x01;
 const LOG = 0x02;
 const CATALOG = 0x10;
 
+/** Never has a value. */
+export const UNUSED_KEY = Uint8Array.of(META, 0x00);
 export const DIRECTORY_KEY = Uint8Array.of(META, 0x01);
 export const HARD_STATE_KEY = Uint8Array.of(META, 0x02);
 export const LOG_START_KEY = Uint8Array.of(META, 0x03);

@@ -14,11 +14,12 @@ import { errorText } from '../shared/error-text.js';
 import { FatalError } from '../shared/fatal.js';
 import type { MemberId } from '../shared/ids.js';
 import { ignoreMissing } from '../shared/volume.js';
+import { fileIdentity } from './files/file-identity.js';
 import { KeyFilter } from './key-filter.js';
 import type { IterateOptions, KeyValueSnapshot, KeyValueStore, Operation } from './key-value-store.js';
-import { catalogSpaceOf, catalogSpaceRanges } from './keys.js';
-import { lacksOnlyLog } from './leveldb/lost-files.js';
+import { catalogSpaceOf, catalogSpaceRanges, UNUSED_KEY } from './keys.js';
 import { NativeGarbage } from './leveldb/native-garbage.js';
+import { currentManifestName } from './leveldb/verify-directory.js';
 import { WriteAheadLogSync } from './leveldb/write-ahead-log-sync.js';
 
 type Database = Level<Uint8Array, Uint8Array>;
@@ -56,6 +57,14 @@ const FILTERS = [
   { space: KEY_SPACE.PREFIX, sizeBytes: 8 * 1024 * 1024 },
 ] as const;
 
+/** No table overlaps this key, so a compaction of it only flushes. */
+const BELOW_ALL_KEYS = Uint8Array.of(0);
+
+interface OpenFile {
+  readonly path: string;
+  readonly identity: string | undefined;
+}
+
 export interface LevelStoreOptions {
   readonly directory: string;
   /** True only when the directory is initialised for the first time. */
@@ -79,11 +88,16 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
   });
   try {
     await database.open();
+    const path = join(directory, await currentManifestName(directory));
+    return new LevelStore(database, new WriteAheadLogSync(directory), {
+      path,
+      identity: await fileIdentity(path),
+    });
   } catch (error) {
+    await database.close();
     if (isLocked(error)) throw lockedError(directory, error);
     throw error;
   }
-  return new LevelStore(database, new WriteAheadLogSync(directory));
 }
 
 /**
@@ -143,6 +157,7 @@ class LevelSnapshot implements KeyValueSnapshot {
 export class LevelStore implements KeyValueStore {
   readonly #database: Database;
   readonly #logSync: WriteAheadLogSync;
+  readonly #manifest: OpenFile;
   readonly #filters: ReadonlyMap<number | undefined, KeyFilter> = new Map(
     FILTERS.map(({ space, sizeBytes }) => [space, new KeyFilter(sizeBytes)]),
   );
@@ -151,9 +166,10 @@ export class LevelStore implements KeyValueStore {
   #hasWritten = false;
   #failure: Error | undefined;
 
-  constructor(database: Database, logSync: WriteAheadLogSync) {
+  constructor(database: Database, logSync: WriteAheadLogSync, manifest: OpenFile) {
     this.#database = database;
     this.#logSync = logSync;
+    this.#manifest = manifest;
   }
 
   getSync(key: Uint8Array, snapshot?: KeyValueSnapshot): Uint8Array | undefined {
@@ -298,22 +314,27 @@ export class LevelStore implements KeyValueStore {
     return total;
   }
 
+  /**
+   * Writes the contents of the write-ahead log from memory to a table, as LevelDB does before a compaction of any range. LevelDB reports
+   * no failure here, and skips the flush if it joins a group of waiting writes. The caller checks the files to learn the result.
+   */
+  async flush(): Promise<void> {
+    // A flush deletes the log. If the MANIFEST was lost and is put back, it still names that log, and not the new table.
+    const hasManifest = (await fileIdentity(this.#manifest.path)) === this.#manifest.identity;
+    if (!hasManifest || this.#database.status !== 'open' || this.#failure !== undefined) return;
+    await (this.#database as Database & Compactable).compactRange(BELOW_ALL_KEYS, BELOW_ALL_KEYS);
+    // An empty log looks like a rotated one, and costs the next start a trial (`lost-log.ts`). A failure of this write must not
+    // fail a stop that has lost nothing. In a running node, the next batch reports it.
+    await this.#database.del(UNUSED_KEY).catch((error: unknown) => (this.#failure ??= error as Error));
+  }
+
+  /** After the flush, a start does not need the log, whatever has happened or will happen to that file. */
   async close(): Promise<void> {
     try {
-      if (this.#database.status === 'open' && this.#failure === undefined) await this.#saveLostLog();
+      if (this.#hasWritten) await this.flush();
     } finally {
       await this.#database.close();
     }
-  }
-
-  /**
-   * If the write-ahead log was removed or emptied, its contents exist only in memory, and the journal may not reach back far enough. A
-   * compaction of any range first writes them to a table, and begins a new log.
-   */
-  async #saveLostLog(): Promise<void> {
-    if (!this.#hasWritten || !(await lacksOnlyLog(this.#database.location))) return;
-    const unusedKey = Uint8Array.of(0);
-    await (this.#database as Database & Compactable).compactRange(unusedKey, unusedKey);
   }
 }
 

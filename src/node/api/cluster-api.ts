@@ -153,7 +153,7 @@ export interface DiskSpace {
   /** Absent or 0 for both: the file system has no fixed number of inodes. */
   readonly freeInodes?: number;
   readonly totalInodes?: number;
-  /** A file of the data directory that has been removed while the node ran. */
+  /** A file of the data directory that has been removed, replaced or truncated while the node ran. */
   readonly missingFile?: string;
 }
 

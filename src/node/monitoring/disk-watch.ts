@@ -21,9 +21,9 @@ export function diskAlarms({
   if (missingFile !== undefined) {
     // The node keeps running, because its open files may be the last copy of the catalog.
     const remedy = missingFile.endsWith('.log')
-      ? "it may not survive a crash. Run 'sexton backup save FILE' now, and then restart such members one at a time: an orderly stop repairs this. Keep cleanup jobs and log rotation out of that directory"
-      : "it will not survive a restart, possibly not even if you put the file back. Run 'sexton backup save FILE' now, and then replace such members one at a time. If it is the only member, restore that backup instead";
-    const message = `its data directory has lost the file ${missingFile}, so ${remedy}`;
+      ? "it may not survive a restart. Run 'sexton backup save FILE' now, and do not stop it. With free space and inodes on that disk, it repairs this by itself"
+      : "it will probably not survive a restart. Run 'sexton backup save FILE' now. If the file or the directory was only moved or unmounted, put it back. If this alarm stays, replace such members one at a time, or restore that backup if it is the only member";
+    const message = `the file ${missingFile} of its data directory was removed, replaced or truncated, so ${remedy}. Keep cleanup jobs and log rotation out of that directory`;
     return [{ kind: 'DISK_STALLED', message }];
   }
   const left: string[] = [];

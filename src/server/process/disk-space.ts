@@ -1,21 +1,20 @@
 /** The free space of the data directory's volume, and whether its files are still there: for the status, the metrics and the alarms. */
 import { execFile } from 'node:child_process';
 import type { StatsFs } from 'node:fs';
-import { stat, statfs } from 'node:fs/promises';
-import { join } from 'node:path';
+import { statfs } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { DiskSpace } from '../../node/api/cluster-api.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import type { Logger } from '../../shared/logger.js';
 import { threadShares } from '../../shared/thread-share.js';
-import { IDENTITY_FILE, ignoreMissing } from '../../shared/volume.js';
-import { DATABASE } from '../../storage/directory/recovery.js';
-import { JOURNAL_FILES } from '../../storage/journal/layout.js';
-import { lostFileFinder } from '../../storage/leveldb/lost-files.js';
+import { lostNodeFileFinder } from '../../storage/directory/lost-files.js';
 
-/** Writes to an open file still succeed after it was removed, so only its name shows the loss. */
-const PERMANENT_FILES = [IDENTITY_FILE, ...JOURNAL_FILES];
+/** A flush writes a table of up to 15 MiB. If it failed, the node would stop, and lose the only copy. */
+const FLUSH_ROOM_BYTES = 32 * 1024 ** 2;
+const FLUSH_ROOM_INODES = 8;
+/** LevelDB may skip a flush while it is busy. After these, the alarm lasts until the next measurement tries again. */
+const FLUSHES_MAX = 3;
 
 /** After this time, callers get the last result. A status is needed most while the disk stalls. */
 const PATIENCE_MS = 1_000;
@@ -37,14 +36,8 @@ export interface VolumeCalls {
 export const systemVolumeCalls: VolumeCalls = {
   statfs: (directory) => threadShares.diskSpace.run(() => statfs(directory)),
   missingFileFinder(directory) {
-    const findInDatabase = lostFileFinder(join(directory, DATABASE));
-    return () =>
-      threadShares.diskSpace.run(async () => {
-        for (const file of PERMANENT_FILES)
-          if ((await stat(join(directory, file)).catch(ignoreMissing)) === undefined) return file;
-        const name = await findInDatabase();
-        return name === undefined ? undefined : `${DATABASE}/${name}`;
-      });
+    const find = lostNodeFileFinder(directory);
+    return () => threadShares.diskSpace.run(find);
   },
   async fragmentBytes(directory) {
     if (process.platform !== 'linux') return undefined;
@@ -56,9 +49,17 @@ export const systemVolumeCalls: VolumeCalls = {
   },
 };
 
-/** Callers share one system call, so that they cannot use up the threads while the disk stalls. */
+function hasRoomForFlush({ freeBytes, freeInodes = 0, totalInodes = 0 }: DiskSpace): boolean {
+  return freeBytes >= FLUSH_ROOM_BYTES && (totalInodes === 0 || freeInodes >= FLUSH_ROOM_INODES);
+}
+
+/**
+ * Each measurement also repairs a lost log of LevelDB. Callers share one system call, so that they cannot use up the threads while the
+ * disk stalls.
+ */
 export function diskSpaceReader(
   directory: string,
+  flushDatabase: () => Promise<void>,
   clock: Clock,
   logger: Logger,
   calls: VolumeCalls = systemVolumeCalls,
@@ -81,22 +82,42 @@ export function diskSpaceReader(
     return (await fragmentBytes) ?? bsize;
   }
 
-  async function read(): Promise<DiskSpace> {
-    const missingFile = await firstMissingFile();
-    if (missingFile !== undefined && last !== undefined) {
-      // The directory itself may be gone, and cannot be measured then.
-      last = { ...last, missingFile };
-      return last;
-    }
+  async function measure(): Promise<DiskSpace> {
     const volume = await calls.statfs(directory);
     const blockBytes = await blockBytesOf(volume);
     const { bavail, blocks, ffree, files } = volume;
-    last = {
+    return {
       freeBytes: bavail * blockBytes,
       totalBytes: blocks * blockBytes,
       freeInodes: ffree,
       totalInodes: files,
     };
+  }
+
+  /** The contents of a lost log are still in memory. Returns the file that is lost afterwards. */
+  async function repair(log: string): Promise<string | undefined> {
+    for (let flushes = 0; flushes < FLUSHES_MAX; flushes++) {
+      await flushDatabase();
+      const missingFile = await firstMissingFile();
+      if (missingFile === log) continue;
+      logger.warn(
+        { event: 'storage.repaired', file: log },
+        'the write-ahead log was removed, replaced or emptied, and its contents are now saved in a table; keep cleanup jobs and log rotation out of the data directory',
+      );
+      return missingFile;
+    }
+    return log;
+  }
+
+  async function read(): Promise<DiskSpace> {
+    let missingFile = await firstMissingFile();
+    const space = await measure().catch((error: unknown) => {
+      // The directory itself may be gone, and cannot be measured then.
+      if (missingFile === undefined || last === undefined) throw error;
+      return last;
+    });
+    if (missingFile?.endsWith('.log') && hasRoomForFlush(space)) missingFile = await repair(missingFile);
+    last = missingFile === undefined ? space : { ...space, missingFile };
     return last;
   }
 

@@ -8,7 +8,7 @@
  *   db.set-aside/          only after damage: the part that was cut off LevelDB's logs (leveldb/set-aside.ts)
  *   db.trial/              only during a start without LevelDB's log (lost-log.ts)
  */
-import { access, constants, readdir, rm } from 'node:fs/promises';
+import { access, constants, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
@@ -23,9 +23,14 @@ import { LevelDbDamage } from '../leveldb/damage.js';
 import { suspiciousLine } from '../leveldb/info-log.js';
 import { cutAt, discardSetAside, earlierTear } from '../leveldb/set-aside.js';
 import { checkLevelDb, type LevelDbVerification } from '../leveldb/verify-directory.js';
-import { replaceLostLog } from './lost-log.js';
+import { checkWithoutLog } from './lost-log.js';
 import { DATABASE } from './recovery.js';
-import type { NodeStorageOptions, OpenedDatabase, StorageEnvironment } from './storage-environment.js';
+import type {
+  NodeStorageOptions,
+  OpenedDatabase,
+  StorageEnvironment,
+  TablesCheck,
+} from './storage-environment.js';
 
 /** Throws FatalError DATA_DIRECTORY_UNUSABLE. */
 export async function localEnvironment(options: NodeStorageOptions): Promise<StorageEnvironment> {
@@ -63,6 +68,10 @@ function ownerAdvice(directory: string, why: string): string | undefined {
   return `if another user has restored or copied it, give it to the user of this node: chown -R USER: ${quoted(directory)}`;
 }
 
+function inDatabase(damage: Damage): Damage {
+  return { ...damage, file: join(DATABASE, damage.file) };
+}
+
 class LocalEnvironment implements StorageEnvironment {
   readonly files: LocalDurableFiles;
   readonly #options: NodeStorageOptions;
@@ -95,19 +104,25 @@ class LocalEnvironment implements StorageEnvironment {
   }
 
   /** S3: verifies the files, cuts a torn log, opens the database, and then checks LevelDB's info log for reported losses. */
-  async openDatabase(checkTables: (tables: OpenedDatabase) => Promise<void>): Promise<OpenedDatabase> {
+  async openDatabase(checkTables: TablesCheck): Promise<OpenedDatabase> {
     const earlier = await earlierTear(this.#database);
     const { tear, logs, lostLog } = await this.#check();
     if (lostLog !== undefined) {
       await this.#refuseIfLocked();
-      const loss = { file: join(DATABASE, lostLog), what: 'the write-ahead log is missing' };
-      await replaceLostLog(this.#database, lostLog, (store) => checkTables({ store, tear: loss }));
-      this.#options.logger.warn(
-        { event: 'storage.repaired', ...loss },
-        'the write-ahead log is missing, but the journal has all that was acknowledged; keep cleanup jobs out of the data directory',
-      );
-      // A later log does not continue the empty one, and is cut off like any other tear.
-      return this.openDatabase(checkTables);
+      const { name, state } = lostLog;
+      const lost = { file: name, what: `the write-ahead log is ${state}` };
+      const loss = inDatabase(state === 'empty' ? (earlier ?? lost) : lost);
+      await checkWithoutLog(this.#database, (store) => checkTables({ store, tear: loss }, state));
+      if (state === 'missing') {
+        // It needs no sync: if a crash loses it, the next start repeats this.
+        await writeFile(join(this.#database, name), '', { flag: 'wx' });
+        this.#options.logger.warn(
+          { event: 'storage.repaired', ...loss },
+          'the write-ahead log is missing, but the journal has all that was acknowledged; keep cleanup jobs out of the data directory',
+        );
+        // A later log does not continue the empty one, and is cut off like any other tear.
+        return this.openDatabase(checkTables);
+      }
     }
     if (tear !== undefined) {
       await this.#refuseIfLocked();
@@ -124,7 +139,7 @@ class LocalEnvironment implements StorageEnvironment {
       throw this.#damaged({ file: 'LOG', what: `LevelDB reports: ${line}` });
     }
     const cut = tear ?? earlier;
-    return { store, tear: cut === undefined ? undefined : { ...cut, file: join(DATABASE, cut.file) } };
+    return { store, tear: cut === undefined ? undefined : inDatabase(cut) };
   }
 
   async #check(): Promise<LevelDbVerification> {

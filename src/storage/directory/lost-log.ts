@@ -6,29 +6,27 @@
  * directory, it deletes an earlier log that is put back. The checks therefore open a directory of links to the other files.
  * LevelDB never writes to a file that it finds.
  */
-import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { KeyValueStore } from '../key-value-store.js';
 import { openLevelStore } from '../level-store.js';
 import { neededFiles } from '../leveldb/verify-directory.js';
 
-/** Puts an empty file in the place of `log`, unless `checkTables` throws. */
-export async function replaceLostLog(
+/** Throws what `checkTables` throws. */
+export async function checkWithoutLog(
   database: string,
-  log: string,
   checkTables: (store: KeyValueStore) => Promise<void>,
 ): Promise<void> {
   const trial = `${database}.trial`;
   await rm(trial, { recursive: true, force: true });
   await mkdir(trial);
   try {
-    for (const name of await neededFiles(database))
-      if (name !== log) await symlink(resolve(database, name), join(trial, name));
+    const { manifest, tables } = await neededFiles(database);
+    for (const name of ['CURRENT', manifest, ...tables.map((table) => table.name)])
+      await symlink(resolve(database, name), join(trial, name));
     const store = await openLevelStore({ directory: trial, create: false });
     await checkTables(store).finally(() => store.close());
   } finally {
     await rm(trial, { recursive: true, force: true });
   }
-  // It needs no sync: if a crash loses it, the next start repeats this.
-  await writeFile(join(database, log), '', { flag: 'wx' });
 }

@@ -25,6 +25,7 @@ import { Journal } from '../journal/journal.js';
 import { scanJournal, type ScannedJournal } from '../journal/scan.js';
 import type { KeyValueStore, Operation } from '../key-value-store.js';
 import { ACTIVE_GENERATION_KEY, appliedKey, DIRECTORY_KEY, HARD_STATE_KEY, JOURNAL_KEY } from '../keys.js';
+import type { LostLogState } from '../leveldb/verify-directory.js';
 import { CHAIN_ORIGIN } from '../log/chain.js';
 import {
   decodeJournalPosition,
@@ -112,8 +113,8 @@ async function open(
     checkNotCondemned(existing, options);
   }
   if (existing?.state === 'ready') {
-    const database = await environment.openDatabase((tables) =>
-      checkTables(files, recoveryInput(tables, existing, options)),
+    const database = await environment.openDatabase((tables, log) =>
+      checkTables(files, recoveryInput(tables, existing, options), log),
     );
     return openExisting(environment, database, existing, options);
   }
@@ -203,14 +204,25 @@ function recoveryInput(
 }
 
 /** Throws unless the tables and the journal together have all that was acknowledged. Writes nothing. */
-async function checkTables(files: DurableFiles, input: Omit<RecoveryInput, 'witness'>): Promise<void> {
+async function checkTables(
+  files: DurableFiles,
+  input: Omit<RecoveryInput, 'witness'>,
+  log: LostLogState,
+): Promise<void> {
   const { store, directoryId, initialized, sizes, owner } = input;
+  // An empty log may be genuine, so it gets no stricter check than any start. A directory of the first release has no journal yet.
+  if (
+    log === 'empty' &&
+    store.getSync(JOURNAL_KEY) === undefined &&
+    (await files.read(MARK_FILE)) !== undefined
+  )
+    return checkMark(files, input);
   const contents = await scanJournal(files, { directoryId, fileBytes: sizes.journalSegmentBytes }, owner);
   // The first configuration is written before the first record, and is not in the journal. The identity file of an earlier
   // program does not say whether there was one, so tables from before that record must have it.
   const position = store.getSync(JOURNAL_KEY);
   const hasRecords = position !== undefined && decodeJournalPosition(position) > 0;
-  const isInitialMember = input.isInitialMember || (initialized && !hasRecords);
+  const isInitialMember = input.isInitialMember || (log === 'missing' && initialized && !hasRecords);
   await recover({ ...input, isInitialMember, witness: { kind: 'journal', contents } });
 }
 

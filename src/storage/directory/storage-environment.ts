@@ -5,6 +5,7 @@
 import type { DurableFiles } from '../files/durable-file.js';
 import type { KeyValueStore } from '../key-value-store.js';
 import type { Damage } from '../files/rejoin-advice.js';
+import type { LostLogState } from '../leveldb/verify-directory.js';
 import type { StorageSizes } from '../sizes.js';
 import type { MemberId } from '../../raft/types.js';
 import type { Logger } from '../../shared/logger.js';
@@ -19,12 +20,14 @@ export interface StorageEnvironment {
    * Opens the existing database after the checks that the environment supports (S3). Throws FatalError for damage. If the database
    * has lost its log, `checkTables` gets the rest before anything is changed, and throws unless that is enough.
    */
-  openDatabase(checkTables: (tables: OpenedDatabase) => Promise<void>): Promise<OpenedDatabase>;
+  openDatabase(checkTables: TablesCheck): Promise<OpenedDatabase>;
   /** Durably removes all parts of a database. Allowed only before the first use of the directory. */
   removeDatabase(): Promise<void>;
   /** Recovery was successful. Data that was set aside is no longer needed. */
   confirmDatabase(): Promise<void>;
 }
+
+export type TablesCheck = (tables: OpenedDatabase, log: LostLogState) => Promise<void>;
 
 export interface OpenedDatabase {
   readonly store: KeyValueStore;

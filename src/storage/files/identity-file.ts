@@ -88,13 +88,9 @@ export async function readIdentity(
 ): Promise<IdentityRecord | undefined> {
   const bytes = await files.read(IDENTITY_FILE);
   if (bytes === undefined) return undefined;
-  const text = Buffer.from(bytes).toString('latin1');
-  const lineEnd = text.indexOf('\n');
-  const json = Buffer.from(bytes.subarray(0, Math.max(lineEnd, 0))).toString('utf8');
-  if (lineEnd < 0 || text.slice(lineEnd) !== `\ncrc32c ${checksum(json)}\n`) {
+  const stored = parseIdentity(bytes);
+  if (stored === undefined)
     throw damageError(owner, { file: IDENTITY_FILE, what: 'its checksum does not match' });
-  }
-  const stored = JSON.parse(json) as StoredIdentity;
   const { feature_level: level, program_version: programVersion = '' } = stored;
   const featureLevel = level === undefined ? undefined : { level, programVersion };
   try {
@@ -120,6 +116,21 @@ export async function readIdentity(
         : { what: stored.condemned, as: stored.condemned_as ?? 'CATALOG_DIVERGED' },
     featureLevel,
   };
+}
+
+/** Undefined: the file is missing or damaged. */
+export async function directoryIdIn(files: DurableFiles): Promise<string | undefined> {
+  const bytes = await files.read(IDENTITY_FILE);
+  return bytes && parseIdentity(bytes)?.directory_id;
+}
+
+/** Undefined: the checksum does not match. */
+function parseIdentity(bytes: Uint8Array): StoredIdentity | undefined {
+  const text = Buffer.from(bytes).toString('latin1');
+  const lineEnd = text.indexOf('\n');
+  const json = Buffer.from(bytes.subarray(0, Math.max(lineEnd, 0))).toString('utf8');
+  if (lineEnd < 0 || text.slice(lineEnd) !== `\ncrc32c ${checksum(json)}\n`) return undefined;
+  return JSON.parse(json) as StoredIdentity;
 }
 
 function checksum(json: string): string {

@@ -15,7 +15,7 @@
 import { maskedChecksum } from './checksum.js';
 
 const BLOCK_BYTES = 32 * 1024;
-const HEADER_BYTES = 7;
+export const RECORD_HEADER_BYTES = 7;
 const FULL = 1;
 const FIRST = 2;
 const LAST = 4;
@@ -48,7 +48,7 @@ export function scanLog(bytes: Uint8Array): LogScan {
   let at = 0;
   while (at < bytes.length) {
     const blockEnd = Math.min(at - (at % BLOCK_BYTES) + BLOCK_BYTES, bytes.length);
-    if (blockEnd - at < HEADER_BYTES) {
+    if (blockEnd - at < RECORD_HEADER_BYTES) {
       // The padding of a block, or an incomplete header at the end of the file.
       at = blockEnd;
       continue;
@@ -70,7 +70,7 @@ export function scanLog(bytes: Uint8Array): LogScan {
     if (first !== (pieces.length === 0)) return ended('bad', 'the pieces of a record are out of order');
     if (first) startedAt = at;
     pieces.push(piece.payload);
-    at += HEADER_BYTES + piece.payload.length;
+    at += RECORD_HEADER_BYTES + piece.payload.length;
     if (piece.type === FULL || piece.type === LAST) {
       records.push({ offset: startedAt, payload: joined(pieces) });
       pieces = [];
@@ -94,13 +94,13 @@ function readPiece(bytes: Uint8Array, at: number, blockEnd: number): Piece | str
   if (checksum === 0 && length === 0 && type === 0) {
     return bytes.subarray(at).every((byte) => byte === 0) ? 'zeros' : 'zeros in the middle of the file';
   }
-  if (HEADER_BYTES + length > view.byteLength) {
+  if (RECORD_HEADER_BYTES + length > view.byteLength) {
     // LevelDB treats this as a torn tail only if the block is not full.
     return blockEnd === bytes.length && blockEnd % BLOCK_BYTES !== 0
       ? 'cut'
       : 'a record reaches beyond its block';
   }
-  const covered = bytes.subarray(at + 6, at + HEADER_BYTES + length);
+  const covered = bytes.subarray(at + 6, at + RECORD_HEADER_BYTES + length);
   if (maskedChecksum(covered) !== checksum) return 'the checksum of a record does not match';
   if (type < FULL || type > LAST) return `unknown record type ${type}`;
   return { type, payload: covered.subarray(1) };
@@ -109,4 +109,9 @@ function readPiece(bytes: Uint8Array, at: number, blockEnd: number): Piece | str
 function joined(pieces: readonly Uint8Array[]): Uint8Array {
   const [only] = pieces;
   return pieces.length === 1 && only !== undefined ? only : Buffer.concat(pieces);
+}
+
+/** The type in a record's header is never zero. */
+export function beginsWithRecord(bytes: Uint8Array): boolean {
+  return bytes.subarray(0, RECORD_HEADER_BYTES).some((byte) => byte !== 0);
 }

@@ -2,41 +2,70 @@
  * Finds a file that an open database has lost, and that its next start needs. LevelDB does not notice the loss, because it keeps
  * its files open.
  *
- * Compactions create and remove files all the time. But LevelDB creates a file before the MANIFEST names it, removes it only after
- * the MANIFEST has dropped it, and never names it again. A file is therefore lost if a listing lacks it, and the MANIFEST names it
- * both before and after that listing.
+ * LevelDB appends to the MANIFEST and the log, so a copy of them is as lost as a removed file. So is one that was truncated. It never
+ * changes CURRENT or a table, so a complete copy of those is as good as the original.
  *
- * A log rotation leaves a file in the place of the log. That log is lost too, because it no longer begins with a record.
+ * Compactions create and remove files all the time. But LevelDB completes a file before the MANIFEST names it, removes it only after
+ * the MANIFEST has dropped it, and never names it again. A file is therefore lost if it fails a check, and the MANIFEST names it
+ * both before and after that check.
  */
-import { open, readdir } from 'node:fs/promises';
+import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { assertDefined } from '../../shared/assert.js';
 import { ignoreMissing } from '../../shared/volume.js';
+import { fileIdentity } from '../files/file-identity.js';
 import { LevelDbDamage } from './damage.js';
-import { neededFiles } from './verify-directory.js';
+import { beginsWithRecord, RECORD_HEADER_BYTES } from './log-format.js';
+import { currentManifestName, neededFiles, type NeededFiles } from './verify-directory.js';
 
-/** A record's checksum, length and type. The type is never zero. */
-const RECORD_HEADER_BYTES = 7;
+/** A large database has thousands of tables. Each check compares the sizes of this many, in turn. */
+const TABLES_PER_CHECK = 16;
 
-/** The function returns the name of a lost file. It returns the log only if nothing else is lost. One call at a time. */
+/** Compares with what it first finds under each name. It returns the log only if nothing else is lost. One call at a time. */
 export function lostFileFinder(
   database: string,
   list: (directory: string) => Promise<string[]> = readdir,
 ): () => Promise<string | undefined> {
-  // The MANIFEST grows with every compaction, so it is read again only when one of these files has gone.
-  let needed: readonly string[] | undefined;
-  let writtenLog: string | undefined;
+  // The MANIFEST grows with every compaction, so it is read again only when one of these files has failed its check.
+  let needed: NeededFiles | undefined;
+  let manifest: AppendedFile | undefined;
+  let log: AppendedFile | undefined;
+  let firstTable = 0;
+
+  function isLogLost(name: string): Promise<boolean> {
+    if (log?.name !== name) log = new AppendedFile(database, name);
+    return log.isLost();
+  }
+
+  async function failing(files: NeededFiles): Promise<string[]> {
+    const present = new Set(await list(database));
+    const names = files.tables.filter(({ name }) => !present.has(name)).map(({ name }) => name);
+    if (firstTable >= files.tables.length) firstTable = 0;
+    for (const { name, sizeBytes } of files.tables.slice(firstTable, firstTable + TABLES_PER_CHECK))
+      if ((await stat(join(database, name)).catch(ignoreMissing))?.size !== sizeBytes) names.push(name);
+    firstTable += TABLES_PER_CHECK;
+    return (await isLogLost(files.log)) ? [...names, files.log] : names;
+  }
+
   return async () => {
     try {
+      const current = await currentManifestName(database);
+      manifest ??= new AppendedFile(database, current);
+      if (current !== manifest.name) return 'CURRENT';
+      if (await manifest.isLost()) return manifest.name;
       needed ??= await neededFiles(database);
-      const present = new Set(await list(database).catch(ignoreMissing));
-      const absent = new Set(needed.filter((name) => !present.has(name)));
-      const log = logOf(needed);
-      if (await beginsWithRecord(join(database, log))) writtenLog = log;
-      else if (log === writtenLog) absent.add(log);
-      if (absent.size === 0) return undefined;
+      const failed = new Set(await failing(needed));
+      if (failed.size === 0) return undefined;
       needed = await neededFiles(database);
-      return needed.find((name) => absent.has(name));
+      const lostTable = needed.tables.findIndex(({ name }) => failed.has(name));
+      if (lostTable >= 0) {
+        // The next check begins with it, so that the alarm lasts.
+        firstTable = lostTable;
+        return needed.tables[lostTable]?.name;
+      }
+      if (failed.has(needed.log)) return needed.log;
+      // This notes a new log at once, before anything can replace it.
+      await isLogLost(needed.log);
+      return undefined;
     } catch (error) {
       if (error instanceof LevelDbDamage) return error.file;
       throw error;
@@ -44,21 +73,30 @@ export function lostFileFinder(
   };
 }
 
-/** True if the log is missing or has no record at its beginning, while all other files are there. */
-export async function lacksOnlyLog(database: string): Promise<boolean> {
-  const lost = await lostFileFinder(database)();
-  if (lost !== undefined) return lost.endsWith('.log');
-  return !(await beginsWithRecord(join(database, logOf(await neededFiles(database)))));
-}
+/** A file of records that LevelDB holds open. */
+class AppendedFile {
+  readonly name: string;
+  readonly #path: string;
+  #identity: string | undefined;
+  #wasWritten = false;
 
-function logOf(needed: readonly string[]): string {
-  return assertDefined(needed.at(-1), 'the log is the last needed file');
-}
+  constructor(database: string, name: string) {
+    this.name = name;
+    this.#path = join(database, name);
+  }
 
-/** LevelDB continues at its old position in a truncated file, which then begins with zeros. */
-async function beginsWithRecord(log: string): Promise<boolean> {
-  const file = await open(log).catch(ignoreMissing);
-  if (file === undefined) return false;
-  const { buffer } = await file.read(Buffer.alloc(RECORD_HEADER_BYTES)).finally(() => file.close());
-  return buffer.some((byte) => byte !== 0);
+  async isLost(): Promise<boolean> {
+    const identity = await fileIdentity(this.#path);
+    // Whatever appears later under the name of a file that was missing is not the open one.
+    this.#identity ??= identity ?? 'missing';
+    if (identity !== this.#identity) return true;
+    const file = await open(this.#path).catch(ignoreMissing);
+    if (file === undefined) return true;
+    const { buffer, bytesRead } = await file
+      .read(Buffer.alloc(RECORD_HEADER_BYTES))
+      .finally(() => file.close());
+    this.#wasWritten ||= bytesRead === RECORD_HEADER_BYTES;
+    // LevelDB continues at its old position in a truncated file, which then begins with zeros.
+    return this.#wasWritten && !beginsWithRecord(buffer);
+  }
 }

@@ -11,6 +11,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LevelDbDamage } from './damage.js';
 import { numberedFile, parseFileName } from './file-names.js';
+import { beginsWithRecord } from './log-format.js';
 import { findTear, type Tear } from './log-stream.js';
 import { readManifest, type LiveTable, type Manifest } from './manifest.js';
 import { checkTable } from './verify-table.js';
@@ -18,11 +19,20 @@ import { checkTable } from './verify-table.js';
 /** Tables that are read and verified in parallel. A table has 2 to 15 MiB. */
 const TABLES_AT_ONCE = 4;
 
+/** A log rotation leaves an empty file. So does a crash just after LevelDB has begun a new log. */
+export type LostLogState = 'missing' | 'empty';
+
+export interface NeededFiles {
+  readonly manifest: string;
+  readonly tables: readonly { readonly name: string; readonly sizeBytes: number }[];
+  readonly log: string;
+}
+
 export interface LevelDbVerification {
   /** Names of the live write-ahead logs, in order. */
   readonly logs: readonly string[];
-  /** The log that the MANIFEST names, if it is missing. LevelDB must not open the database then. */
-  readonly lostLog: string | undefined;
+  /** The log that the MANIFEST names, if it has no first record. LevelDB must not open the database unchecked then. */
+  readonly lostLog: { readonly name: string; readonly state: LostLogState } | undefined;
   /** The place at which the logs must be cut before LevelDB replays them. Undefined: the logs are intact. */
   readonly tear: Tear | undefined;
   readonly tableBytes: number;
@@ -40,22 +50,34 @@ export async function checkLevelDb(
   const tear = findTear(contents);
   const tableBytes = await checkTables(database, manifest.tables, onBytesLeft);
   // LevelDB creates a log before the MANIFEST names it, and removes it after the MANIFEST names the next one.
-  const firstLog = numberedFile(manifest.logNumber, 'log');
-  return { logs, lostLog: logs.includes(firstLog) ? undefined : firstLog, tear, tableBytes };
+  const name = numberedFile(manifest.logNumber, 'log');
+  const firstLog = contents.find((log) => log.name === name);
+  const state = firstLog === undefined ? 'missing' : 'empty';
+  const isIntact = firstLog !== undefined && beginsWithRecord(firstLog.bytes);
+  return { logs, lostLog: isIntact ? undefined : { name, state }, tear, tableBytes };
 }
 
-/** The files that a start needs. The log comes last. Throws LevelDbDamage. */
-export async function neededFiles(database: string): Promise<string[]> {
+/** The files that a start needs, besides CURRENT. Throws LevelDbDamage. */
+export async function neededFiles(database: string): Promise<NeededFiles> {
   const { name, tables, logNumber } = await readCurrentManifest(database);
-  const tableFiles = tables.map(({ number }) => numberedFile(number, 'ldb'));
-  return ['CURRENT', name, ...tableFiles, numberedFile(logNumber, 'log')];
+  return {
+    manifest: name,
+    tables: tables.map(({ number, sizeBytes }) => ({ name: numberedFile(number, 'ldb'), sizeBytes })),
+    log: numberedFile(logNumber, 'log'),
+  };
 }
 
-async function readCurrentManifest(database: string): Promise<Manifest & { readonly name: string }> {
+/** LevelDB changes it only when it opens the database. Throws LevelDbDamage. */
+export async function currentManifestName(database: string): Promise<string> {
   const current = (await readRequired(database, 'CURRENT')).toString('latin1');
   const name = current.endsWith('\n') ? current.slice(0, -1) : '';
   if (parseFileName(name)?.kind !== 'manifest')
     throw new LevelDbDamage('CURRENT', 'it does not name a MANIFEST');
+  return name;
+}
+
+async function readCurrentManifest(database: string): Promise<Manifest & { readonly name: string }> {
+  const name = await currentManifestName(database);
   return { name, ...readManifest(name, await readRequired(database, name)) };
 }
 

@@ -657,7 +657,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
         exp_samples:
-          - labels: ALERTS{alertstate="firing", alertname="SextonDiskStalled", severity="warning", job="logs", member="2"}
+          - labels: ALERTS{alertstate="firing", alertname="SextonDiskStalled", severity="critical", job="logs", member="2"}
             value: 1
           - labels: ALERTS{alertstate="firing", alertname="SextonDiskVerySlow", severity="warning", job="logs", member="3"}
             value: 1

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { copyFileSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { diskAlarms } from '../../../src/node/monitoring/disk-watch.js';
@@ -6,9 +6,11 @@ import { diskSpaceReader, systemVolumeCalls } from '../../../src/server/process/
 import { deferred } from '../../../src/shared/deferred.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VirtualClock } from '../../support/clocks.js';
-import { nodeFixture } from '../storage/node-fixture.js';
+import { closeWithoutFlush } from '../storage/close-without-flush.js';
+import { append, commands, nodeFixture } from '../storage/node-fixture.js';
 
 const VOLUME = { bsize: 1_048_576, blocks: 10, bavail: 1, files: 5, ffree: 4 };
+const noFlush = () => Promise.resolve();
 const missingFileFinder = () => () => Promise.resolve(undefined);
 
 it.each([
@@ -19,6 +21,7 @@ it.each([
   const [warn, statfs] = [vi.fn(), () => Promise.resolve({ ...VOLUME, ...more })];
   const read = diskSpaceReader(
     '.',
+    noFlush,
     new VirtualClock(),
     { ...silentLogger, warn },
     { missingFileFinder, statfs, fragmentBytes },
@@ -34,33 +37,120 @@ it.runIf(process.platform === 'linux')('gets the unit from the system', async ()
   );
 });
 
-it.each([
-  ['.', 'identity', 'replace'],
-  ['journal-1', 'journal-1', 'replace'],
-  ['db', 'db/CURRENT', 'replace'],
-  ['db/MANIFEST-000004', 'db/MANIFEST-000004', 'replace'],
-  ['db/000005.ldb', 'db/000005.ldb', 'replace'],
-  ['db/000006.log', 'db/000006.log', 'restart'],
-  ['db/000006.log db/000005.ldb', 'db/000005.ldb', 'replace'],
-])('raises an alarm when %s is removed from the data directory', async (removed, named, remedy) => {
+const LOSSES = {
+  removed: (path: string) => rmSync(path, { recursive: true }),
+  truncated: (path: string) => truncateSync(path),
+  rotated(path: string) {
+    renameSync(path, `${path}.1`);
+    writeFileSync(path, '');
+  },
+  copied(path: string) {
+    copyFileSync(path, `${path}.copy`);
+    renameSync(`${path}.copy`, path);
+  },
+};
+
+/** A node with a table and a written log, on a volume whose free space the test sets. */
+async function watchedNode() {
   const node = await nodeFixture();
   onTestFinished(() => node.dispose());
   await (await node.open()).close();
-  await node.open();
-  const read = diskSpaceReader(node.path, new VirtualClock(), silentLogger);
+  const storage = await node.open();
+  const volume = { bsize: 4_096, blocks: 1e6, bavail: 1e6, files: 1e6, ffree: 1e6 };
+  const [warn, flush] = [vi.fn(), vi.fn(() => storage.flushDatabase())];
+  const calls = { ...systemVolumeCalls, statfs: () => Promise.resolve(volume) };
+  const read = diskSpaceReader(node.path, flush, new VirtualClock(), { ...silentLogger, warn }, calls);
   await read();
-  rmSync(join(node.path, 'db/LOG'));
-  expect((await read()).missingFile).toBeUndefined();
-  for (const name of removed.split(' ')) rmSync(join(node.path, name), { recursive: true });
+  const names = readdirSync(node.path, { recursive: true, encoding: 'utf8' });
+  const named = (part: string): string => names.find((name) => name.includes(part))!;
+  const lose = (how: keyof typeof LOSSES, part: string): void => LOSSES[how](join(node.path, named(part)));
+  return { node, storage, volume, warn, flush, read, named, lose };
+}
+
+it.each([
+  ['identity', 'removed'],
+  ['identity', 'rotated'],
+  ['journal-1', 'removed'],
+  ['journal-0', 'copied'],
+  ['journal-1', 'truncated'],
+  ['CURRENT', 'rotated'],
+  ['MANIFEST', 'removed'],
+  ['MANIFEST', 'copied'],
+  ['MANIFEST', 'truncated'],
+  ['.ldb', 'removed'],
+  ['.ldb', 'rotated'],
+] as const)('raises a lasting alarm when %s is %s, also beside a lost log', async (part, how) => {
+  const { read, named, lose, flush } = await watchedNode();
+  lose(how, part);
+  expect((await read()).missingFile).toBe(named(part));
+  lose('removed', '.log');
   expect(diskAlarms(await read())).toEqual([
-    { kind: 'DISK_STALLED', message: expect.stringMatching(`has lost the file ${named},.* then ${remedy} `) },
+    {
+      kind: 'DISK_STALLED',
+      message: expect.stringMatching(`the file ${named(part)} .* put it back.* replace `),
+    },
   ]);
+  expect(flush).not.toHaveBeenCalled();
+});
+
+it('raises the alarm when the whole directory is gone, and ends it when that is back', async () => {
+  const { node, read } = await watchedNode();
+  renameSync(node.path, `${node.path}.moved`);
+  expect((await read()).missingFile).toBe('identity');
+  renameSync(`${node.path}.moved`, node.path);
+  expect((await read()).missingFile).toBeUndefined();
+});
+
+it('accepts a copy of a file that is not written in place', async () => {
+  const { read, lose, storage } = await watchedNode();
+  for (const part of ['identity', 'CURRENT', '.ldb']) lose('copied', part);
+  lose('removed', 'LOG');
+  await storage.recordDirectory(2, 'b'.repeat(32));
+  expect((await read()).missingFile).toBeUndefined();
+});
+
+it.each(['removed', 'truncated', 'rotated', 'copied'] as const)(
+  'repairs a log that was %s at once',
+  async (how) => {
+    const { node, storage, read, lose, warn } = await watchedNode();
+    lose(how, '.log');
+    // More than the journal holds.
+    for (let index = 1; index <= 30; index++) await append(storage, commands(index, 1, 1));
+    expect(diskAlarms(await read())).toEqual([]);
+    expect(diskAlarms(await read())).toEqual([]);
+    expect(warn.mock.calls).toMatchObject([[{ event: 'storage.repaired' }, expect.any(String)]]);
+    await closeWithoutFlush(storage);
+    expect((await node.open()).log.lastIndex).toBe(30);
+  },
+);
+
+it.each(['bavail', 'ffree'] as const)(
+  'risks no flush while %s is low, and raises the alarm',
+  async (scarce) => {
+    const { volume, read, lose, flush } = await watchedNode();
+    volume[scarce] = 1;
+    lose('removed', '.log');
+    expect(diskAlarms(await read())).toEqual([
+      { kind: 'DISK_STALLED', message: expect.stringContaining('With free space') },
+    ]);
+    expect(flush).not.toHaveBeenCalled();
+    volume[scarce] = 1e6;
+    expect(diskAlarms(await read())).toEqual([]);
+  },
+);
+
+it('raises the alarm only if several flushes in a row have no effect', async () => {
+  const { read, lose, flush, named } = await watchedNode();
+  lose('removed', '.log');
+  for (let skipped = 0; skipped < 4; skipped++) flush.mockResolvedValueOnce();
+  expect((await read()).missingFile).toBe(named('.log'));
+  expect((await read()).missingFile).toBeUndefined();
 });
 
 it('answers with the last result while the disk stalls, and holds one thread', async () => {
   const [clock, stalled] = [new VirtualClock(), deferred<typeof VOLUME>()];
   const statfs = vi.fn(() => stalled.promise).mockResolvedValueOnce(VOLUME);
-  const read = diskSpaceReader('.', clock, silentLogger, {
+  const read = diskSpaceReader('.', noFlush, clock, silentLogger, {
     missingFileFinder,
     statfs,
     fragmentBytes: () => Promise.resolve(1),

@@ -10,6 +10,7 @@ import { openNodeStorage } from '../../../src/storage/directory/open-node-storag
 import { BLOCK_BYTES, JOURNAL_FILES } from '../../../src/storage/journal/layout.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import { cases, FIRST_CASE_SEED, RUNS_ALL_CASES } from '../../support/suite/random-cases.js';
+import { closeWithoutFlush } from './close-without-flush.js';
 import { copyDirectory, filesIn } from './copy-directory.js';
 import type { FileInDirectory } from './copy-directory.js';
 import {
@@ -77,7 +78,7 @@ beforeAll(async () => {
     entries: [],
   });
   expectedLog = readLog(storage);
-  await storage.close();
+  await closeWithoutFlush(storage);
   files = await filesIn(original);
 });
 afterAll(() => temporary.remove());

@@ -1,9 +1,10 @@
 /** LevelDB's whole log is gone. The node starts only if nothing that it has acknowledged is missing. */
-import { readdir, rename, rm, truncate, writeFile } from 'node:fs/promises';
+import { copyFile, readdir, rename, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { lostFileFinder } from '../../../src/storage/leveldb/lost-files.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
+import { closeWithoutFlush } from './close-without-flush.js';
 import { append, commands, nodeFixture, put, readLog, VOTERS, type NodeFixture } from './node-fixture.js';
 
 const MORE_THAN_THE_JOURNAL_HOLDS = 30;
@@ -33,10 +34,10 @@ async function restartedWith(count: number): Promise<NodeStorage> {
   return storage;
 }
 
-async function expectRefusal(why: string): Promise<void> {
+async function expectRefusal(why: string, state = 'missing'): Promise<void> {
   await expect(node.open()).rejects.toMatchObject({
     kind: 'STORAGE_DAMAGED',
-    message: expect.stringMatching(`log: the write-ahead log is missing; .*${why}`) as string,
+    message: expect.stringMatching(`log: the write-ahead log is ${state}; .*${why}`) as string,
   });
 }
 
@@ -45,7 +46,7 @@ test('entries, a truncation, the term and the vote come back from the journal', 
   const hardState = { term: 3, votedFor: 2, commitIndex: 2 };
   await before.appendLog({ hardState, truncateFrom: 3, entries: commands(3, 1, 2) });
   const log = readLog(before);
-  await before.close();
+  await closeWithoutFlush(before);
   await rm(await logFile());
   const after = await node.open();
   expect([readLog(after), after.hardState]).toEqual([log, hardState]);
@@ -55,21 +56,25 @@ test('entries, a truncation, the term and the vote come back from the journal', 
 test('a later log is not replayed over the hole', async () => {
   const before = await restartedWith(2);
   await before.applyBatch(2, [put('key', 'value')]);
-  await before.close();
+  await closeWithoutFlush(before);
   await rename(await logFile(), join(database, '000099.log'));
   const after = await node.open();
   expect([after.log.lastIndex, after.appliedIndex]).toEqual([2, 0]);
 });
 
-test('overwritten records are refused, until the log is put back', async () => {
-  await (await restartedWith(MORE_THAN_THE_JOURNAL_HOLDS)).close();
-  const log = await logFile();
-  await rename(log, `${log}.1`);
-  await expectRefusal('was acknowledged and is gone');
-  await expectRefusal('was acknowledged and is gone');
-  await rename(`${log}.1`, log);
-  expect((await node.open()).log.lastIndex).toBe(MORE_THAN_THE_JOURNAL_HOLDS);
-});
+test.each(['missing', 'empty'])(
+  'overwritten records are refused while the log is %s, until it is put back',
+  async (state) => {
+    await closeWithoutFlush(await restartedWith(MORE_THAN_THE_JOURNAL_HOLDS));
+    const log = await logFile();
+    await rename(log, `${log}.1`);
+    if (state === 'empty') await writeFile(log, '');
+    await expectRefusal('was acknowledged and is gone', state);
+    await expectRefusal('was acknowledged and is gone', state);
+    await rename(`${log}.1`, log);
+    expect((await node.open()).log.lastIndex).toBe(MORE_THAN_THE_JOURNAL_HOLDS);
+  },
+);
 
 test('a lost snapshot is refused', async () => {
   const other = await nodeFixture();
@@ -84,7 +89,7 @@ test('a lost snapshot is refused', async () => {
   for await (const chunk of snapshot.chunks()) await install.write(chunk);
   await install.commit();
   await snapshot.close();
-  await follower.close();
+  await closeWithoutFlush(follower);
   await rm(await logFile());
   await expectRefusal('the snapshot at entry 5 was installed and is gone');
 });
@@ -94,13 +99,13 @@ test.each([{ firstStartLevel: 44 }, {}])('a lost first configuration is refused,
   const storage = await node.open();
   await storage.initialize({ configuration: VOTERS, ...level }, new Map());
   await append(storage, commands(1, 1, 1));
-  await storage.close();
+  await closeWithoutFlush(storage);
   await rm(await logFile());
   await expectRefusal('no configuration');
 });
 
 test('a database without a table is refused', async () => {
-  await (await node.open()).close();
+  await closeWithoutFlush(await node.open());
   await rm(await logFile());
   await expectRefusal('the directory id is missing');
 });
@@ -114,32 +119,36 @@ test('a running node keeps a second one out, and saves the lost log when it stop
 });
 
 test.each([
-  ['truncated', (log: string) => truncate(log)],
-  ['replaced', (log: string) => rename(log, `${log}.1`).then(() => writeFile(log, ''))],
-])('a log that a rotation has %s is noticed, and saved at the stop', async (_how, rotate) => {
-  const storage = await node.open();
-  await storage.initialize({ configuration: VOTERS }, new Map());
-  const find = lostFileFinder(database);
-  expect(await find()).toBeUndefined();
-  await rotate(await logFile());
-  expect(await find()).toMatch(/\.log$/);
-  await append(storage, commands(1, 1, 1));
-  await storage.applyBatch(1, [put('key', 'value')]);
-  expect(await find()).toMatch(/\.log$/);
+  ['removed', rm],
+  ['emptied', truncate],
+])('a log may be %s after an orderly stop', async (_how, lose) => {
+  await (await restartedWith(MORE_THAN_THE_JOURNAL_HOLDS)).close();
+  // An empty log would cost every start a trial.
+  expect((await stat(await logFile())).size).toBeGreaterThan(0);
+  await lose(await logFile());
+  expect((await node.open()).log.lastIndex).toBe(MORE_THAN_THE_JOURNAL_HOLDS);
+});
+
+test('a stop keeps the log that a copy of the lost MANIFEST names', async () => {
+  const storage = await restartedWith(MORE_THAN_THE_JOURNAL_HOLDS);
+  const manifest = join(
+    database,
+    (await readdir(database)).find((name) => name.startsWith('MANIFEST'))!,
+  );
+  await copyFile(manifest, `${manifest}.copy`);
+  await rename(`${manifest}.copy`, manifest);
   await storage.close();
-  expect(await find()).toBeUndefined();
-  expect(await find()).toBeUndefined();
-  expect((await node.open()).log.lastIndex).toBe(1);
+  expect((await node.open()).log.lastIndex).toBe(MORE_THAN_THE_JOURNAL_HOLDS);
 });
 
 test('files that LevelDB replaces just before and after a listing are not lost', async () => {
-  const replaceFiles = async (): Promise<void> => (await node.open()).close();
-  await replaceFiles();
+  const storage = await node.open();
   const find = lostFileFinder(database, async () => {
-    await replaceFiles();
+    await storage.flushDatabase();
     const names = await readdir(database);
-    await replaceFiles();
+    await storage.flushDatabase();
     return names;
   });
-  expect(await find()).toBeUndefined();
+  // Enough tables for a compaction.
+  for (let checks = 0; checks < 4; checks++) expect(await find()).toBeUndefined();
 });

@@ -7,6 +7,7 @@ import type { Configuration, Entry, LogIndex, Term } from '../../../src/raft/typ
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
 import type { NodeStorageOptions } from '../../../src/storage/directory/storage-environment.js';
+import type { DurableNodeStorage } from '../../../src/storage/durable-node-storage.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import { temporaryDirectory } from './temporary-directory.js';
 
@@ -92,7 +93,7 @@ export async function readCatalog(
 
 export interface NodeFixture {
   readonly path: string;
-  open(overrides?: Partial<NodeStorageOptions>): Promise<NodeStorage>;
+  open(overrides?: Partial<NodeStorageOptions>): Promise<DurableNodeStorage>;
   dispose(): Promise<void>;
 }
 

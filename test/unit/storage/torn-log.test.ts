@@ -3,6 +3,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { scanLog } from '../../../src/storage/leveldb/log-format.js';
+import { closeWithoutFlush } from './close-without-flush.js';
 import { append, commands, nodeFixture, put, readCatalog, readLog } from './node-fixture.js';
 import type { NodeFixture } from './node-fixture.js';
 
@@ -39,14 +40,14 @@ async function live(): Promise<void> {
   await acknowledge(10);
   const storage = await node.open();
   for (let index = 1; index <= 7; index++) await storage.applyBatch(index, [put(`key ${index}`, 'value')]);
-  await storage.close();
+  await closeWithoutFlush(storage);
 }
 
 /** Entries, each in a separate record. */
 async function acknowledge(count: number): Promise<void> {
   const storage = await node.open();
   for (let index = 1; index <= count; index++) await append(storage, commands(index, 1, 1));
-  await storage.close();
+  await closeWithoutFlush(storage);
 }
 
 const flip = (bytes: Buffer, at: number): Buffer => {
@@ -137,7 +138,7 @@ describe('before the last acknowledged entry', () => {
     await editLog(() => Buffer.alloc(0));
     await expect(node.open()).rejects.toMatchObject({
       kind: 'STORAGE_DAMAGED',
-      message: expect.stringContaining('position in the journal is missing') as string,
+      message: expect.stringContaining('log is empty; the directory id is missing') as string,
     });
   });
 

@@ -406,14 +406,14 @@ groups:
 
       - alert: SextonDiskStalled
         expr: max by (job, namespace, member) (sexton_alarms{kind="disk_stalled"}) > 0
-        for: 1m
+        for: 2m
         labels:
-          severity: warning
+          severity: critical
         annotations:
-          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot store its data'
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot store its data safely'
           description: >-
-            A write hangs, or its data directory has lost a file: `sexton status` says which, and what to do. Stop no member
-            before you have read that.
+            A write hangs, or its data directory has lost a file that a restart needs: `sexton status` says which, and what to
+            do. Stop no member before you have read that.
 
       - alert: SextonCallsRefused
         expr: max by (job, namespace, member) (sexton_alarms{kind="calls_refused"}) > 0
