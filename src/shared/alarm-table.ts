@@ -148,7 +148,7 @@ export const ALARMS = {
     severity: 'warning',
     title: 'A member answers, but has not caught up.',
     advice: (member) =>
-      `stop no other member until ${member} has caught up; if it makes no progress, check its network and its disk`,
+      `stop no other member until ${member} has caught up; if it makes no progress, check its disk, and its network with large packets (MTU)`,
     next: MEMBERS,
     mayNameStreams: false,
   },

@@ -37,7 +37,8 @@ const BY_EARLIER_CLUSTER: Partial<Record<HandshakeRefusal, FatalError['kind']>> 
 };
 /** To replace this member would give up the backup that it was restored from. */
 const RESTORE_ALL =
-  'This directory was restored from a backup, and that member belongs to another cluster or to an earlier restore. Stop every member, ' +
+  'This directory was restored from a backup, and that member belongs to another cluster or to an earlier restore. First check ' +
+  '--cluster-id and --members here, and --data-dir and its mount there. If that member was not restored, stop every member, ' +
   'and restore the others too, with the same backup, --cluster-id and --members. Then start them all (docs/operating/backup.md#restore).\n' +
   'If only this member was lost, do not restore it, but replace it (docs/operating/members.md#replace-a-member).';
 
@@ -201,8 +202,8 @@ function refusalToStart(
     case 'BACKUP_MISMATCH':
       return new FatalError(
         'CONFIG',
-        `${by} and this node cannot start a cluster together: ${message}. Run 'sexton restore' with the same backup for each ` +
-          'initial member, into an empty directory.',
+        `${by} and this node cannot start a cluster together: ${message}. Check --data-dir and its mount on both. If they are ` +
+          "right, run 'sexton restore' with the same backup for each initial member, into an empty directory.",
       );
     case 'PROTOCOL_MISMATCH':
       return new FatalError('CONFIG', `${by} refuses this node: ${message}. Upgrade the older of the two.`);
@@ -218,7 +219,7 @@ function unknownToCluster(
 ): FatalError {
   return new FatalError(
     'CONFIG',
-    `member ${peer.id} at ${peer.address} belongs to a running cluster that has no member ${memberId}. To add this node to ` +
-      `it, run 'sexton member add ${memberId} --address ${address}' and start this node with --join.`,
+    `member ${peer.id} at ${peer.address} belongs to a running cluster that has no member ${memberId}. Check --member-id. To add ` +
+      `this node to that cluster, run 'sexton member add ${memberId} --address ${address}' and start this node with --join.`,
   );
 }

@@ -86,7 +86,7 @@ export async function judgePeer(
   if (known !== undefined && known !== peer.directoryId) {
     return {
       refusal: 'DIRECTORY_MISMATCH',
-      message: `member ${peer.from} is known with data directory ${known}, not ${peer.directoryId}: its disk was wiped or replaced`,
+      message: `member ${peer.from} is known with data directory ${known}, not ${peer.directoryId}`,
     };
   }
   if (known === undefined && knowledge.kind === 'firstStart') {

@@ -14,7 +14,7 @@ import { FatalError, programTooOld } from '../../shared/fatal.js';
 import { IDENTITY_FILE } from '../../shared/volume.js';
 import type { CondemnedAs, Identity } from '../node-storage.js';
 import type { DurableFiles } from './durable-file.js';
-import { damageError, rejoinAdvice, type DirectoryOwner } from './rejoin-advice.js';
+import { damageError, otherDirectoryAdvice, rejoinAdvice, type DirectoryOwner } from './rejoin-advice.js';
 
 export { IDENTITY_FILE };
 /** Has no feature level. Programs that know only this format must not open a directory that has one, and refuse it by its format. */
@@ -167,7 +167,12 @@ export function lostEntriesError(what: string, owner: DirectoryOwner): FatalErro
 export function setBackError(what: string, owner: DirectoryOwner): FatalError {
   return new FatalError(
     'DISK_SET_BACK',
-    `${owner.directory}: ${what}.\nIts disk was restored from an older copy, for example from a snapshot, or has lost writes that it had confirmed.\n${rejoinAdvice(owner)}`,
+    [
+      `${owner.directory}: ${what}.`,
+      'This directory lacks writes that the member had confirmed. It may be an older copy, such as a snapshot, or the disk may have lost them.',
+      otherDirectoryAdvice(owner),
+      rejoinAdvice(owner),
+    ].join('\n'),
   );
 }
 
@@ -200,14 +205,20 @@ export function checkOwnership(
 }
 
 function ownershipAdvice(
-  { clusterId, restoredFrom, initialized }: IdentityRecord,
+  { clusterId, memberId, restoredFrom, initialized }: IdentityRecord,
   configuredId: string,
 ): string {
-  if (clusterId === configuredId) return 'use the directory of this member, or an empty one for a new member';
+  if (clusterId === configuredId) {
+    return (
+      `to run member ${memberId}, set the id to ${memberId}: --member-id, SEXTON_MEMBER_ID, or this pod's entry in the Helm chart's ` +
+      "memberIds, which 'helm rollback' can take back. Otherwise check --data-dir and its mount. " +
+      `Only if member ${memberId} was removed and this node replaces it, move this directory away`
+    );
+  }
   if (restoredFrom !== undefined && !initialized)
     return `it was restored from a backup: set --cluster-id (SEXTON_CLUSTER_ID) to "${clusterId}"`;
   return (
-    'correct --cluster-id (SEXTON_CLUSTER_ID) or --data-dir. ' +
+    'correct --cluster-id (SEXTON_CLUSTER_ID), or --data-dir and its mount. ' +
     "If you are restoring a backup, move this directory away and run 'sexton restore' on this machine too"
   );
 }

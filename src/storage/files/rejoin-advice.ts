@@ -37,6 +37,20 @@ const ONLY_MEMBER_ADVICE = [
   'Otherwise replace it (docs/operating/members.md, "Replace a member").',
 ].join('\n');
 
+/** A replacement cannot be undone, so the causes that lose nothing come first. */
+const INCOMPLETE_ADVICE = [
+  'First check that the volume is mounted and can be read, that a copy of the directory is complete, and that no cleanup job or log',
+  'rotation has moved or compressed a file. If you can put the files back, do that and start again. Otherwise:',
+].join('\n');
+
+/** Precedes {@link rejoinAdvice} if the member's real directory may still exist. */
+export function otherDirectoryAdvice({ directory, memberId }: DirectoryOwner): string {
+  return [
+    `First check that the volume of ${directory} is mounted, and that --data-dir and --member-id are right. If the directory`,
+    `with which member ${memberId} last ran still exists, start with that one. Continue below only if it is lost.`,
+  ].join('\n');
+}
+
 export function rejoinAdvice(owner: DirectoryOwner): string {
   const { memberId, isRemoved = false } = owner;
   const directory = shellWord(owner.directory);
@@ -46,7 +60,8 @@ export function rejoinAdvice(owner: DirectoryOwner): string {
   const intent = isRemoved
     ? [
         'This node will not vote or serve from this directory: its member was removed permanently, and ids are never reused.',
-        'To use this machine as a member again, add it as a new one:',
+        'If you have already added a new member for this machine, check --member-id and --data-dir.',
+        'Otherwise, to use this machine as a member again, add it as a new one:',
       ]
     : [
         'This node will not vote or serve from this directory. As long as a majority of the members is intact, no acknowledged',
@@ -74,7 +89,7 @@ export function damageError(owner: DirectoryOwner, damage: Damage, cause?: unkno
   const advice = owner.endpoints?.length === 0 ? ONLY_MEMBER_ADVICE : rejoinAdvice(owner);
   return new FatalError(
     'STORAGE_DAMAGED',
-    `${owner.directory}: ${where}: ${damage.what}\n${advice}`,
+    `${owner.directory}: ${where}: ${damage.what}\n${INCOMPLETE_ADVICE}\n${advice}`,
     cause === undefined ? undefined : { cause },
   );
 }

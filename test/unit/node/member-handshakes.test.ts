@@ -316,7 +316,7 @@ describe('a node that joins', () => {
 
   it.each([
     ['NOT_A_MEMBER', 'MEMBER_REMOVED', /sexton member add --address own:7401 --endpoints node-1:7400/],
-    ['DIRECTORY_MISMATCH', 'MEMBER_WIPED', /sexton member remove 4 --endpoints node-1:7400/],
+    ['DIRECTORY_MISMATCH', 'MEMBER_WIPED', /is mounted.*sexton member remove 4 --endpoints node-1:7400/s],
     ['CLUSTER_MISMATCH', 'CONFIG', /--cluster-id/],
     ['PROTOCOL_MISMATCH', 'CONFIG', /Upgrade/],
     ['PROGRAM_TOO_OLD', 'PROGRAM_TOO_OLD', /refuses this node/],

@@ -23,7 +23,9 @@ describe('a directory of another node', () => {
     });
     await expect(node.open({ memberId: 7 })).rejects.toMatchObject({
       kind: 'WRONG_DATA_DIRECTORY',
-      message: expect.stringMatching(/belongs to member 1 .*configured as member 7/s) as string,
+      message: expect.stringMatching(
+        /belongs to member 1 .*configured as member 7.*set the id to 1: .*memberIds/s,
+      ) as string,
     });
     await (await node.open()).close();
   });
@@ -130,7 +132,7 @@ describe('a directory that cannot be used', () => {
       await (await node.open()).close();
       await rm(join(node.path, 'db', 'CURRENT'));
       const message = await node.open({ endpoints }).then(() => 'opened', String);
-      expect(message).toContain('restore a backup');
+      expect(message).toMatch(/is mounted.*put the files back.*restore a backup/s);
       expect(message.includes('sexton member remove')).toBe(endpoints.length > 0);
     },
   );

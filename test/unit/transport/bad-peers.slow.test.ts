@@ -204,7 +204,7 @@ describe('a handshake', () => {
       'from a wiped disk',
       handshakeOf({ directoryId: 'e'.repeat(32) }),
       '2 directory_mismatch',
-      /wiped or replaced/,
+      /is known with data directory/,
     ],
   ])('%s is refused, counted and logged once', async (_what, bytes, counted, details) => {
     for (const error of [await handshake(bytes), await handshake(bytes)]) {
