@@ -184,7 +184,7 @@ groups:
           summary: 'Member {{ $labels.member }} of {{ $labels.job }} has not caught up'
           description: >-
             It cannot store new writes, so stop no other member. `sexton member list` shows its progress. If it makes none,
-            check its network and its disk.
+            check its disk, and its network with large packets (MTU).
 
       - alert: SextonMembersDisconnected
         expr: max by (job, namespace, member) (sexton_alarms{kind="members_disconnected"}) > 0

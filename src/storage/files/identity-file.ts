@@ -179,7 +179,7 @@ export function setBackError(what: string, owner: DirectoryOwner): FatalError {
 function incompleteRestoreError(what: string, { directory }: DirectoryOwner): FatalError {
   return new FatalError(
     'STORAGE_DAMAGED',
-    `${directory}: ${what}. Empty the directory, and run 'sexton restore' again`,
+    `${directory}: ${what}. If it is still running, wait for it. Otherwise empty the directory, and run 'sexton restore' again`,
   );
 }
 

@@ -132,7 +132,7 @@ describe('a restored directory', () => {
         { header: { meta, chain: CHAIN_ORIGIN }, chunks: chunks() },
       ),
     ).rejects.toThrow('the power failed');
-    await expect(open('new')).rejects.toThrow(/did not finish. Empty the directory/);
+    await expect(open('new')).rejects.toThrow(/did not finish.* empty the directory/);
   });
 
   it('can be backed up and restored in its turn', async () => {
