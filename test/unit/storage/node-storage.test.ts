@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { DurableNodeStorage } from '../../../src/storage/durable-node-storage.js';
 import type { NodeStorage } from '../../../src/storage/node-storage.js';
 import {
   append,
@@ -21,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => node.dispose());
 
-async function reopen(storage: NodeStorage): Promise<NodeStorage> {
+async function reopen(storage: NodeStorage): Promise<DurableNodeStorage> {
   await storage.close();
   return node.open();
 }
