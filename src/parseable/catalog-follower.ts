@@ -5,6 +5,7 @@
  */
 import type { SextonClient, Timed, WatchItem, WatchOptions } from '../client/index.js';
 import { followStreams } from '../client/streaming/follow.js';
+import type { InternalWatchOptions } from '../client/streams/watch.js';
 import type { BackoffOptions } from '../shared/backoff.js';
 import type { Clock } from '../shared/clock.js';
 import { SextonError } from '../shared/errors.js';
@@ -18,7 +19,7 @@ export interface CatalogHandler {
   /** Retry after UNIMPLEMENTED too. It may be the answer of a proxy that has no member behind it at the moment. */
   readonly outlastsUnimplemented?: boolean;
   /**
-   * After a rollback, a watch can resume behind revisions that the cluster has used again, and only a listing shows what was lost.
+   * See {@link InternalWatchOptions}.
    * The helper does without, because it asks the leader before each delete, and a listing costs it requests to every node.
    */
   readonly listsAfterDisconnect?: boolean;
@@ -77,22 +78,22 @@ export class CatalogFollower {
 
   async *#watch(options: WatchOptions): AsyncGenerator<Timed<WatchItem>, void, undefined> {
     const { client, logger } = this.#deps;
-    let disconnects = 0;
     const onDisconnect = (error: Error): void => {
-      if (this.#handler.listsAfterDisconnect === true) disconnects += 1;
       this.#error = error.message;
       logger.debug({ err: error.message }, 'watch continues on another node');
     };
-    do {
-      disconnects = 0;
-      for await (const item of client.watchStreams({ ...options, onCompacted: 'relist', onDisconnect })) {
-        this.#error = undefined;
-        if (item.kind === 'snapshot' && item.first) disconnects = 0;
-        yield item;
-        if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
-        if (item.kind === 'progress' && disconnects > 0) break;
-      }
-    } while (disconnects > 0);
+    const { listsAfterDisconnect = false } = this.#handler;
+    const all: InternalWatchOptions = {
+      ...options,
+      onCompacted: 'relist',
+      listsAfterDisconnect,
+      onDisconnect,
+    };
+    for await (const item of client.watchStreams(all)) {
+      this.#error = undefined;
+      yield item;
+      if (item.kind !== 'snapshot' && this.#handler.wantsListing()) return;
+    }
   }
 
   #onError(error: SextonError): 'retry' | 'end' {

@@ -59,6 +59,15 @@ export interface WatchOptions {
   readonly signal?: AbortSignal;
 }
 
+/** For Sexton's own programs. The package does not export it. */
+export interface InternalWatchOptions extends WatchOptions {
+  /**
+   * Also yield a new snapshot after each interruption, as soon as a node serves the watch again. After a rollback of the members'
+   * disks, a watch can resume behind revisions that the cluster has used again, and only a listing shows what was lost.
+   */
+  readonly listsAfterDisconnect?: boolean;
+}
+
 export interface WatchDeps extends Omit<CallRunnerDeps, 'perTryTimeoutMs'> {
   readonly transport: ClientTransport;
   readonly logger: Logger;
@@ -67,7 +76,7 @@ export interface WatchDeps extends Omit<CallRunnerDeps, 'perTryTimeoutMs'> {
 }
 
 type WatchMessage = Received<WatchStreamsResponse__Output>;
-type ResolvedOptions = WatchOptions & { readonly progressIntervalMs: number };
+type ResolvedOptions = InternalWatchOptions & { readonly progressIntervalMs: number };
 
 /** The position of the watch. */
 interface Position {
@@ -79,7 +88,7 @@ interface Position {
 
 export async function* watchStreams(
   deps: WatchDeps,
-  options: WatchOptions,
+  options: InternalWatchOptions,
 ): AsyncGenerator<Timed<WatchItem>, void, undefined> {
   const progressIntervalMs = within('progressIntervalMs', options.progressIntervalMs ?? 5_000, 100, 600_000);
   const from = options.from ?? 'now';
@@ -104,20 +113,26 @@ async function* follow(
   let connectByMs: number | undefined;
   const reconnector = new Reconnector(deps, 'any');
   let mustList = listFirst;
+  let listsWhenServed = false;
+  /** The node that served the watch before the listing. Any other may be dead, and its failure would demand the next listing. */
+  let working: string | undefined;
   while (true) {
     if (mustList) {
       try {
         yield* relist(deps, scope, position);
         mustList = false;
+        listsWhenServed = false;
       } catch (error) {
         if (scope.signal.aborted || !position.connected || !isTemporary(error)) throw error;
+        if (working !== undefined) options.onDisconnect?.(error, working);
         await delay(clock, reconnector.nextBackoffMs(error), scope.signal);
         continue;
       }
     }
     // The list does not count, because a long one would use up the time again and again.
     connectByMs ??= clock.monotonicMs() + (options.connectTimeoutMs ?? deps.requestTimeoutMs);
-    const endpoint = reconnector.next();
+    const endpoint = working ?? reconnector.next();
+    working = undefined;
     let failure: TryFailure;
     try {
       for await (const message of connect(deps, options, endpoint, scope, position, connectByMs)) {
@@ -126,6 +141,12 @@ async function* follow(
         routing.onAnswered(endpoint);
         yield* accept(message, position, endpoint);
         if (message.content === 'header') options.onConnect?.(endpoint);
+        mustList = listsWhenServed && message.content !== 'header';
+        if (mustList) break;
+      }
+      if (mustList) {
+        working = endpoint;
+        continue;
       }
       const error = new TransportError('broken', endpoint, 'the node ended the watch');
       failure = { kind: 'unanswered', error };
@@ -144,6 +165,7 @@ async function* follow(
       continue;
     }
     if (failure.kind === 'refused' && failure.error.advice === 'never') throw failure.error;
+    listsWhenServed = options.listsAfterDisconnect === true;
     options.onDisconnect?.(failure.error, endpoint);
     logger.debug(
       { endpoint, revision: position.revision, err: failure.error },
@@ -236,7 +258,7 @@ async function* relist(
 }
 
 /** Whether the same listing can succeed later. */
-function isTemporary(error: unknown): boolean {
+function isTemporary(error: unknown): error is SextonError {
   return error instanceof SextonError && (error.advice !== 'never' || error.reason === 'DEADLINE_EXCEEDED');
 }
 

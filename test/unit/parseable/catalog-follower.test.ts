@@ -1,16 +1,13 @@
-/** Errors that end the follower of the catalog, errors that it retries, and when it lists again. */
+/** Errors that end the follower of the catalog, and errors that it retries. */
 import { describe, expect, it } from 'vitest';
-import type { SextonClient, WatchItem, WatchOptions } from '../../../src/client/index.js';
+import type { SextonClient } from '../../../src/client/index.js';
 import { CatalogFollower } from '../../../src/parseable/catalog-follower.js';
 import { SextonError, type Reason } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
 
-function followerOf(
-  watchStreams: SextonClient['watchStreams'],
-  onItem: (item: WatchItem) => void = () => undefined,
-) {
+function followerOf(watchStreams: SextonClient['watchStreams']) {
   const deps = {
     clock: systemClock,
     random: systemRandom,
@@ -19,7 +16,7 @@ function followerOf(
   };
   return new CatalogFollower(
     { ...deps, client: { watchStreams } },
-    { onItem, wantsListing: () => false, listsAfterDisconnect: true },
+    { onItem: () => undefined, wantsListing: () => false },
   );
 }
 
@@ -33,30 +30,6 @@ describe('the follower of the catalog', () => {
       reason: 'CLUSTER_REPLACED',
     });
     expect(answers).toEqual(['NO_LEADER']);
-  });
-
-  it.each([
-    [true, ['snapshot', 'progress', 'progress', 'snapshot', 'progress', 'progress', 'progress']],
-    [false, ['snapshot', 'progress', 'progress', 'progress']],
-  ])('lists again only after its watch was interrupted (%s)', async (isInterrupted, expected) => {
-    const kinds: string[] = [];
-    async function* watchStreams({ onDisconnect }: WatchOptions = {}) {
-      const progress = { kind: 'progress' as const, revision: 9, clusterTimeMs: 0 };
-      yield await Promise.resolve({
-        ...progress,
-        kind: 'snapshot' as const,
-        streams: [],
-        first: true,
-        last: true,
-      });
-      yield progress;
-      if (isInterrupted && kinds.length === 2) onDisconnect?.(new Error('broken'), 'a:1');
-      yield* [progress, progress];
-      throw new SextonError('UNIMPLEMENTED', 'far enough');
-    }
-    const follower = followerOf(watchStreams, ({ kind }) => kinds.push(kind));
-    await expect(follower.run(new AbortController().signal)).rejects.toThrow('far enough');
-    expect(kinds).toEqual(expected);
   });
 
   const refusal = (metadata = {}) => new SextonError('INVALID_ARGUMENT', 'refused', { metadata });

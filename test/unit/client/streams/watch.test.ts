@@ -1,12 +1,7 @@
 /** Tests that a watch yields every event exactly once, although nodes fail, hang or lag. */
 import { afterEach, describe, expect, it } from 'vitest';
-import {
-  SextonClient,
-  SextonError,
-  type Timed,
-  type WatchItem,
-  type WatchOptions,
-} from '../../../../src/client/index.js';
+import { SextonClient, SextonError, type Timed, type WatchItem } from '../../../../src/client/index.js';
+import type { InternalWatchOptions } from '../../../../src/client/streams/watch.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import {
   endWith,
@@ -25,12 +20,13 @@ async function cluster(count: number): Promise<ScriptedNode[]> {
   return started;
 }
 
-function clientOf(endpoints: readonly ScriptedNode[]): SextonClient {
+function clientOf(endpoints: readonly ScriptedNode[], options: { maxTries?: number } = {}): SextonClient {
   const client = new SextonClient({
     endpoints: endpoints.map(({ address }) => address),
     random: { next: () => 0 },
     initialBackoffMs: 2,
     requestTimeoutMs: 2_000,
+    ...options,
   });
   clients.push(client);
   return client;
@@ -63,7 +59,7 @@ function send(call: WatchCall, ...messages: object[]): void {
 /** Reads until `enough` returns true. */
 async function collect(
   client: SextonClient,
-  options: WatchOptions,
+  options: InternalWatchOptions,
   enough: (items: readonly WatchItem[]) => boolean,
 ): Promise<Timed<WatchItem>[]> {
   const items: Timed<WatchItem>[] = [];
@@ -219,6 +215,60 @@ describe('watchStreams', () => {
     node.onWatch((call) => send(call, header(20), events(21)));
     const items = await collect(clientOf([node]), { from: 'list' }, untilEvents(1));
     expect(items.map(({ kind }) => kind)).toEqual(['snapshot', 'event']);
+  });
+
+  it.each([
+    [true, ['snapshot', 21, 22, 'snapshot', 31]],
+    [false, ['snapshot', 21, 22, 23]],
+  ])(
+    'lists once after an interruption, and stays with the node that works, if asked to (%s)',
+    async (listsAfterDisconnect, expected) => {
+      const [a, b, c] = (await cluster(3)) as [ScriptedNode, ScriptedNode, ScriptedNode];
+      const listed = [20, 30];
+      a.on('ListStreams', () => ({ revision: listed.shift() }));
+      a.onWatch((call) => {
+        send(call, header(20), events(21));
+        endWith(call, new SextonError('NO_LEADER', 'cut off'));
+      });
+      // A node that accepts the watch and then fails is not worth a listing.
+      b.onWatch((call) => {
+        send(call, header(21));
+        call.end();
+      });
+      c.onWatch((call, nth) =>
+        nth === 1 ? send(call, header(21), events(22), events(23)) : send(call, header(30), events(31)),
+      );
+      const items = await collect(
+        clientOf([a, b, c]),
+        { from: 'list', listsAfterDisconnect },
+        untilEvents(3),
+      );
+      const seen = items.filter(({ kind }) => kind !== 'progress');
+      expect(seen.map(({ kind, revision }) => (kind === 'event' ? revision : kind))).toEqual(expected);
+      expect([a, b].map((node) => node.requests('WatchStreams').length)).toEqual([1, 1]);
+    },
+  );
+
+  it('reports why the listing after an interruption fails, and repeats it', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    let listings = 0;
+    node.on('ListStreams', () => {
+      if (++listings === 1) throw new SextonError('NO_LEADER', 'an election');
+      return { revision: 30 };
+    });
+    node.onWatch((call, nth) => (nth === 1 ? call.end() : send(call, header(20), events(21))));
+    const errors: string[] = [];
+    const client = clientOf([node], { maxTries: 1 });
+    const onDisconnect = ({ message }: Error) => void errors.push(message);
+    await collect(
+      client,
+      { from: 20, listsAfterDisconnect: true, onDisconnect },
+      (items) => items.at(-1)?.kind === 'snapshot',
+    );
+    expect(errors).toEqual([
+      expect.stringContaining('ended the watch'),
+      expect.stringContaining('an election'),
+    ]);
   });
 
   it('treats a changed cluster like compaction', async () => {

@@ -1,26 +1,18 @@
 /** What the gateway asks of the follower of the catalog. */
 import { expect, it } from 'vitest';
-import type { WatchOptions } from '../../../../src/client/index.js';
+import type { InternalWatchOptions } from '../../../../src/client/streams/watch.js';
 import { CatalogLink } from '../../../../src/parseable/gateway/catalog-link.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 
-it('lists the streams again after an interruption, during which a rollback may have undone a delete', async () => {
+it('asks for a listing after each interruption, during which a rollback may have undone a delete', async () => {
   const stopping = new AbortController();
-  let listings = 0;
-  async function* watchStreams({ onDisconnect }: WatchOptions = {}) {
-    const progress = { kind: 'progress' as const, revision: 9, clusterTimeMs: 0 };
-    yield await Promise.resolve({
-      ...progress,
-      kind: 'snapshot' as const,
-      streams: [],
-      first: true,
-      last: true,
-    });
-    if (++listings === 1) onDisconnect?.(new Error('broken'), 'a:1');
-    yield progress;
+  const asked: (boolean | undefined)[] = [];
+  async function* watchStreams({ listsAfterDisconnect }: InternalWatchOptions = {}) {
+    asked.push(listsAfterDisconnect);
+    yield await Promise.resolve({ kind: 'progress' as const, revision: 9, clusterTimeMs: 0 });
     stopping.abort();
   }
   const refuse = () => Promise.reject(new SextonError('NO_LEADER', 'refused'));
@@ -44,5 +36,5 @@ it('lists the streams again after an interruption, during which a rollback may h
     },
   );
   await link.run(stopping.signal);
-  expect(listings).toBe(2);
+  expect(asked).toEqual([true]);
 });
