@@ -51,16 +51,23 @@ export const UNDECIDED_DELETES: Reasons = {
   PURGES_STOPPED: ({ leader }) => summaryOf(leader).purgesPaused,
 };
 
-/** A known limit: the helper serves one tenant, so the purges of another wait for ever. */
-export function unservedTenants(streams: () => Iterable<StreamRecord>, servedTenant: string): Reasons {
+/** A known limit: the helper serves one tenant, so the purges of another wait for ever. The alarm must be about these alone. */
+export function unservedTenants(
+  streams: () => Iterable<Pick<StreamRecord, 'tenant' | 'name' | 'state'>>,
+  servedTenant: string,
+): Reasons {
   return {
-    PURGE_OVERDUE: (_circumstances, { message }) =>
-      [...streams()].some(
-        ({ tenant, name, state }) =>
-          tenant !== servedTenant &&
-          (state === 'DELETED' || state === 'PURGING') &&
-          message.startsWith(`the purge of ${tenant}/${name} `),
-      ),
+    PURGE_OVERDUE: (_circumstances, { message }) => {
+      const unserved = [...streams()]
+        .filter(
+          ({ tenant, state }) => tenant !== servedTenant && (state === 'DELETED' || state === 'PURGING'),
+        )
+        .map(({ tenant, name }) => `the purge of ${tenant}/${name}`);
+      const named: readonly string[] = message.match(/the (?:purge|sweep) of .+?(?= has )/g) ?? [];
+      const unnamed = Number(/; and (\d+) more$/.exec(message)?.[1] ?? 0);
+      const others = unserved.filter((work) => !named.includes(work));
+      return named.length > 0 && named.every((work) => unserved.includes(work)) && unnamed <= others.length;
+    },
   };
 }
 
