@@ -59,6 +59,8 @@ export interface ClientTransportDeps {
   readonly principal?: Principal;
   /** The clock of the calls that share a stream. Absent: each call is sent alone. */
   readonly sharedCallsClock?: Clock;
+  /** Called for each try of a single call, each new stream and each keep-alive, whether or not it arrives. */
+  readonly onCall?: (method: string, endpoint: string) => void;
 }
 
 interface WireMethod {
@@ -134,6 +136,7 @@ export class SimulatedClientTransport implements ClientTransport {
   ): Promise<UnaryCalls[Method]['response']> {
     const wire = METHODS[method];
     if (wire === undefined) throw new Error(`the simulated client does not call ${method}`);
+    this.#deps.onCall?.(method, endpoint);
     const { scheduler, network, host: from } = this.#deps;
     const to = this.#deps.hostOf(endpoint);
     const bytes = wire.requestSerialize(request);
@@ -248,6 +251,7 @@ export class SimulatedClientTransport implements ClientTransport {
     });
     return {
       send: (frame) => {
+        this.#deps.onCall?.('KeepAlive frame', endpoint);
         call.send(frame);
       },
       close: () => {
@@ -290,6 +294,7 @@ export class SimulatedClientTransport implements ClientTransport {
     const { network, host } = this.#deps;
     const wire = METHODS[method];
     if (wire === undefined) throw new Error(`the simulated client does not call ${method}`);
+    this.#deps.onCall?.(method, endpoint);
     const asSent = (value: unknown): unknown => wire.requestDeserialize(wire.requestSerialize(value));
     let call: StreamingCall | undefined;
     let isOver = false;

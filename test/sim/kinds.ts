@@ -10,6 +10,7 @@ export const WORLD_KINDS = {
   disks: 'stories about disks that are slow or hang',
   relay: 'stories about held and late keep-alives',
   buckets: 'stories about members on different buckets',
+  watchers: 'stories about programs that watch a member which dies or is rolled back',
 } as const;
 
 export type WorldKind = keyof typeof WORLD_KINDS;

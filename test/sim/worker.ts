@@ -16,6 +16,7 @@ import { RelayWorld } from './relay/world.js';
 import { BucketWorld } from './buckets/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
+import { playWatchers } from './watchers/world.js';
 import { simulate, type RunOptions, type RunResult } from './world.js';
 
 export interface WorkerAnswer {
@@ -69,6 +70,7 @@ const WORLDS: Readonly<Record<WorldKind, (seed: number, options: RunOptions) => 
   disks: playSlowDisks,
   relay: (seed, options) => new RelayWorld(seed, options).run(),
   buckets: (seed, options) => new BucketWorld(seed, options).run(),
+  watchers: playWatchers,
 };
 
 /** The other kinds run only when they are asked for. */

@@ -23,6 +23,7 @@ it.each([
   [cases(12), 'disks that are slow or hang', 'disks'],
   [cases(8), 'held and late keep-alives', 'relay'],
   [cases(16), 'members on different buckets', 'buckets'],
+  [cases(4), 'programs that watch a dead or rolled-back member', 'watchers'],
 ] as const)('finds nothing in %i worlds with %s', async (count, _, world) => {
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBeUndefined();
 });

@@ -1,6 +1,8 @@
 import { MISTAKES } from '../../support/simple-session-mistakes.js';
 import type { Mutant } from './mutant.js';
 
+const WATCH = 'src/client/streams/watch.ts';
+
 /** The first two need worlds in which calls share streams. */
 export const CLIENT_MUTANTS: readonly Mutant[] = [
   {
@@ -36,6 +38,25 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
         replace: 'return true;',
       },
     ],
+  },
+  {
+    name: 'watch-resumes-without-a-listing',
+    about:
+      'After a rollback of the disks, a gateway keeps refusing the events of a stream whose delete is lost.',
+    edits: [
+      {
+        file: WATCH,
+        find: 'listsWhenServed = options.listsAfterDisconnect === true;',
+        replace: 'listsWhenServed = false;',
+      },
+    ],
+    world: 'watchers',
+  },
+  {
+    name: 'watch-forgets-the-failed-member',
+    about: 'After each listing, the watch of a gateway returns to the dead member, and then lists again.',
+    edits: [{ file: WATCH, find: 'working = endpoint;', replace: 'reconnector.reset();' }],
+    world: 'watchers',
   },
   {
     name: 'simple-writer-pins-after-the-read',

@@ -29,6 +29,8 @@ export interface SiteOptions {
   /** The helper is told only the first query node, with `--discover`. */
   readonly discovers?: boolean;
   readonly uploadDeadlineMs?: number;
+  /** Called if the helper ends by itself. Default: the run fails. */
+  readonly onHelperEnd?: (error: unknown) => void;
 }
 
 export class Site {
@@ -85,7 +87,7 @@ export class Site {
       standaloneUrls: named('standalone'),
       discover,
       clockErrorMs: CLOCK_ERROR_MAX_MS,
-      surprised: (error) => loop.surprised(error),
+      surprised: this.#options.onHelperEnd ?? ((error) => loop.surprised(error)),
     });
   }
 

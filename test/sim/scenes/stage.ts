@@ -62,6 +62,8 @@ export class Stage {
   /** The client of the people in the scene. */
   readonly client: SextonClient;
   readonly clock: SimulatedClock;
+  /** Sees what the clients of every host send. */
+  onCall: (host: string, method: string, endpoint: string) => void = () => undefined;
   readonly #turns = new Turns();
   readonly #newMembers: (
     clusterId: string,
@@ -247,6 +249,7 @@ export class Stage {
       network,
       listenerAt,
       hostOf,
+      onCall: (method, endpoint) => this.onCall(host, method, endpoint),
       ...(principal && { principal }),
     });
   }
