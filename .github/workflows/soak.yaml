@@ -17,7 +17,7 @@ jobs:
           # All jobs but shippers, whose programs the runner lacks.
           - >-
             .ci/soak --minutes 180 regression fleet runbooks slips upgrade properties costly-tests chaos
-            seeds gateway scenes disks relay buckets sim-check
+            seeds gateway scenes disks relay buckets watchers sim-check
           - .ci/release mutants page upgrade
     steps:
       - uses: actions/checkout@v5
