@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer, isIPv4 } from 'node:net';
 import type { SextonClient } from '../../client/index.js';
+import { bindError, isAddressMissing } from '../../shared/bind-error.js';
 import { delay, systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
@@ -27,10 +28,11 @@ export async function listenError(address: string): Promise<NodeJS.ErrnoExceptio
   return undefined;
 }
 
-/** Throws FatalError PORT_IN_USE, or INVALID_ARGUMENT for an address that this machine cannot use. */
+/** Throws FatalError PORT_IN_USE, also for an address that may still appear, or INVALID_ARGUMENT for one that cannot be used. */
 export async function requireFree(flag: string, address: string): Promise<void> {
   const error = address === 'off' ? undefined : await listenError(address);
   if (error === undefined) return;
+  if (isAddressMissing(error)) throw bindError('connections', flag, address, error);
   if (error.code !== 'EADDRINUSE') throw invalidArgument(flag, `cannot be used: ${errorText(error)}`);
   throw new FatalError(
     'PORT_IN_USE',
@@ -38,10 +40,11 @@ export async function requireFree(flag: string, address: string): Promise<void> 
   );
 }
 
-/** Like {@link requireFree}, but leaves the port alone, because the running service has it. */
+/** For `--dry-run`. It leaves the port alone, because the running service has it. Throws INVALID_ARGUMENT. */
 export async function requireOwnHost(flag: string, address: string): Promise<void> {
   if (address === 'off') return;
-  await requireFree(flag, address.replace(/:\d+$/, ':0'));
+  const error = await listenError(address.replace(/:\d+$/, ':0'));
+  if (error !== undefined) throw invalidArgument(flag, `cannot be used: ${errorText(error)}`);
   const { port } = parseListen(address);
   const portMin = lowestAllowedPort();
   if (port !== 0 && port < portMin)

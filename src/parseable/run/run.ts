@@ -84,6 +84,7 @@ const WITHOUT_CATALOG: Variables = {
   SEXTON_TOKEN_FILE: '',
 };
 const POLL_MS = 200;
+const READ_AGAIN_MS = 5 * SECOND_MS;
 const READY_WAIT_MS = 30 * SECOND_MS;
 /** A gateway is not ready until its first check of a node has passed. With working nodes, that takes less time. */
 const FIRST_CHECKS_MS = 5 * SECOND_MS;
@@ -103,7 +104,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   const isFirstStart = !isSetUp(directory);
   const misplaced = isFirstStart ? await folderInStore(settings) : undefined;
   if (misplaced !== undefined) throw misplaced;
-  const client = clientOrProblem(store, hooks, isFirstStart);
+  let client = clientOrProblem(store, hooks, isFirstStart);
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
@@ -185,6 +186,16 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     begin(startOthers());
   }
 
+  /** A TLS file or the token file may be on a mount that comes late. */
+  async function resumeWhenReadable(clusterId: string, hasCatalog: boolean): Promise<void> {
+    while (client instanceof SextonError) {
+      await delay(systemClock, READ_AGAIN_MS, signal);
+      client = clientOrProblem(store, hooks, false);
+    }
+    say('The files can be used now. The member starts, and the gateway restarts once.');
+    await resume(client, clusterId, hasCatalog);
+  }
+
   async function start(): Promise<void> {
     if (isFirstStart) queryUrls = await awaitParseable(deployment, store, settings.ca, hooks, signal);
     // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
@@ -209,10 +220,15 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
     const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
     if (client instanceof SextonError) {
+      const isAboutFile = store.problem === undefined;
+      const until = isAboutFile
+        ? 'the file can be used, or you start this command with other settings'
+        : 'you correct that and start this command again';
       warn(
-        `${client.message}\nThe member stays down until you correct that and start this command again. The gateway forwards all events, also those for deleted streams.`,
+        `${client.message}\nThe member stays down until ${until}. The gateway forwards all events, also those for deleted streams.`,
       );
       begin(keep('gateway', clusterId, WITHOUT_CATALOG));
+      if (isAboutFile) begin(resumeWhenReadable(clusterId, !beginsEmpty));
     } else await (setsUp ? setUp(client, clusterId, beginsEmpty) : resume(client, clusterId, !beginsEmpty));
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined)

@@ -30,6 +30,11 @@ const WRONG_SETTING: ReadonlySet<number> = new Set([
   EXIT_STATUS.WRONG_DATA_DIRECTORY,
   EXIT_STATUS.DATA_DIRECTORY_UNUSABLE,
 ]);
+/** A file or a directory may be on a mount that comes late. While the gateway serves, another part therefore tries again. */
+const MAY_BE_LATE: ReadonlySet<number> = new Set([
+  EXIT_STATUS.INVALID_INPUT,
+  EXIT_STATUS.DATA_DIRECTORY_UNUSABLE,
+]);
 /** A restart would not help, and may hide the cause (`deploy/systemd/sexton.service`), unless the volume was only full or read-only. */
 const MEMBER_LOST: ReadonlySet<number> = new Set([
   EXIT_STATUS.STORAGE_DAMAGED,
@@ -94,16 +99,17 @@ export class Supervisor {
       const isWatched =
         endMs - firstMs < STARTING_MS && (isFirstStart || status === EXIT_STATUS.DATA_DIRECTORY_LOCKED);
       const isWrong = WRONG_SETTING.has(status) || (isWatched && WRONG_AT_START.has(status));
+      // An operator who is setting Sexton up sees a wrong setting. Otherwise ingestion comes first.
+      const endsCommand = (isWrong && isWatched) || name === 'gateway' || !this.#parts.has('gateway');
       // Without a gateway, the first start has not got far, and an operator is waiting for its result.
       if (info.volume !== undefined && this.#parts.has('gateway')) {
         const until = info.volume === 'full' ? 'there is space' : 'it can be written';
         warn(
           `the volume of --data-dir is ${info.volume}. The ${name} recovers by itself as soon as ${until}`,
         );
-      } else if (isWrong || MEMBER_LOST.has(status)) {
+      } else if ((isWrong || MEMBER_LOST.has(status)) && (endsCommand || !MAY_BE_LATE.has(status))) {
         this.#status = status;
-        // An operator who is setting Sexton up sees a wrong setting. Otherwise ingestion comes first.
-        if ((isWrong && isWatched) || name === 'gateway' || !this.#parts.has('gateway')) this.end();
+        if (endsCommand) this.end();
         else warn(`the ${name} stays down until you start this command again; the gateway keeps running`);
         return;
       }

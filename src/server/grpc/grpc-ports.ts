@@ -11,7 +11,7 @@ import { type Server, ServerCredentials } from '@grpc/grpc-js';
 import type { Http2Server } from 'node:http2';
 import { assert } from '../../shared/assert.js';
 import { PORT_MAX, withPort } from '../../shared/host-port.js';
-import { bindError } from '../process/bind-error.js';
+import { bindError } from '../../shared/bind-error.js';
 
 export type PortUse = 'shared' | 'clients' | 'peers';
 

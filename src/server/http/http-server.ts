@@ -32,7 +32,7 @@ import { TlsHandshakes } from '../admission/tls-handshakes.js';
 import { METADATA_BYTES_MAX, SERVER_LIMITS } from '../limits.js';
 import type { Metrics } from '../metrics.js';
 import { StatusPage } from '../page/status-page.js';
-import { bindError } from '../process/bind-error.js';
+import { bindError } from '../../shared/bind-error.js';
 import { ReadProbe } from '../process/read-probe.js';
 import type { CurrentScans } from '../usage/handlers.js';
 

@@ -118,6 +118,15 @@ it('sets up once, only for the right login and store, and leaves no process behi
   expect(await once(third, 'close')).toEqual([EXIT_STATUS.OK, null]);
   expect(output).not.toContain('the gateway ended');
 
+  // A file on a mount that comes late.
+  const lateFile = join(directory, 'late.token');
+  const waiting = await start('The member stays down', { SEXTON_TOKEN_FILE: lateFile });
+  await writeFile(lateFile, 'token\n');
+  await expect.poll(() => output).toContain('"event":"node.serving"');
+  await gatewayAnswers();
+  waiting.kill('SIGTERM');
+  expect(await once(waiting, 'close')).toEqual([EXIT_STATUS.OK, null]);
+
   const withTwoStores = await start('The member stays down', { P_S3_BUCKET: 'unused' });
   await gatewayAnswers();
   expect(output).toContain('both P_S3_BUCKET and P_FS_DIR are set');

@@ -31,9 +31,9 @@ describe.each([
     expect(optionsOf(command)).toEqual(expect.arrayContaining(named));
   });
 
-  it('restarts after every failure except invalid input', () => {
+  it('restarts after every failure', () => {
     expect(unit.get('Service.Restart')).toEqual(['always']);
-    expect(unit.get('Service.RestartPreventExitStatus')).toEqual(['3']);
+    expect(unit.has('Service.RestartPreventExitStatus')).toBe(false);
   });
 
   it('is as restricted as the node, except for what only a node needs', () => {

@@ -23,8 +23,8 @@ it('both units outlive a child process that the kernel kills for lack of memory'
   for (const each of [node, unit]) expect(each.get('Service.OOMPolicy')).toEqual(['continue']);
 });
 
-it('it is not restarted where a node is not', () => {
+it('it is restarted after the same statuses as a node', () => {
   const statusesOf = (of: typeof unit) => of.get('Service.RestartPreventExitStatus')?.[0]?.split(' ') ?? [];
-  expect(statusesOf(unit)).toEqual(expect.arrayContaining(statusesOf(node)));
+  expect(statusesOf(unit)).toEqual(statusesOf(node));
   expect(statusesOf(node)).not.toEqual([]);
 });

@@ -1,9 +1,9 @@
 /**
- * The systemd unit. The reader in this folder checks the syntax and the important settings. If
+ * The member's systemd unit, and what all units share. The reader in this folder checks the syntax and the important settings. If
  * `systemd-analyze` is installed, it also checks every key and value.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -23,7 +23,7 @@ const ON_EXIT: Record<keyof typeof EXIT_STATUS, 'restart' | 'operator' | 'not an
   OK: 'not an exit of serve',
   ERROR: 'restart',
   UNAVAILABLE: 'restart',
-  INVALID_INPUT: 'operator',
+  INVALID_INPUT: 'restart',
   REFUSED: 'not an exit of serve',
   INTERRUPTED: 'not an exit of serve',
   DAMAGE_FOUND: 'not an exit of serve',
@@ -32,7 +32,7 @@ const ON_EXIT: Record<keyof typeof EXIT_STATUS, 'restart' | 'operator' | 'not an
   STORAGE_DAMAGED: 'operator',
   STORAGE_WRITE_FAILED: 'operator',
   WRONG_DATA_DIRECTORY: 'operator',
-  DATA_DIRECTORY_UNUSABLE: 'operator',
+  DATA_DIRECTORY_UNUSABLE: 'restart',
   DATA_DIRECTORY_LOCKED: 'restart',
   MEMBER_WIPED: 'operator',
   PORT_IN_USE: 'restart',
@@ -89,19 +89,31 @@ describe(file, () => {
     expect(only('Service.CapabilityBoundingSet')).toBe('');
     expect(unit.has('Service.MemoryDenyWriteExecute')).toBe(false);
   });
+});
+
+describe.each(readdirSync('deploy/systemd'))('%s', (name) => {
+  it('has no start limit, which would end the tries and refuse a start after a correction', () => {
+    expect(readUnit(`deploy/systemd/${name}`).get('Unit.StartLimitIntervalSec')).toEqual(['0']);
+  });
 
   it.runIf(hasSystemdAnalyze)('passes systemd-analyze verify', () => {
     const directory = mkdtempSync(path.join(tmpdir(), 'sexton-unit-'));
     try {
       // It also checks that the program exists, so use the path of Node on this machine.
-      const copy = path.join(directory, 'sexton.service');
-      writeFileSync(copy, readText(file).replace('ExecStart=/usr/bin/node', `ExecStart=${process.execPath}`));
+      const copy = path.join(directory, name);
+      writeFileSync(
+        copy,
+        readText(`deploy/systemd/${name}`).replace(
+          'ExecStart=/usr/bin/node',
+          `ExecStart=${process.execPath}`,
+        ),
+      );
       const { status, stderr } = spawnSync('systemd-analyze', ['verify', '--man=no', copy], {
         encoding: 'utf8',
       });
       // It reports unknown keys and invalid values only as warnings. Other lines are about other units of
       // this machine.
-      const aboutOurs = stderr.split('\n').filter((line) => line.includes('sexton.service'));
+      const aboutOurs = stderr.split('\n').filter((line) => line.includes(name));
       expect({ status, aboutOurs }).toEqual({ status: 0, aboutOurs: [] });
     } finally {
       rmSync(directory, { recursive: true });

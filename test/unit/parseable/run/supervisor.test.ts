@@ -68,7 +68,8 @@ it.each([EXIT_STATUS.INVALID_INPUT, EXIT_STATUS.DATA_DIRECTORY_LOCKED])(
 
 it.each([
   [EXIT_STATUS.STORAGE_DAMAGED, 0, []],
-  [EXIT_STATUS.INVALID_INPUT, MINUTE_MS, []],
+  [EXIT_STATUS.CONFIG, MINUTE_MS, []],
+  [EXIT_STATUS.INVALID_INPUT, MINUTE_MS, ['start member']],
   [EXIT_STATUS.PORT_IN_USE, MINUTE_MS, ['start member']],
 ])('keeps the gateway when the member ends with %i after %i ms', async (status, afterMs, expected) => {
   const { clock, supervisor, events, end } = supervised(['member', 'gateway']);
@@ -78,8 +79,10 @@ it.each([
 });
 
 it.each([
-  ['member', EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, false, []],
-  ['helper', EXIT_STATUS.INVALID_INPUT, false, []],
+  ['member', EXIT_STATUS.WRONG_DATA_DIRECTORY, false, []],
+  ['member', EXIT_STATUS.DATA_DIRECTORY_UNUSABLE, false, ['start member']],
+  ['helper', EXIT_STATUS.INVALID_INPUT, false, ['start helper']],
+  ['gateway', EXIT_STATUS.INVALID_INPUT, true, []],
   ['member', EXIT_STATUS.PORT_IN_USE, false, ['start member']],
   ['member', EXIT_STATUS.DATA_DIRECTORY_LOCKED, true, []],
 ] as const)(

@@ -34,18 +34,19 @@ describe('listening', () => {
     await second.stop(0);
   });
 
-  it.each(['not an address', '192.0.2.1:7401', 'unix:/no/such/directory/socket'])(
-    'on %s is a configuration error',
-    async (address) => {
-      const second = another();
-      await expect(second.listen(address)).rejects.toMatchObject({
-        name: 'FatalError',
-        kind: 'CONFIG',
-        message: expect.stringContaining(`cannot listen for gRPC on ${address} (--listen)`) as string,
-      });
-      await second.stop(0);
-    },
-  );
+  it.each([
+    ['192.0.2.1:7401', 'PORT_IN_USE'],
+    ['not an address', 'PORT_IN_USE'],
+    ['unix:/no/such/directory/socket', 'CONFIG'],
+  ])('on %s fails with %s, because only an address or a name may still appear', async (address, kind) => {
+    const second = another();
+    await expect(second.listen(address)).rejects.toMatchObject({
+      name: 'FatalError',
+      kind,
+      message: expect.stringContaining(`cannot listen for gRPC on ${address} (--listen)`) as string,
+    });
+    await second.stop(0);
+  });
 });
 
 describe('stopping', () => {
