@@ -133,7 +133,7 @@ export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): Al
     kind: isStalled ? 'DISK_STALLED' : 'DISK_SLOW',
     memberId,
     message: isStalled
-      ? `member ${memberId} cannot store: a write to its disk has taken ${seconds(writeMs)}. Repair the disk or replace the member, and stop no other member until then`
+      ? `member ${memberId} cannot store: a write to its disk has taken ${seconds(writeMs)}. Check the load and the mount of that disk, and stop no other member meanwhile. Replace the member only if the disk is broken`
       : `the disk of member ${memberId} is slow: a write has taken ${seconds(writeMs)}`,
     raisedMs: undefined,
   };

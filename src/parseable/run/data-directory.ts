@@ -101,7 +101,7 @@ export async function moveAdvice(
   const old = found === undefined ? 'OLD' : quoted(found);
   const where =
     found === undefined
-      ? 'The catalog is probably in the directory of an earlier start: its --data-dir, or sexton-data in its working directory.'
+      ? 'Check that the volume of this directory is mounted. Otherwise look for the catalog in the directory of an earlier start: its --data-dir, or sexton-data in its working directory.'
       : `The catalog is in ${found}.`;
   return `${where}
 Start this command with --data-dir ${old}. Or move the catalog while the command is not running:

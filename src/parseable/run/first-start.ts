@@ -17,7 +17,8 @@ const RECOMMENDED_POLICY = {
   minGracePeriodMs: DAY_MS,
   purgesPerHourMax: 20,
 };
-const CONTINUE_ADVICE = 'To continue an earlier installation, use its --data-dir, or restore its backup.';
+const CONTINUE_ADVICE =
+  'To continue an earlier installation, use its --data-dir and check that its volume is mounted, or else restore its backup.';
 const BUCKET_TRIES_MAX = 5;
 const CALL_TIMEOUT_MS = 10 * SECOND_MS;
 
