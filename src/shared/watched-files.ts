@@ -5,11 +5,13 @@
  * New contents that are not valid, and files that cannot be read, are logged once. The last valid contents stay in use: a half-written
  * file must not close a port. Refused contents are offered again at each interval, because they may become valid: a certificate's
  * time comes, or a file that they name appears. A read that hangs is reported in the same way, and no other read starts until it returns.
+ * So is a file whose mount can no longer show changes (`stale-mount.ts`).
  */
 import type { Clock, Timer } from './clock.js';
 import { errorText } from './error-text.js';
 import { SextonError } from './errors.js';
 import type { Logger } from './logger.js';
+import { refuseStaleMount } from './stale-mount.js';
 import { HUNG_AFTER_MS } from './thread-share.js';
 import { aboutFile, readUserFile, readUserFileAsync, type UserFile } from './user-file.js';
 
@@ -84,20 +86,26 @@ export class WatchedFiles {
           `${name} was replaced, and the new one is in use`,
         );
       }
+      // Last, so that such a file does not hold back the renewal of another one.
+      for (const file of this.#files) await this.#watchingForHang(file, refuseStaleMount);
       this.#refusal = undefined;
     } catch (error) {
       this.#refuse(error instanceof SextonError ? error.rawMessage : errorText(error));
     }
   }
 
-  async #read(file: UserFile): Promise<Buffer> {
+  #read(file: UserFile): Promise<Buffer> {
+    return this.#watchingForHang(file, readUserFileAsync);
+  }
+
+  async #watchingForHang<T>(file: UserFile, call: (file: UserFile) => Promise<T>): Promise<T> {
     const timer = this.#options.clock.setTimer(HUNG_AFTER_MS, () =>
       this.#refuse(
         `${file.field}: ${file.path} cannot be read: the file system does not answer; check its mount`,
       ),
     );
     try {
-      return await readUserFileAsync(file);
+      return await call(file);
     } finally {
       timer.cancel();
     }

@@ -26,13 +26,16 @@ Examples:
 
 const REVOKE_HELP = `
 The id of a token is its middle part (sexton_ID_...), and the first part of its entry in the access file. A node refuses the token
-within 10 seconds after it has the changed file. The principal stays. To give it a new token, create one with --rotate.
+within 10 seconds after it can read the changed file. Kubernetes needs a minute or two to update a mounted Secret, and never updates
+a subPath. The principal stays. To give it a new token, create one with --rotate.
 
 Examples:
   sexton token revoke 3f9c0a1b2d4e5f60 --access-file access.json
   sexton token revoke alice --access-file access.json`;
 
-const DISTRIBUTE_ADVICE = 'Give every node the changed file. It takes effect there within 10 seconds.\n';
+const DISTRIBUTE_ADVICE =
+  'Give every node the changed file. It takes effect within 10 seconds after the node can read it.\n' +
+  'A Kubernetes Secret needs a minute or two more. A container that mounts only the file does not see a copy that replaces it.\n';
 
 const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
 

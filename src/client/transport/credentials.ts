@@ -6,6 +6,7 @@ import { systemClock, type Clock, type Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
+import { refuseStaleMount } from '../../shared/stale-mount.js';
 import { HUNG_AFTER_MS } from '../../shared/thread-share.js';
 import {
   aboutFile,
@@ -116,6 +117,7 @@ class TokenFile {
     try {
       const bytes = await readUserFileAsync(this.#file);
       this.token = aboutFile(this.#file, () => parseTokenFile(bytes));
+      await refuseStaleMount(this.#file);
       this.#problem = undefined;
     } catch (error) {
       // The file may be in the middle of being replaced. The server reports it if the last token is no longer valid.

@@ -89,7 +89,8 @@ it('a watched file reports a stall, and a key file that it names is read on a th
   fileWith('access.json', JSON.stringify({ principals, issuers }));
   end();
   await expect.poll(() => authenticator.refusals).toEqual([]);
-  expect(reads).toHaveBeenCalledTimes(2);
+  // The access file, the key file, and the check of the mount.
+  expect(reads).toHaveBeenCalledTimes(3);
   authenticator.close();
 });
 
