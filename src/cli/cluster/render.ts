@@ -239,9 +239,11 @@ export function memberState(
   { leader, alarms }: LeaderStatus,
 ): string {
   if (member.memberId === leader.memberId) return 'leader';
-  if (alarms.some(({ kind, memberId }) => kind === 'DISK_STALLED' && memberId === member.memberId))
-    return 'stalled';
-  return reachable ? (state ?? 'UNKNOWN').toLowerCase() : 'unreachable';
+  const has = (alarm: string): boolean =>
+    alarms.some(({ kind, memberId }) => kind === alarm && memberId === member.memberId);
+  if (has('DISK_STALLED')) return 'stalled';
+  if (reachable) return (state ?? 'UNKNOWN').toLowerCase();
+  return has('MEMBER_BEHIND') ? 'behind' : 'unreachable';
 }
 
 /** What keeps a delete request that arrives after its purge from harming a new stream. */

@@ -43,8 +43,12 @@ function unfinishedText(
   nodes: readonly Pick<NodeStatus, 'memberId' | 'version'>[],
 ): string | undefined {
   const absent = members.find(({ member, reachable }) => member.role === 'LEARNER' && !reachable);
-  if (absent !== undefined)
-    return `member ${absent.member.memberId} is a learner that does not answer: start it, or remove it`;
+  if (absent !== undefined) {
+    const id = absent.member.memberId;
+    return absent.alarmsReported
+      ? `member ${id} is a learner that sends reports, but does not answer: if it does not catch up, check the link to it and its MTU`
+      : `member ${id} is a learner that does not answer: start it, or remove it`;
+  }
   // An endpoint may lead to a node that was removed.
   const running = members.flatMap(
     ({ member }) => nodes.find(({ memberId }) => memberId === member.memberId) ?? [],

@@ -49,6 +49,11 @@ const ALSO_ERRORS: ReadonlySet<string> = new Set<AlarmKind>([
   'PURGE_BLOCKED',
 ]);
 
+const LINK_ALARMS: ReadonlySet<string> = new Set<AlarmKind>(['MEMBER_UNREACHABLE', 'MEMBERS_DISCONNECTED']);
+/** The calls of this command are small, so they pass a link that loses only large packets. */
+const LINK_ADVICE =
+  'all nodes answer this command, so test the links between them in both directions, also with large packets: a wrong MTU loses only those';
+
 const ALARM_GUIDE = 'docs/operating/troubleshooting.md#alarms';
 const STATUS = 'sexton status';
 const HEALTH = 'sexton health';
@@ -85,7 +90,7 @@ function judgeLeader({ leader }: DeploymentLook, answered: readonly Answered[]):
     return [
       error(
         `no leader answers: ${leader.message}`,
-        'start the nodes that do not answer; if all answer, check the connections between them and their load',
+        'start the nodes that do not answer; if all answer, check their load, and the connections between them, also with large packets (MTU)',
         STATUS,
       ),
     ];
@@ -245,12 +250,15 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
     nodes.map(({ status }) => status),
   );
   if (alarms.length === 0) return leader instanceof Error ? [] : [judgeReports(leader)];
+  const allAnswer = nodes.every(({ status }) => !(status instanceof Error));
   return worstFirst(alarms).map((alarm) => {
     const { severity, next } = describeAlarm(alarm.kind);
     const isError = severity === 'critical' || ALSO_ERRORS.has(alarm.kind);
     // Scripts rely on an exit status other than 0 for every alarm that an operator can end.
     const lesser = alarm.kind === 'STREAMS_UNCHECKED' ? notice : warning;
-    const advice = alarmAdvice(alarm.kind, alarm.memberId) || `see ${ALARM_GUIDE}`;
+    const general =
+      allAnswer && LINK_ALARMS.has(alarm.kind) ? `${LINK_ADVICE}; see ${ALARM_GUIDE}` : `see ${ALARM_GUIDE}`;
+    const advice = alarmAdvice(alarm.kind, alarm.memberId) || general;
     return (isError ? error : lesser)(`${alarm.kind}: ${alarm.message}`, advice, next);
   });
 }

@@ -23,6 +23,7 @@ const COLOR_OF_WORD: Readonly<Record<string, Color>> = {
   DONE: 'dim',
   leader: 'green',
   snapshot: 'yellow',
+  behind: 'yellow',
   unreachable: 'red',
   healthy: 'green',
   unhealthy: 'red',

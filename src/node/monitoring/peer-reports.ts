@@ -79,6 +79,8 @@ interface Peer {
   heardAtMs: number;
   /** Start of the present period without a silence. */
   heardSinceMs: number;
+  /** When a report last showed another applied index. */
+  appliedAtMs: number;
   /** Its last report, and when it arrived. */
   report: { readonly report: PeerReport; readonly atMs: number } | undefined;
   measurements: Measurement[];
@@ -129,12 +131,19 @@ export class PeerReports implements ClockReadings {
     return peer !== undefined && peer.heardAtMs - peer.heardSinceMs > this.#reportedSilenceMs;
   }
 
+  /** How long the member has been heard without applying an entry. Undefined: it has never been heard. */
+  standstillMsOf(member: MemberId): number | undefined {
+    const peer = this.#peers.get(member);
+    return peer && this.#deps.clock.monotonicMs() - Math.max(peer.appliedAtMs, peer.heardSinceMs);
+  }
+
   receive(from: MemberId, report: PeerReport): void {
     const peer = this.#peers.get(from);
     if (peer === undefined) return;
     const nowMs = this.#deps.clock.monotonicMs();
     // A duplicate contains no new information.
     if (report.sequence === peer.report?.report.sequence) return;
+    if (report.appliedIndex !== peer.report?.report.appliedIndex) peer.appliedAtMs = nowMs;
     peer.report = { report, atMs: nowMs };
     this.#deps.agreement.receive(from, report);
     this.#measure(from, peer, report, nowMs);
@@ -364,6 +373,7 @@ export class PeerReports implements ClockReadings {
     this.#peers.set(member, {
       heardAtMs,
       heardSinceMs: heardAtMs,
+      appliedAtMs: heardAtMs,
       report: undefined,
       measurements: [],
       wasLinked: false,

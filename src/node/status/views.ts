@@ -26,6 +26,7 @@ import {
   timeAlarms,
   type TimeView,
 } from './alarms.js';
+import { type Contact, contactOf } from './contact.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms, undecidedDeleteAlarms } from './recovery-alarms.js';
 
@@ -105,12 +106,16 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const clientsStillSending = sessions?.totals().stillSentTo ?? 0;
   const links = engine.reports.links();
   const leaderSinceMs = engine.leadership.leaderSinceMs ?? 0;
-  const awayForMs = 2 * electionTimeoutMs(options);
   const facts: AlarmFacts = {
     voters: peers.filter(({ role }) => role === 'voter'),
     learners: peers.filter(({ role }) => role === 'learner'),
-    // Two election timeouts: a single one passes quickly on a busy machine.
-    isAway: ({ reachable, lastContactMs = Infinity }) => !reachable && lastContactMs >= awayForMs,
+    contactWith: (peer) =>
+      contactOf({
+        peer,
+        link: links.find(({ from, to }) => from === options.memberId && to === peer.id),
+        standstillMs: engine.reports.standstillMsOf(peer.id),
+        electionTimeoutMs: electionTimeoutMs(options),
+      }),
     canStore: ({ id }) => engine.disks.canStore(id),
     refusals: sources.transport.refusals,
     disks: engine.disks.troubles(),
@@ -250,13 +255,18 @@ const PAUSED =
 /** Followers report their problems later than the leader, so their silence proves nothing yet. */
 const HAND_OVER = ". If only the leader's mount or settings are wrong, run 'sexton leader transfer'";
 
+const SILENT =
+  "is unreachable: start it, or if it runs, check its address and the network with 'sexton doctor'";
+const STUCK =
+  "is unreachable, although the leader receives its reports: check its address with 'sexton doctor', and that the link to it is not full and passes large packets (MTU)";
+
 /** So many streams that have failed their last look get an alarm of their own. The others are counted. */
 const HELD_BACK_ALARMS_MAX = 10;
 
 interface AlarmFacts {
   readonly voters: readonly PeerView[];
   readonly learners: readonly PeerView[];
-  readonly isAway: (peer: PeerView) => boolean;
+  readonly contactWith: (peer: PeerView) => Contact;
   readonly canStore: (peer: PeerView) => boolean;
   readonly refusals: Transport['refusals'];
   readonly disks: readonly DiskTrouble[];
@@ -271,13 +281,15 @@ interface AlarmFacts {
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, learners, isAway, canStore, disks, isNewLeader, clientsStillSending, purge } = facts;
+  const { voters, learners, contactWith, disks, isNewLeader, clientsStillSending, purge } = facts;
+  const isAway = (voter: PeerView): boolean => ['stuck', 'silent'].includes(contactWith(voter));
+  const canStore = (voter: PeerView): boolean => contactWith(voter) === 'answers' && facts.canStore(voter);
   const found: AlarmView[] = [];
   const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
     found.push({ kind, memberId, message, raisedMs: undefined });
   };
   const away = voters.filter(isAway);
-  const working = voters.filter((voter) => !isAway(voter) && canStore(voter)).length;
+  const working = voters.filter(canStore).length;
   const needed = quorumSize(voters.length);
   // A single member is a choice. Whoever runs more expects the cluster to survive the loss of one.
   if (working < needed || (working === needed && voters.length + learners.length > 1)) {
@@ -297,15 +309,18 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     );
   }
   found.push(...disks.map(slowDiskAlarm));
-  for (const { id, address } of away) {
-    const silence = `member ${id} at ${address} is unreachable: start it, or if it runs, check its address and the network with 'sexton doctor'`;
-    add('MEMBER_UNREACHABLE', id, facts.refusals?.get(id) ?? silence);
+  for (const voter of away) {
+    const { id, address } = voter;
+    const observed = contactWith(voter) === 'stuck' ? STUCK : SILENT;
+    add('MEMBER_UNREACHABLE', id, facts.refusals?.get(id) ?? `member ${id} at ${address} ${observed}`);
   }
   for (const voter of voters) {
-    const { id, trailingEntries, progress } = voter;
+    const { id, matchIndex, trailingEntries, progress } = voter;
     const isStalled = disks.some((disk) => disk.memberId === id && disk.isStalled);
     if (canStore(voter) || isAway(voter) || isStalled) continue;
-    const distance = trailingEntries > 0 ? `${counted(trailingEntries, 'entry', 'entries')} ` : '';
+    // Until the member has answered this leader, the distance is the last index, which a restore raises by a trillion.
+    const distance =
+      matchIndex > 0 && trailingEntries > 0 ? `${counted(trailingEntries, 'entry', 'entries')} ` : '';
     const gap = progress === 'snapshot' ? 'needs a snapshot' : `is ${distance}behind`;
     add('MEMBER_BEHIND', id, `member ${id} ${gap}, and cannot store new writes until it has caught up`);
   }

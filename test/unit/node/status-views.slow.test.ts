@@ -88,6 +88,33 @@ describe('the leader', () => {
     expect(alarm.message).toContain(`member ${lost} is unreachable, so one more lost member`);
   });
 
+  it('calls a member behind while only its reports arrive, and unreachable once it stands still', async () => {
+    cluster = await NodeCluster.start(3, { electionTicks: 50 });
+    const leader = await cluster.leader();
+    const far = (leader.memberId % 3) + 1;
+    const alarm = async (wanted: string) =>
+      (await leader.cluster.leaderView())?.alarms.find(({ kind }) => kind === wanted)?.message;
+    cluster.network.loses = (to) => to === far;
+    await leader.streams.propose(create('web'), { ...call(), requestId: undefined });
+    await cluster.until(() => alarm('MEMBER_BEHIND'));
+    expect(await alarm('NO_FAULT_TOLERANCE')).toContain(`member ${far}`);
+    vi.spyOn(leader.engine!.reports, 'standstillMsOf').mockReturnValue(30_000);
+    await cluster.until(async () => (await alarm('MEMBER_UNREACHABLE'))?.includes('MTU') || undefined);
+    expect(await alarm('MEMBER_BEHIND')).toBeUndefined();
+  });
+
+  it('gives no distance for a member that has stored nothing for this leader', async () => {
+    cluster = await NodeCluster.start(3);
+    const leader = await cluster.leader();
+    const { core, disks } = leader.engine!;
+    const status = core.status();
+    const peers = status.peers.map((peer) => ({ ...peer, matchIndex: 0, recentlyActive: true }));
+    vi.spyOn(core, 'status').mockReturnValue({ ...status, peers });
+    vi.spyOn(disks, 'canStore').mockImplementation((id) => id === leader.memberId);
+    const alarm = (await leader.cluster.leaderView())?.alarms.find(({ kind }) => kind === 'MEMBER_BEHIND');
+    expect(alarm?.message).toMatch(/^member \d is behind,/);
+  });
+
   it('shows both causes of one alarm about a member, and each only once', async () => {
     const processAlarms = () => [{ kind: 'DISK_STALLED', message: 'a file is lost' } as const];
     cluster = await NodeCluster.start(1, {}, () => ({ processAlarms }));

@@ -24,6 +24,7 @@ interface Flight {
 /** Members on clocks that are off by a constant, and links with a delay a direction; undefined = cut. */
 class Cluster {
   nowMs = 1_000;
+  appliedIndex = 0;
   readonly members = new Map<number, PeerReports>();
   /** How far the wall clocks of members were set since their start. */
   readonly setByMs = new Map<number, number>();
@@ -64,7 +65,7 @@ class Cluster {
       members: () => [...this.members.keys()],
       featureLevel: () => FEATURE_LEVEL,
       logWriteMs: () => LOG_WRITE_MS,
-      appliedIndex: () => 0,
+      appliedIndex: () => this.appliedIndex,
       alarms: () => [],
       agreement: { receive: () => undefined, reportFor: () => ({}) },
       send: (to, item) => {
@@ -112,6 +113,21 @@ class Cluster {
       .find((link) => link.from === from && link.to === to);
   }
 }
+
+it('a standstill counts from the last applied entry, or from the return of the member', () => {
+  const cluster = new Cluster({ 1: 0, 2: 0 });
+  const standstillMsAfter = (intervals: number) => {
+    cluster.run(intervals * INTERVAL_MS);
+    return cluster.at(1).standstillMsOf(2);
+  };
+  expect(standstillMsAfter(10)).toBeGreaterThan(9 * INTERVAL_MS);
+  cluster.appliedIndex++;
+  expect(standstillMsAfter(2)).toBeLessThan(2 * INTERVAL_MS);
+  cluster.delayMs = () => undefined;
+  cluster.run(10 * INTERVAL_MS);
+  cluster.delayMs = () => 1;
+  expect(standstillMsAfter(2)).toBeLessThan(2 * INTERVAL_MS);
+});
 
 describe('clocks of members', () => {
   it('are measured within the reported error, whichever way the delay lies', () => {
