@@ -7,7 +7,7 @@ import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { neededRole, refusedStream } from '../shared/refusal-texts.js';
-import { quoted, shellWord, streamWord } from '../shared/text.js';
+import { printable, quoted, shellWord, streamWord } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 import { parseStreamName } from './streams/selection.js';
@@ -66,7 +66,28 @@ export function forCaller({ command }: Pick<CliIo, 'command'>, next: string): st
     if (words.includes(long) || !hasFlag(advised, long)) return [];
     return option.isBoolean() ? [long] : [long, shellWord(String(command.getOptionValue(key)))];
   });
-  return [next, ...flags].join(' ');
+  // After `--`, a flag would be taken for a name.
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  return [program, ...words.slice(0, end), ...flags, ...words.slice(end)].join(' ');
+}
+
+const COMMAND_IN_TEXT = new RegExp(
+  [
+    /(?<=`)sexton [^`\n]+(?=`)/,
+    /(?<=')sexton [^'\n]*[^'\n ](?=')/,
+    // Without quotes, a command follows a colon or an indentation. It ends with its line, at a semicolon, or at a full stop after a quote.
+    /(?<=[: ] )sexton(?= )(?:'[^'\n]*'|\\'|[\w@%+:,./=-]| (?! ))+?(?=$|;|(?<=')\. )/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gm',
+);
+
+/** Applies {@link forCaller} to every command in a text for people. Most hints come from a node, which does not know the caller's flags. */
+export function withCallerFlags(io: Pick<CliIo, 'command'>, text: string): string {
+  // A service logs lines of JSON in every output format.
+  if (!text.includes('sexton ') || text.startsWith('{')) return text;
+  return text.replace(COMMAND_IN_TEXT, (command) => printable(forCaller(io, command)));
 }
 
 function hasFlag(command: Command | undefined, flag: string): boolean {
@@ -180,12 +201,7 @@ function repeatAdvice(
 /** The last line of an error for people; undefined: there is no next command, or the message names one that works as it is. */
 export function adviceLine(io: CliIo, error: SextonError): string | undefined {
   if (error.reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
-  const named = /'(sexton [^']*)/.exec(error.rawMessage)?.[1];
-  if (named !== undefined) {
-    // Without the flags, the commands of the message would go to another cluster.
-    const flags = forCaller(io, named).slice(named.length);
-    return repeatAdvice(io, error) ?? (flags === '' ? undefined : `Add to each command:${flags}`);
-  }
+  if (error.rawMessage.includes("'sexton ")) return repeatAdvice(io, error);
   const command = nextCommandFor(io, error);
   return repeatAdvice(io, error) ?? (command && `Next: ${command}`);
 }

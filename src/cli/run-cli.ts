@@ -17,7 +17,7 @@ import { statusCommand } from './cluster/status.js';
 import { completionCommand } from './completion/completion.js';
 import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
-import { seeHelp } from './error-advice.js';
+import { seeHelp, withCallerFlags } from './error-advice.js';
 import { loadEnvFiles } from './flags/env-files.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
 import { unknownVariables, variablesWithLineEnds } from './flags/variable-warnings.js';
@@ -61,11 +61,15 @@ const COMMANDS = [
 ];
 
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
+  // Only text for people is completed. With CSV, that is on stderr.
+  const format = (): unknown => io.command?.getOptionValue('output');
   const io: CliIo = {
     ...outer,
     // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
-    stdout: (text: string) => outer.stdout(printableJson(text)),
-    stderr: (text: string) => outer.stderr(printableJson(text)),
+    stdout: (text: string) =>
+      outer.stdout(printableJson(format() === 'table' ? withCallerFlags(io, text) : text)),
+    stderr: (text: string) =>
+      outer.stderr(printableJson(format() === 'json' ? text : withCallerFlags(io, text))),
     get columns() {
       return outer.columns;
     },

@@ -77,16 +77,16 @@ describe('status', () => {
     const { status, stdout, stderr } = await ask([node], ['status']);
     expect(stderr).toBe('');
     expect(status).toBe(0);
-    expect(`\n${stdout}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout.replaceAll(node.address, 'NODE')}`).toMatchInlineSnapshot(`
       "
       ALARM  MEMBER_UNREACHABLE  member 3 is \\x1b[31mgone
-             see 'sexton member list'
+             see 'sexton member list --endpoints NODE'
 
       cluster       logs-eu-1
       leader        member 2 at b:7401
       streams       1,234 active, 0 deleted, 2 purging, 0 purged
       purges        1 running, 0 waiting, 0 retrying, 1 blocked
-      next purge    see 'sexton purge list'
+      next purge    see 'sexton purge list --endpoints NODE'
       object store  s3://logs
 
       ID  ADDRESS  ROLE     STATE        MATCH  ENTRIES BEHIND  LAST CONTACT  CLOCK
@@ -216,7 +216,7 @@ describe('status', () => {
       ],
     }));
     const { stdout } = await ask([node], ['status', '--verbose']);
-    expect(`\n${stdout}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout.replaceAll(node.address, 'NODE')}`).toMatchInlineSnapshot(`
       "
       OK  no alarm, but member 3 is a learner that does not answer: start it, or remove it
 
@@ -225,7 +225,7 @@ describe('status', () => {
       log             commit 120, applied 119, revision 118
       streams         1,234 active, 0 deleted, 2 purging, 0 purged
       purges          1 running, 0 waiting, 0 retrying, 1 blocked, 2 paused individually; NOTHING IS PURGED: members differ
-      next purge      see 'sexton purge list'
+      next purge      see 'sexton purge list --endpoints NODE'
       deleted         at least 5,000,000 objects, 1.5 GiB
       object store    s3://logs (versioned, accepts expired requests, so conditions protect a reused prefix, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
       late objects    3 objects were written after the purge of their stream, and then deleted
