@@ -12,6 +12,7 @@
  */
 import { adoption } from './scenarios/adoption.js';
 import { deadIngestNode } from './scenarios/dead-ingest-node.js';
+import { guardedUploads } from './scenarios/guarded-uploads.js';
 import { lateObjects } from './scenarios/late-objects.js';
 import { leaderKilled } from './scenarios/leader-killed.js';
 import { ownershipMarker } from './scenarios/ownership-marker.js';
@@ -27,6 +28,7 @@ const SCENARIOS: readonly Scenario[] = [
   adoption,
   sessions,
   deadIngestNode,
+  guardedUploads,
   lateObjects,
   ownershipMarker,
 ];
