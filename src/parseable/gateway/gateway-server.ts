@@ -13,8 +13,7 @@ import {
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Clock } from '../../shared/clock.js';
-import { errorText } from '../../shared/error-text.js';
-import { FatalError } from '../../shared/fatal.js';
+import { bindError } from '../../shared/bind-error.js';
 import type { Logger } from '../../shared/logger.js';
 import { afterDeleteLines } from '../field-statistics.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
@@ -123,11 +122,7 @@ export class GatewayServer {
     const { listen } = this.#deps.settings;
     const { host, port } = parseListen(listen);
     return new Promise((resolve, reject) => {
-      this.#server.once('error', (cause) =>
-        reject(
-          new FatalError('CONFIG', `cannot listen on ${listen} (--listen): ${errorText(cause)}`, { cause }),
-        ),
-      );
+      this.#server.once('error', (cause) => reject(bindError('HTTP', '--listen', listen, cause)));
       this.#server.listen(port, host, () => resolve((this.#server.address() as AddressInfo).port));
     });
   }

@@ -126,7 +126,10 @@ export async function assembleGateway(
   });
   const ending = new AbortController();
   const following = link.run(ending.signal);
-  const port = await server.listen();
+  const port = await server.listen().catch((error: unknown) => {
+    ending.abort(error);
+    throw error;
+  });
   const stop = async (): Promise<void> => {
     await server.stop();
     ending.abort(new Error('the test is over'));

@@ -26,6 +26,12 @@ const auth = { authorization: WRITER };
 const PURGE_AFTER_MS = Date.UTC(2099, 0, 1);
 const DELETED = { state: 'DELETED', purgeAfterMs: PURGE_AFTER_MS, tombstoneRevision: 90 } as const;
 
+it('fails to listen with a status after which a supervisor tries again', async () => {
+  const { url } = await fakeNode();
+  const start = gateway({ node: url, listen: new URL(url).host });
+  await expect(start).rejects.toMatchObject({ kind: 'PORT_IN_USE' });
+});
+
 describe('forwarding', () => {
   it('sends events to the ingest nodes in turn and everything else to the query node, unchanged', async () => {
     const [one, two, query] = [await fakeNode(), await fakeNode(), await fakeNode()];
