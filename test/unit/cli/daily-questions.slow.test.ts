@@ -167,8 +167,8 @@ it('an advised command runs for a name that looks like a flag', async () => {
 });
 
 it('a hold of an unknown name says how to adopt the stream', async () => {
-  expect((await sexton('stream hold fresh --reason x')).stderr).toContain(
-    "'sexton adopt fresh --yes', and repeat the hold",
+  expect((await sexton('stream hold fresh --reason x')).stderr).toMatch(
+    /'sexton adopt fresh --yes --endpoints \S+', and repeat the hold/,
   );
 });
 
@@ -179,7 +179,7 @@ it.each(['stream delete again --wait', 'purge now again --yes --wait', 'stream h
     node.apply(markDeleted('again', { gracePeriodMs: 0 }));
     node.apply(beginPurge(incarnation, node.apply(beginDrain(incarnation)).index));
     node.apply(markPurged(incarnation));
-    expect((await sexton(line)).stderr).toContain("'sexton adopt again --yes', and repeat the");
+    expect((await sexton(line)).stderr).toMatch(/'sexton adopt again --yes --endpoints \S+', and repeat the/);
   },
 );
 
@@ -221,7 +221,7 @@ it('usage does not tell a caller who may be a reader to scan', async () => {
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, 'token'), 'abc');
   const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
-  expect(stderr).toMatch(/An operator can start one with 'sexton usage --scan'\n$/);
+  expect(stderr).toMatch(/An operator can start one with 'sexton usage --scan --endpoints \S+'\n$/);
 });
 
 it('backup save says when it has replaced a file', async () => {

@@ -51,7 +51,9 @@ describe('purge now', () => {
     expect(await noteAt(purgeAfterMs - 1)).toMatch(
       /nothing was changed.*'sexton purge now web --incarnation \d+ --endpoints \S+'/,
     );
-    expect(await noteAt(purgeAfterMs)).toMatch(/its grace period has ended. 'sexton purge list web'/);
+    expect(await noteAt(purgeAfterMs)).toMatch(
+      /its grace period has ended. 'sexton purge list web --endpoints \S+'/,
+    );
   });
 
   it('previews each stream, asks once, and says what the purges still wait for', async () => {
@@ -78,7 +80,7 @@ describe('purge now', () => {
     const { status, stderr } = await sexton('purge now web -y --wait 1s');
     expect([status, stderr]).toEqual([
       2,
-      expect.stringMatching(/waits for .*'sexton purge resume --all'.*but not purged yet/s),
+      expect.stringMatching(/waits for .*'sexton purge resume --all --endpoints \S+'.*but not purged yet/s),
     ]);
   });
 
