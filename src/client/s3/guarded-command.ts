@@ -81,7 +81,8 @@ export class GuardedCommand {
       step: 'deserialize',
       priority: 'low',
     });
-    const copy = Object.assign(Object.create(command) as Command, command, { middlewareStack });
+    const prototype = Object.getPrototypeOf(command) as object;
+    const copy = Object.assign(Object.create(prototype) as object, command, { middlewareStack });
     try {
       // With options, even empty ones, the SDK bypasses `cacheMiddleware`, which would reuse the middleware of another command.
       return await this.#deps.send(copy, this.#options);
