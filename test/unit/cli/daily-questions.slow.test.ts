@@ -221,7 +221,9 @@ it('usage does not tell a caller who may be a reader to scan', async () => {
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, 'token'), 'abc');
   const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
-  expect(stderr).toMatch(/An operator can start one with 'sexton usage --scan --endpoints \S+'\n$/);
+  expect(stderr).toMatch(
+    /An operator can start one with 'sexton usage --scan --endpoints \S+ --token-file \S+'\n$/,
+  );
 });
 
 it('backup save says when it has replaced a file', async () => {
