@@ -42,7 +42,8 @@
 #
 #   kubectl apply -k deploy/kubernetes
 #
-# 5. Wait for the members. Then read the end of step 2 in the guide, and continue.
+# 5. Wait for the members. Then read the end of step 2 in the guide, and continue. The helper and the gateways follow the new
+#    cluster by themselves, but each gateway refuses connections for a second or two when it does.
 #
 #   kubectl -n sexton rollout status statefulset/sexton --timeout 10m
 apiVersion: v1
