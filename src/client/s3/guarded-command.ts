@@ -5,8 +5,10 @@
  * 2. `#guard` runs for each of the SDK's attempts, and lasts until the answer is parsed, because a 200 may still contain an error.
  * 3. `#transmit` comes last. It signs and calls the HTTP handler itself, because the SDK has only one signal for all attempts.
  */
+import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
+import { withTimeLimit } from '../../shared/time-limit.js';
 import type { IngestSession } from '../ingest/ingest-session.js';
 import { UploadNotApplied, type UploadContext } from '../ingest/upload.js';
 import type { Stream } from '../types.js';
@@ -114,9 +116,7 @@ export class GuardedCommand {
     // A retry strategy of the caller may retry any error.
     if (this.#finalFailure !== undefined) throw this.#finalFailure;
     const { session, stream } = this.#deps;
-    const { abortSignal } = this.#options;
-    if (abortSignal !== undefined && !(abortSignal instanceof AbortSignal))
-      throw invalidArgument('abortSignal', "must come from the runtime's own AbortController");
+    const callerSignal = this.#callerSignal();
     let sdkError: unknown;
     const run = async (signal: AbortSignal, upload: UploadContext): Promise<unknown> => {
       const attempt: Attempt = { signal, upload, wasSent: false, mayBeApplied: false };
@@ -132,7 +132,7 @@ export class GuardedCommand {
       }
     };
     try {
-      return await session.guard(stream, run, abortSignal === undefined ? {} : { signal: abortSignal });
+      return await session.guard(stream, run, callerSignal);
     } catch (error) {
       // The SDK needs its own error to decide about a retry or a redirect.
       if (sdkError !== undefined) throw sdkError as Error;
@@ -142,7 +142,29 @@ export class GuardedCommand {
     }
   }
 
+  #callerSignal(): { readonly signal?: AbortSignal } {
+    const { abortSignal: signal } = this.#options;
+    if (signal === undefined) return {};
+    if (signal instanceof AbortSignal) return { signal };
+    throw invalidArgument('abortSignal', "must come from the runtime's own AbortController");
+  }
+
+  /** lib-storage reports a failed upload only after its abort, and the SDK would wait for a silent store for ever. */
+  #transmitAbort({ request }: HandlerArguments): Promise<unknown> {
+    const { session, config } = this.#deps;
+    const limitMs = session.uploadDeadlineMs;
+    const error = (): Error =>
+      new SextonError(
+        'DEADLINE_EXCEEDED',
+        `the store has not answered the abort of an upload within ${limitMs} ms`,
+      );
+    return withTimeLimit({ clock: systemClock, limitMs, error, ...this.#callerSignal() }, (abortSignal) =>
+      config.requestHandler.handle(request, { ...this.#options, abortSignal }),
+    );
+  }
+
   async #transmit(next: Handler, args: AttemptArguments): Promise<unknown> {
+    if (this.#kind === 'abort') return this.#transmitAbort(args);
     if (this.#presign === undefined) return next(args);
     const attempt = args[ATTEMPT];
     if (attempt === undefined || attempt.wasSent)

@@ -10,6 +10,7 @@ import type * as ClientS3 from '@aws-sdk/client-s3';
 import type * as LibStorage from '@aws-sdk/lib-storage';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { guardS3, SextonClient, UploadNotApplied } from '../../../../src/client/index.js';
+import { systemClock } from '../../../../src/shared/clock.js';
 import { deferred } from '../../../../src/shared/deferred.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { S3Endpoint, TEST_CREDENTIALS } from '../../../support/s3-endpoint/endpoint.js';
@@ -457,4 +458,16 @@ describe("the caller's client", () => {
     expect(requests.filter(({ query }) => query.has('X-Amz-Expires'))).toHaveLength(7);
     expect(guards).toHaveBeenCalledTimes(7);
   });
+});
+
+it('gives up on an abort that the store never answers', async () => {
+  const { s3, clock, silence, requests } = await setUp();
+  const timers = vi.spyOn(systemClock, 'setTimer').mockImplementation((ms, fire) => clock.setTimer(ms, fire));
+  onTestFinished(() => timers.mockRestore());
+  const arrived = silence();
+  const abort = failureOf(s3.abortMultipartUpload({ Bucket, Key, UploadId: 'u' }));
+  await arrived;
+  await clock.advance(DEADLINE_MS);
+  expect(await abort).toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
+  expect(requests).toHaveLength(1);
 });
