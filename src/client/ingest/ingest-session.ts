@@ -192,7 +192,7 @@ export class IngestSession {
 
   /**
    * Returns the stream that is ACTIVE under this name now, by a linearizable read. Undefined: there is none, and data that you
-   * received for it before this call may be discarded.
+   * received for it before this call may be discarded. An undelete can bring the stream back, so prefer to set such data aside.
    *
    * Keep the data after any error. SESSION_NOT_READY: the cluster did not answer. SESSION_EXPIRED, CANCELLED: the session is over.
    * INVALID_ARGUMENT: the name is not valid, or outside the session's `tenant` and `namePrefix`.

@@ -114,7 +114,7 @@ function causeOf({ record, problem, objection }: Awaited): Cause {
 function abandonedText(endsInMs: number): string {
   const minutes = Math.max(1, Math.ceil(endsInMs / MINUTE_MS));
   return (
-    'that program has left a session open, after a crash or a lost connection, and its last writes may still arrive. ' +
+    'that program has left a session open, or closed it with an upload of unknown outcome, and its last writes may still arrive. ' +
     `This wait ends by itself in about ${minutes} min`
   );
 }
