@@ -24,7 +24,7 @@ type Callback = (error: unknown, output?: unknown) => void;
  *
  * Every attempt of a request that can write runs in its own {@link IngestSession.guard}, stops at the guard's signal, and expires at
  * the store. The SDK retries as often as `maxAttempts` allows. Reads and the abort of a multipart upload need no guard. The abort
- * fails with DEADLINE_EXCEEDED if the store does not answer within the upload deadline.
+ * fails with OUTCOME_UNKNOWN if the store does not answer within the upload deadline.
  *
  * A write rejects with:
  * - the errors of `guard`, such as STREAM_NOT_FOUND. Only OUTCOME_UNKNOWN is retried first;

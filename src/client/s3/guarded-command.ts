@@ -61,6 +61,8 @@ export class GuardedCommand {
   #kind: RequestKind | undefined;
   /** Set only for a write. */
   #presign: Presign | undefined;
+  /** Set only for an abort. It limits all its attempts together. */
+  #signalOfAbort: AbortSignal | undefined;
   readonly #attempts: Attempt[] = [];
   #finalFailure: GuardFailure | undefined;
 
@@ -108,7 +110,7 @@ export class GuardedCommand {
       requireBodyInMemory(args.request);
       this.#presign = await takeOverSigning(this.#deps.config, context);
     }
-    return next(args);
+    return this.#kind === 'abort' ? this.#limitAbort(next, args) : next(args);
   }
 
   async #guard(next: Handler, args: HandlerArguments): Promise<unknown> {
@@ -150,21 +152,25 @@ export class GuardedCommand {
   }
 
   /** lib-storage reports a failed upload only after its abort, and the SDK would wait for a silent store for ever. */
-  #transmitAbort({ request }: HandlerArguments): Promise<unknown> {
-    const { session, config } = this.#deps;
-    const limitMs = session.uploadDeadlineMs;
+  #limitAbort(next: Handler, args: HandlerArguments): Promise<unknown> {
+    const limitMs = this.#deps.session.uploadDeadlineMs;
     const error = (): Error =>
       new SextonError(
-        'DEADLINE_EXCEEDED',
+        'OUTCOME_UNKNOWN',
         `the store has not answered the abort of an upload within ${limitMs} ms`,
       );
-    return withTimeLimit({ clock: systemClock, limitMs, error, ...this.#callerSignal() }, (abortSignal) =>
-      config.requestHandler.handle(request, { ...this.#options, abortSignal }),
-    );
+    return withTimeLimit({ clock: systemClock, limitMs, error, ...this.#callerSignal() }, (signal) => {
+      this.#signalOfAbort = signal;
+      return next(args);
+    });
   }
 
   async #transmit(next: Handler, args: AttemptArguments): Promise<unknown> {
-    if (this.#kind === 'abort') return this.#transmitAbort(args);
+    if (this.#kind === 'abort')
+      return this.#deps.config.requestHandler.handle(args.request, {
+        ...this.#options,
+        abortSignal: this.#signalOfAbort,
+      });
     if (this.#presign === undefined) return next(args);
     const attempt = args[ATTEMPT];
     if (attempt === undefined || attempt.wasSent)

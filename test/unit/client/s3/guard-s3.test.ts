@@ -468,6 +468,6 @@ it('gives up on an abort that the store never answers', async () => {
   const abort = failureOf(s3.abortMultipartUpload({ Bucket, Key, UploadId: 'u' }));
   await arrived;
   await clock.advance(DEADLINE_MS);
-  expect(await abort).toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
+  expect(await abort).toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
   expect(requests).toHaveLength(1);
 });
