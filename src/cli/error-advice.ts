@@ -71,8 +71,13 @@ export function forCaller({ command }: Pick<CliIo, 'command'>, next: string): st
   return [program, ...words.slice(0, end), ...flags, ...words.slice(end)].join(' ');
 }
 
-const COMMAND_IN_TEXT = new RegExp(
+/** A label, or the reason of a hold or a pause, is the rest of its line. */
+const USERS_TEXT =
+  /(?:^(?:label|held|paused) |\b(?:held|paused) since |\b(?:held|paused|(?:has a|its) hold|releases it): |\bpause (?:stays, )?of ).*/;
+
+const COMMAND_OR_USERS_TEXT = new RegExp(
   [
+    USERS_TEXT,
     /(?<=`)sexton [^`\n]+(?=`)/,
     /(?<=')sexton [^'\n]*[^'\n ](?=')/,
     // Without quotes, a command follows a colon or an indentation. It ends with its line, at a semicolon, or at a full stop after a quote.
@@ -83,11 +88,13 @@ const COMMAND_IN_TEXT = new RegExp(
   'gm',
 );
 
-/** Applies {@link forCaller} to every command in a text for people. Most hints come from a node, which does not know the caller's flags. */
+/** Applies {@link forCaller} to every command in a text for people, except in what users have written. Most hints come from a node, which does not know the caller's flags. */
 export function withCallerFlags(io: Pick<CliIo, 'command'>, text: string): string {
   // A service logs lines of JSON in every output format.
   if (!text.includes('sexton ') || text.startsWith('{')) return text;
-  return text.replace(COMMAND_IN_TEXT, (command) => printable(forCaller(io, command)));
+  return text.replace(COMMAND_OR_USERS_TEXT, (found) =>
+    found.startsWith('sexton ') ? printable(forCaller(io, found)) : found,
+  );
 }
 
 function hasFlag(command: Command | undefined, flag: string): boolean {

@@ -63,11 +63,13 @@ const COMMANDS = [
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
   // Only text for people is completed. With CSV, that is on stderr.
   const format = (): unknown => io.command?.getOptionValue('output');
+  // The cells of `stream list` hold users' text, and no hints.
+  const hasHints = (): boolean =>
+    format() === 'table' && !(io.command?.name() === 'list' && io.command.parent?.name() === 'stream');
   const io: CliIo = {
     ...outer,
     // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
-    stdout: (text: string) =>
-      outer.stdout(printableJson(format() === 'table' ? withCallerFlags(io, text) : text)),
+    stdout: (text: string) => outer.stdout(printableJson(hasHints() ? withCallerFlags(io, text) : text)),
     stderr: (text: string) =>
       outer.stderr(printableJson(format() === 'json' ? text : withCallerFlags(io, text))),
     get columns() {

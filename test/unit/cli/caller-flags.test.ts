@@ -1,7 +1,11 @@
 /** A command in a hint must ask the cluster that its caller has asked. */
 import { expect, it } from 'vitest';
 import { withCallerFlags } from '../../../src/cli/error-advice.js';
+import { reason } from '../../../src/cli/purges/render.js';
 import { createProgram } from '../../../src/cli/run-cli.js';
+import { holdText, pauseText } from '../../../src/cli/terminal/format.js';
+import { renderFields } from '../../../src/cli/terminal/table.js';
+import type { Purge } from '../../../src/client/index.js';
 import { testIo } from './run.js';
 
 const command = createProgram(testIo(), () => undefined).commands.find((each) => each.name() === 'status')!;
@@ -26,6 +30,22 @@ it.each([
   const completed = withCallerFlags({ command }, marked.replaceAll('^', ''));
   expect(completed).toBe(marked.replaceAll('^', FLAGS));
   expect(withCallerFlags({ command }, completed)).toBe(completed);
+});
+
+it("leaves a user's text alone, but completes the next line", () => {
+  const text = "do not run 'sexton stream delete web' yet";
+  const hold = { holdTimeMs: 0, heldBy: 'alice', reason: text };
+  const written = [
+    renderFields([
+      ['label note', text],
+      ['held', holdText(hold)],
+      ['paused', pauseText({ pauseTimeMs: 0, pausedBy: 'alice', reason: text })],
+    ]),
+    `web  WAITING  ${reason({ stream: { hold } } as unknown as Purge)}\n`,
+  ].join('');
+  expect(withCallerFlags({ command }, `${written}Next: sexton status\n`)).toBe(
+    `${written}Next: sexton status${FLAGS}\n`,
+  );
 });
 
 it('keeps the endpoint that a hint names', () => {

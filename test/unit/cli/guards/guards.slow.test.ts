@@ -170,6 +170,15 @@ describe('a release by name', () => {
   });
 });
 
+it("adds no connection flags to a command in a hold's reason", async () => {
+  const reason = "do not run 'sexton stream delete web' yet";
+  await run(['stream', 'hold', 'web', '--reason', reason, `--endpoints=${server.address}`]);
+  for (const line of ['stream get web', 'stream list --held', 'stream delete web --yes']) {
+    const { stdout, stderr } = await sexton(line);
+    expect(stdout + stderr, line).toContain(reason);
+  }
+});
+
 it('an undelete of many holds a stream whose name is in use again', async () => {
   await sexton('stream delete --name-prefix test- --yes');
   await sexton('stream create test-a');
