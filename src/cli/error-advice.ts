@@ -73,7 +73,7 @@ export function forCaller({ command }: Pick<CliIo, 'command'>, next: string): st
 
 /** A label, or the reason of a hold or a pause, is the rest of its line. */
 const USERS_TEXT =
-  /(?:^(?:label|held|paused) |\b(?:held|paused) since |\b(?:held|paused|(?:has a|its) hold|releases it): |\bpause (?:stays, )?of ).*/;
+  /(?:^(?:label|held|paused) |\b(?:held|paused) since |\b(?:held|paused|(?:has a|its) hold|releases it): |\bpause (?:stays, )?of \d).*/;
 
 const COMMAND_OR_USERS_TEXT = new RegExp(
   [
