@@ -79,7 +79,6 @@ describe('an upgrade with Helm', () => {
           },
         },
       },
-      ConfigMap: { 'sexton-members': { data: byPod(PODS, (pod) => `SEXTON_MEMBER_ID=${pod}\n`) } },
       Pod: byPod(existing, podOf),
     };
   }
@@ -96,6 +95,7 @@ describe('an upgrade with Helm', () => {
       { ...AT_POD_2, states: [{ waiting: { reason: 'ContainerCreating' } }] },
       NEW_SETTING,
     ],
+    ['a setting beside a change of memberIds', { down: [2] }, { ...NEW_SETTING, memberIds: { 2: 4 } }],
     ['the override of another revision', { down: [1] }, { ...NEW_SETTING, allowOutageInRevision: 7 }],
   ])('is refused with %s', (_, cluster, values) => {
     const { status, stderr } = render({ ...values, live: objectsOf(cluster) });
@@ -109,7 +109,7 @@ describe('an upgrade with Helm', () => {
     ['the rollout begins with the pod that is down', { down: [3] }, NEW_SETTING],
     ['there is no majority anyway', { down: [1, 2] }, NEW_SETTING],
     ['it restarts no member', { down: [1] }, { networkPolicy: { enabled: false } }],
-    ['it changes memberIds', { down: [2] }, { ...NEW_SETTING, memberIds: { 2: 4 } }],
+    ['it changes memberIds', { down: [2] }, { memberIds: { 2: 4 } }],
     ['it corrects a stuck rollout', AT_POD_2, NEW_SETTING],
     [
       'it corrects a pod that has just failed',

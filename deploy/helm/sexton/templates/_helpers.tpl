@@ -3,14 +3,6 @@
 {{ .pod }}.{{ .release }}-peers.$(POD_NAMESPACE).svc:7401
 {{- end -}}
 
-{{- /* For each pod, a file with the id of its member. */ -}}
-{{- define "sexton.memberFiles" -}}
-{{- range $pod := list "1" "2" "3" }}
-{{- $id := get $.Values.memberIds $pod | default $pod | toString }}
-{{ $.Release.Name }}-{{ $pod }}: {{ printf "SEXTON_MEMBER_ID=%s\n%s" $id (ternary "" "SEXTON_JOIN=true\n" (eq $id $pod)) | quote }}
-{{- end }}
-{{- end -}}
-
 {{- /* The metadata of a pod: the chart's `labels` and `annotations`, and podLabels and podAnnotations of `values`. */ -}}
 {{- define "sexton.podMetadata" -}}
 {{- range $name, $_ := .values.podLabels }}

@@ -2,7 +2,7 @@
 Fails an upgrade that would stop a second member while one is down. Kubernetes restarts the pods from the highest number down,
 without looking at the lower ones, and the disruption budget does not apply to that.
 
-A repair always passes. So do `helm template`, where `lookup` finds nothing, and `helm rollback`, which renders no template.
+A change of `memberIds` alone restarts no member, and passes. So do `helm template`, where `lookup` finds nothing, and `helm rollback`, which renders no template.
 */ -}}
 {{- define "sexton.checkRollout" -}}
 {{- $release := .root.Release }}
@@ -13,8 +13,6 @@ A repair always passes. So do `helm template`, where `lookup` finds nothing, and
 {{- /* The override names one revision, so that it ends by itself although --reuse-values keeps it. */}}
 {{- $isOverridden := eq (.root.Values.allowOutageInRevision | int) $release.Revision }}
 {{- if and $restartsMembers $isOneDown (not $isOverridden) }}
-  {{- $liveIds := dig "data" dict (lookup "v1" "ConfigMap" $release.Namespace (printf "%s-members" $release.Name)) }}
-  {{- $changesIds := ne (toJson $liveIds) (include "sexton.memberFiles" .root | fromYaml | toJson) }}
   {{- /* If pod 3 is down, the rollout begins with it, and waits for it. */}}
   {{- range $number := list 1 2 }}
     {{- $name := printf "%s-%d" $release.Name $number }}
@@ -32,8 +30,8 @@ A repair always passes. So do `helm template`, where `lookup` finds nothing, and
     {{- /* An unfinished rollout has reached this pod, and may be the reason why it fails. */}}
     {{- $revision := dig "metadata" "labels" "controller-revision-hash" "" $pod }}
     {{- $isStuck := and $failsToStart (eq $revision $live.status.updateRevision) (ne $revision $live.status.currentRevision) }}
-    {{- if not (or $isReady $isStuck $changesIds) }}
-      {{- fail (printf `%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see "A dead node" in docs/operating/kubernetes.md. To upgrade anyway, and have no writes while each other member restarts, add --set allowOutageInRevision=%d` $name $release.Revision) }}
+    {{- if not (or $isReady $isStuck) }}
+      {{- fail (printf `%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see "A dead node" in docs/operating/kubernetes.md. If this upgrade is the repair, or if you accept that writes stop while each other member restarts, add --set allowOutageInRevision=%d` $name $release.Revision) }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -28,4 +28,11 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}-members
 data:
-  {{- include "sexton.memberFiles" . | trim | nindent 2 }}
+  {{- range $pod := list "1" "2" "3" }}
+  {{- $id := get $.Values.memberIds $pod | default $pod | toString }}
+  {{ $.Release.Name }}-{{ $pod }}: |
+    SEXTON_MEMBER_ID={{ $id }}
+    {{- if ne $id $pod }}
+    SEXTON_JOIN=true
+    {{- end }}
+  {{- end }}
