@@ -8,7 +8,7 @@ export function whyUnfit(state: RaftState, role: LeaderRole, id: MemberId): stri
   const { config, nowTick, log } = state;
   const peer = peerOf(role, id);
   if (id !== state.id && peer?.isRecentlyActive(nowTick, config) !== true)
-    return `member ${id} does not answer: it is down, or the leader cannot reach it`;
+    return `member ${id} does not answer: it is down, or the link to it is broken or saturated`;
   if (state.stalledMembers.includes(id)) return `member ${id} is behind, or its disk is stalled`;
   if (peer === undefined || peer.isVoter) return undefined;
   const lag = log.lastIndex - peer.matchIndex;

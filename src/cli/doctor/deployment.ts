@@ -250,14 +250,18 @@ function judgeAlarms({ leader, nodes }: DeploymentLook): Finding[] {
     nodes.map(({ status }) => status),
   );
   if (alarms.length === 0) return leader instanceof Error ? [] : [judgeReports(leader)];
-  const allAnswer = nodes.every(({ status }) => !(status instanceof Error));
+  // A node that is down, or a list with an old address, explains a missing member better than a link does.
+  const lists = nodes.map(({ status }) => (status instanceof Error ? undefined : listed(status.members)));
+  const suspectsLink = lists.every((list) => list !== undefined && list === lists[0]);
   return worstFirst(alarms).map((alarm) => {
     const { severity, next } = describeAlarm(alarm.kind);
     const isError = severity === 'critical' || ALSO_ERRORS.has(alarm.kind);
     // Scripts rely on an exit status other than 0 for every alarm that an operator can end.
     const lesser = alarm.kind === 'STREAMS_UNCHECKED' ? notice : warning;
     const general =
-      allAnswer && LINK_ALARMS.has(alarm.kind) ? `${LINK_ADVICE}; see ${ALARM_GUIDE}` : `see ${ALARM_GUIDE}`;
+      suspectsLink && LINK_ALARMS.has(alarm.kind)
+        ? `${LINK_ADVICE}; see ${ALARM_GUIDE}`
+        : `see ${ALARM_GUIDE}`;
     const advice = alarmAdvice(alarm.kind, alarm.memberId) || general;
     return (isError ? error : lesser)(`${alarm.kind}: ${alarm.message}`, advice, next);
   });

@@ -71,7 +71,7 @@ export function rejoinAdvice(owner: DirectoryOwner): string {
   return [
     ...intent,
     '',
-    '1. On any machine:',
+    '1. On any machine, with the TLS and token flags that your cluster needs:',
     ...(isRemoved ? [] : [`     sexton member remove ${memberId} ${endpoints}`]),
     `     sexton member add --address ${address} ${endpoints}`,
     '   This prints the id of the new member, NEW below.',

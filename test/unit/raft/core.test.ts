@@ -211,7 +211,7 @@ describe('a membership change', () => {
     node.tick();
     expect(change(node, { kind: 'promote', id: 4 })).toMatchObject({
       reason: 'LEARNER_NOT_READY',
-      cause: 'member 4 does not answer: it is down, or the leader cannot reach it',
+      cause: 'member 4 does not answer: it is down, or the link to it is broken or saturated',
     });
     node.receive(heartbeatResponse({ from: 4 }));
     expect(change(node, { kind: 'promote', id: 4 })).toMatchObject({ kind: 'appended' });

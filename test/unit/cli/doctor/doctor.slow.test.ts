@@ -256,6 +256,22 @@ describe('a deployment', () => {
     expect(firstProblem(true)).toMatchObject({ severity: 'warning', next: 'sexton member list' });
   });
 
+  it('does not blame the MTU while the nodes have different addresses for a member', () => {
+    const moved = [members[0], { ...members[1], address: 'new:1' }] as unknown as NodeStatus['members'];
+    const alarms = [{ kind: 'MEMBER_UNREACHABLE', message: 'member 2 does not answer' }];
+    const findings = (second: NodeLook): string =>
+      JSON.stringify(
+        judgeDeployment({
+          nodes: [node(1), second],
+          leader: { ...leader, alarms } as unknown as LeaderStatus,
+          clock: undefined,
+          version: '1.0.0',
+        }),
+      );
+    expect(findings(node(2))).toContain('MTU');
+    expect(findings(node(2, { members: moved }))).not.toContain('MTU');
+  });
+
   it.each<[string, Partial<DeploymentLook>, string[]]>([
     ['healthy', {}, []],
     ['down', { nodes: [{ ...node(1), status: gone }], leader: gone }, ['error: n1:1 does not answer']],
