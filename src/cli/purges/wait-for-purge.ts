@@ -69,7 +69,7 @@ function obstacleOf(
   return awaitsApproval === true
     ? {
         cause: 'approval',
-        text: `waits for an admin's approval with 'sexton purge approve ${streamWord(stream)}'`,
+        text: `waits for an admin's approval: 'sexton purge approve ${streamWord(stream)}', with that admin's credentials`,
       }
     : undefined;
 }

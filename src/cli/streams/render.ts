@@ -122,7 +122,8 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
     if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);
     if (purge.graceEnd !== undefined)
       fields.push(['grace ended', time(purge.graceEnd.endTimeMs) + by(purge.graceEnd.endedBy)]);
-    if (purge.awaitsApproval === true) fields.push(['waits for', "an admin's 'sexton purge approve NAME'"]);
+    if (purge.awaitsApproval === true)
+      fields.push(['waits for', "an admin's 'sexton purge approve NAME', with that admin's credentials"]);
     if (purge.approval !== undefined)
       fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);
     if (purge.blockedReason !== undefined) fields.push(['blocked by', purge.blockedReason]);

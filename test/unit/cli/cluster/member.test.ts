@@ -103,6 +103,14 @@ describe('member add', () => {
     expect(stdout).toContain("URL --backup-to '/srv/my backups' --scan-every off\n");
   });
 
+  it('does not tell a voter to start with an empty directory', async () => {
+    const node = await oneNode();
+    node.on('AddMember', () => ({ member: voter(2), members: [voter(1), voter(2)], clusterId: 'logs' }));
+    const { status, stdout } = await ask(node, 'add', '--address', 'host-2:7401');
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/^member 2 is a voter at host-2:7401\nNothing was changed\..*\n$/);
+  });
+
   it('prints the command that starts the new node', async () => {
     const node = await oneNode();
     const members = [voter(1), voter(2), learner(4)];

@@ -76,7 +76,7 @@ it.each([
   [{ phase: 'PAUSED' }, "is PAUSED: 'sexton purge list web' says why"],
   [
     { phase: 'WAITING', awaitsApproval: true },
-    "waits for an admin's approval with 'sexton purge approve web'",
+    "waits for an admin's approval: 'sexton purge approve web', with that admin's credentials",
   ],
 ])('delete --wait reports %j once, also without a terminal, and keeps waiting', async (purge, text) => {
   const blocked = stream('PURGING', purge);
