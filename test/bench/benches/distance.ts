@@ -72,7 +72,4 @@ async function write(load: GoLoad, system: System, inFlight: number, seconds: nu
   });
 }
 
-export const DISTANCE_BENCHES: readonly Bench[] = [
-  ...[2, 30, 80].map((roundTripMs) => distanceBench(roundTripMs)),
-  ...[200, 400, 600].map((roundTripMs) => tickBench(roundTripMs)),
-];
+export const DISTANCE_BENCHES: readonly Bench[] = [distanceBench(30), distanceBench(80), tickBench(600)];

@@ -8,7 +8,7 @@ export interface EtcdProgram {
 }
 
 export const HOW_TO_GET_ETCD =
-  "install it (Debian: 'apt install etcd-server'), or name the program with --etcd PATH";
+  'build etcd 3.7 as docs/internals/profiles.md says, and put it on PATH or name it with --etcd PATH';
 
 /**
  * Without a path, looks for `etcd` on PATH and returns undefined if there is none. Throws an Error if the program cannot
