@@ -221,6 +221,7 @@ it('set-version leaves the old version only where the manual speaks of the past'
   expect(changed.filter((file) => !file.startsWith('deploy/'))).toEqual([
     'docs/client.md',
     'docs/operating/deploy.md',
+    'docs/operating/kubernetes.md',
     'docs/operating/upgrade.md',
     'package-lock.json',
     'package.json',
