@@ -14,6 +14,8 @@ const COUNT_MS = MINUTE_MS;
 /** A periodic call can fall into a window once more, and some have jitter. */
 const callsMax = (healthy: number): number => (healthy === 0 ? 0 : healthy * 1.2 + 1);
 const SEEN_WITHIN_MS = 1_000;
+/** The last messages of the old processes must not reach the new ones, which would take them for proof of a damaged disk. */
+const ROLLBACK_MS = 1_000;
 /** More entries than the cluster writes by itself during a story. */
 const MANY_CHANGES = 40;
 
@@ -51,7 +53,7 @@ async function memberDies(stage: Stage, watcher: string): Promise<void> {
 async function revisionsUsedAgain(stage: Stage): Promise<void> {
   const { programs, rollBack } = await deleteAfterSnapshot(stage);
   cut(stage, HOSTS, stage.members);
-  rollBack();
+  await rollBack();
   await change(stage);
   stage.network.healAll();
   await stage.until(() => programs.passesEvent(), 'the gateway to pass events of the stream that is back');
@@ -61,7 +63,7 @@ async function catalogStaysBehind(stage: Stage): Promise<void> {
   const { programs, rollBack } = await deleteAfterSnapshot(stage);
   await change(stage);
   await stage.wait(SEEN_WITHIN_MS);
-  rollBack();
+  await rollBack();
   for (const host of [GATEWAY_HOST, HELPER_HOST])
     await stage.until(() => programs.replaced.has(host), `${host} to notice the rollback`);
 }
@@ -102,16 +104,17 @@ function demandHealthyRate(stage: Stage, healthy: Calls, now: Calls): void {
 /** Takes a snapshot of all disks, and then deletes the stream. `rollBack` starts the members from the snapshot. */
 async function deleteAfterSnapshot(
   stage: Stage,
-): Promise<{ readonly programs: Programs; readonly rollBack: () => void }> {
+): Promise<{ readonly programs: Programs; readonly rollBack: () => Promise<void> }> {
   const programs = new Programs(stage);
   await programs.start();
   const snapshot = stage.members;
-  const rollBack = (): void => {
+  const rollBack = async (): Promise<void> => {
     for (const member of stage.members) member.crash('process');
+    await stage.wait(ROLLBACK_MS);
     stage.startCopiesOf(snapshot);
   };
   // The members continue on copies, which leaves their old disks as the snapshot.
-  rollBack();
+  await rollBack();
   await stage.wait(SETTLE_MS);
   await stage.client.deleteStream({ ...STREAM, gracePeriodMs: HOUR_MS });
   await stage.until(async () => !(await programs.passesEvent()), 'the gateway to refuse events');
