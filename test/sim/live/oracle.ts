@@ -195,7 +195,8 @@ export class Oracle {
     const expiring = writer.expiring.filter((day) => {
       const manifests = [...state.manifests.keys()].filter((key) => dayOfKey(key) === day);
       const isOverdue = this.#isCovered(day, this.#scene.shortestRetentionDays() + 1);
-      return !(isOverdue && manifests.length > 0 && manifests.every((key) => entered.includes(key)));
+      const hasEntry = entered.some((key) => dayOfKey(key) === day);
+      return !(isOverdue && hasEntry && manifests.every((key) => entered.includes(key)));
     });
     // A file that a crash has left hidden is not on its way until the node has uploaded it again.
     const isMoving = (key: string): boolean =>
