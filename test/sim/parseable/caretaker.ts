@@ -34,6 +34,8 @@ export interface CaretakerDeps {
   readonly nodes: readonly ParseableNode[];
   /** The purge could not wait for the node, because it was released or had never had a session. */
   readonly hasMissed: (node: ParseableNode, stream: StreamRecord) => boolean;
+  /** A client created the name again during the purge, which has spared that stream. */
+  readonly hasSpared: (stream: StreamRecord) => boolean;
   /** The faults have ended: no hold or pause is wanted any more. */
   readonly isHealed: () => boolean;
   /** Called before an adoption is requested. */
@@ -107,17 +109,14 @@ export class Caretaker {
     if (state === 'PURGED') await this.#restartIfAsked(stream);
   }
 
-  /**
-   * Only two kinds of nodes may need a restart, and only the alarm makes the operator do it. One had no session. The other is a standalone
-   * node on which clients created the stream again while a purge discarded their writes.
-   */
+  /** Only the alarm makes the operator restart a node. */
   async #restartIfAsked(stream: StreamRecord): Promise<void> {
-    const { client, trace, nodes, hasMissed, isHealed } = this.#deps;
+    const { client, trace, nodes, isHealed } = this.#deps;
     const { name } = stream;
     const holder = nodes.find(
       (node) =>
         (node.entryOf(name) ?? node.incarnationOf(name)) !== undefined &&
-        (hasMissed(node, stream) || (node.kind === 'standalone' && wasDiscarded(stream))),
+        this.#reasonToKeep(node, stream) !== undefined,
     );
     if (holder === undefined || !isHealed()) return;
     const { alarms } = await client.leaderStatus();
@@ -129,11 +128,16 @@ export class Caretaker {
     )
       return;
     trace.write(CARETAKER, () => `restarts ${holder.host} because of ${name}`);
-    this.#reasons.add(
-      `PURGED, restarts a node ${hasMissed(holder, stream) ? 'that had no session' : 'after a discard'}`,
-    );
+    this.#reasons.add(`PURGED, restarts a node ${this.#reasonToKeep(holder, stream)}`);
     holder.kill();
     holder.start();
+  }
+
+  /** Why the node may still have the purged stream. In any other case, nobody restarts it, and its alarm fails the run. */
+  #reasonToKeep(node: ParseableNode, stream: StreamRecord): string | undefined {
+    if (this.#deps.hasMissed(node, stream)) return 'that had no session';
+    if (node.kind === 'standalone') return wasDiscarded(stream) ? 'after a discard' : undefined;
+    return this.#deps.hasSpared(stream) ? 'beside a new stream of the name' : undefined;
   }
 
   #stepIn(stream: StreamRecord, step: string): void {

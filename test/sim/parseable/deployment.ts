@@ -135,6 +135,10 @@ export class Deployment {
       heldCreatedMs: (name) => this.#nodes.flatMap((each) => each.entryOf(name) ?? []).map(createdMsOf),
       nodes: this.#nodes,
       hasMissed: (...args) => this.#aftermath.hasMissed(...args),
+      hasSpared: ({ name, incarnation }) =>
+        this.#incarnations
+          .owners(name)
+          .some((each) => each.incarnation === incarnation && each.spared.size > 0),
       isHealed: () => !this.#active,
       adopting: deps.adopting,
       stepsIn: (stream, step) =>
