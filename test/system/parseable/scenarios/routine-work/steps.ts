@@ -76,15 +76,18 @@ function freeze(url: string): Step {
 }
 
 function replace(old: string, spare: string): Step {
+  // The new node runs before the helper has it. That alarm ends only when the restarted helper has counted the nodes again.
+  const unknownNode = 'reaches 1 more ingest node than the helper has';
   return {
     name: 'replace a node',
     stops: 0,
-    causes: [old],
+    causes: [old, unknownNode],
     run: async ({ stage, site, deleteStream, untilAlarm }) => {
       await site.startNode(spare);
       const ingestUrls = site.deployment.ingestUrls.map((url) => (url === old ? spare : url));
       site.deployment = { ...site.deployment, ingestUrls };
       for (const at of site.gatewayUrls.keys()) await site.restartGateway(at);
+      await untilAlarm('INGEST_NODE_DOWN', unknownNode);
       await site.restartHelper();
       await Promise.all([deleteStream(), stage.world.machine(old).stop()]);
       await untilAlarm(old, 'sexton parseable release');
