@@ -23,4 +23,5 @@ export const RELEASES: readonly Release[] = [
   { name: '76fda14d', commit: '76fda14d76cd1756094d465e330499fdc6b983eb', featureLevel: 44 },
   { name: '65635068', commit: '656350688ec2848cff93d28464fdace2ed7be69b', featureLevel: 44 },
   { name: 'ddb10c32', commit: 'ddb10c32a2843bbc47430960b19a908db0118310', featureLevel: 44 },
+  { name: '709d1b94', commit: '709d1b94245191dd623a89ac1c774c2440372834', featureLevel: 44 },
 ];
