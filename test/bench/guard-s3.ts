@@ -1,8 +1,8 @@
 /**
- * The rate of `guardS3` against that of the plain client, for small objects and for a large one. Run `npx tsx test/bench/guard-s3.ts [ROUNDS]`
+ * The rate of `guardS3` against that of the plain client, for small objects, a large one and a burst. Run `npx tsx test/bench/guard-s3.ts [ROUNDS]`
  * after `npm run build`. Both clients talk to the same S3 server in another process, and take turns. The session is on a real member.
  */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -18,6 +18,7 @@ import { median } from './suite/statistics.js';
 const ROUNDS = Number(process.argv[2] ?? 9);
 const SMALL_OBJECTS = 1_000;
 const SMALL_AT_ONCE = 8;
+const BURST_OBJECTS = 200;
 const SMALL_BODY = randomBytes(1_024);
 const LARGE_BODY = randomBytes(100_000_000);
 const Bucket = 'bench';
@@ -32,6 +33,13 @@ const small: Load = (clientOf, prefix) => {
   };
   return Promise.all(Array.from({ length: SMALL_AT_ONCE }, put));
 };
+
+const burst: Load = (clientOf, prefix) =>
+  Promise.all(
+    Array.from({ length: BURST_OBJECTS }, (_, at) =>
+      clientOf().send(new PutObjectCommand({ Bucket, Key: `${prefix}${at}`, Body: SMALL_BODY })),
+    ),
+  );
 
 const large: Load = (clientOf, prefix) =>
   new Upload({ client: clientOf(), params: { Bucket, Key: `${prefix}large`, Body: LARGE_BODY } }).done();
@@ -74,28 +82,34 @@ const cluster = await LocalCluster.create({
   env: process.env,
 });
 const client = new SextonClient({ endpoints: cluster.endpoints, requestTimeoutMs: 60_000 });
-const server = spawn(
-  process.execPath,
-  ['--import', 'tsx', join(import.meta.dirname, '../support/s3-endpoint/main.ts'), '--bucket', Bucket],
-  { stdio: ['ignore', 'pipe', 'inherit'], env: {} },
-);
-try {
-  cluster.start();
+const servers: ChildProcess[] = [];
+
+async function startStore(delayMs: number): Promise<S3Client> {
+  const main = join(import.meta.dirname, '../support/s3-endpoint/main.ts');
+  const args = ['--import', 'tsx', main, '--bucket', Bucket, `--delay-ms=${delayMs}`];
+  const server = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], env: {} });
+  servers.push(server);
   const [line] = (await once(server.stdout, 'data')) as [Buffer];
-  const endpoint = line.toString().trim().replace('listening on ', '');
-  const s3 = new S3Client({
-    endpoint,
+  return new S3Client({
+    endpoint: line.toString().trim().replace('listening on ', ''),
     region: 'us-east-1',
     forcePathStyle: true,
     credentials: TEST_CREDENTIALS,
+    requestHandler: { httpAgent: { maxSockets: BURST_OBJECTS } },
   });
+}
+
+try {
+  cluster.start();
+  const [near, distant] = [await startStore(0), await startStore(100)];
   const stream = await client.createStream({ name: 'web' });
   const session = await client.openIngestSession({ nodeId: 'bench' });
-  const loads = {
-    [`${SMALL_OBJECTS} objects of 1 KiB, ${SMALL_AT_ONCE} at once`]: small,
-    'one object of 100 MB': large,
-  };
-  for (const [title, load] of Object.entries(loads))
+  const loads = [
+    [`${SMALL_OBJECTS} objects of 1 KiB, ${SMALL_AT_ONCE} at once`, small, near],
+    ['one object of 100 MB', large, near],
+    [`${BURST_OBJECTS} objects of 1 KiB at once, 100 ms away`, burst, distant],
+  ] as const;
+  for (const [title, load, s3] of loads)
     await compare(
       title,
       () => load(() => s3, stream.prefix),
@@ -104,7 +118,7 @@ try {
   await session.close();
 } finally {
   client.close();
-  server.kill();
+  for (const server of servers) server.kill();
   await cluster.stop();
   await rm(directory, { recursive: true });
 }

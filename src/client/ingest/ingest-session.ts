@@ -57,6 +57,7 @@ import {
   unconfirmedError,
   type RefusingSession,
 } from './refusals.js';
+import { SendWindow } from './send-window.js';
 import { UnseenStreams } from './unseen-streams.js';
 import { RunningUpload, type Upload } from './upload.js';
 
@@ -126,6 +127,7 @@ export class IngestSession {
   readonly #options: ResolvedIngestOptions;
   readonly #ledger: IngestLedger;
   readonly #unseen: UnseenStreams;
+  readonly #window: SendWindow;
   readonly #keeper: LeaseKeeper;
   /** Ends the watch. Aborted when the client is closed. */
   readonly #scope: Scope;
@@ -162,6 +164,8 @@ export class IngestSession {
     this.#ledger.renewed(sentMs, durationMs(wire.leaseRemaining) ?? 0);
     this.#unseen = new UnseenStreams(this.#ledger.view, options.filter);
     deps.unseenOfSessions.add(this.#unseen);
+    const timeoutMs = Math.min(options.uploadTimeoutMs, uploadDeadlineMs);
+    this.#window = new SendWindow(deps.clock, timeoutMs, options.maxUploads);
     this.#scope = deps.lifetime.begin();
     this.#keeper = new LeaseKeeper({
       ...deps,
@@ -283,14 +287,42 @@ export class IngestSession {
       return await running.run(upload);
     } catch (error) {
       if (!running.wasAbortedFor(error) || error.reason !== 'STREAM_NOT_FOUND') throw error;
-      // The watch may have shown the tombstone long after an undelete, or after the next incarnation was created.
-      const present = await this.lookUp(admission.stream, call);
-      throw present === undefined ? error : revivedError(error, present);
+      return this.#confirmTombstone(admission.stream, error, call);
     }
   }
 
   /**
-   * Closes the session. It refuses new uploads, waits up to `waitMs` (default 10 s; 0 to 1 hour) for uploads that are
+   * Calls {@link guard} when the link has room for `bodyBytes`. While the upload waits, it ends for the same reasons as a running one,
+   * but has no timeout.
+   *
+   * @internal
+   */
+  async guardInTurn<T>(
+    target: UploadTarget,
+    bodyBytes: number,
+    upload: Upload<T>,
+    call: CallOptions,
+  ): Promise<T> {
+    // No later tombstone would end the wait for a stream that is gone already.
+    if (this.stream(target)?.incarnation !== target.incarnation && this.#viewMayBeBehind(target)) {
+      const present = await this.lookUp(target, call);
+      if (present?.incarnation !== target.incarnation) throw notActiveError(target, present);
+    }
+    if (this.#closing !== undefined || this.#endedWith !== undefined) throw overError(this.#facts);
+    const scope = this.#deps.lifetime.begin(call.signal);
+    try {
+      return await this.#window.run(target.incarnation, bodyBytes, scope.signal, () =>
+        this.guard(target, upload, call),
+      );
+    } catch (error) {
+      throw scope.closed ? overError(this.#facts) : error;
+    } finally {
+      scope.end();
+    }
+  }
+
+  /**
+   * Closes the session. It refuses new and waiting uploads, waits up to `waitMs` (default 10 s; 0 to 1 hour) for uploads that are
    * in flight or unsettled, aborts the rest, and notifies the cluster. The result `settled: true` means that no upload
    * is left and no purge has to wait. Otherwise purges wait for one TTL and one upload deadline. Rejects like any write
    * if the cluster cannot be notified; the session is over even then, and its lease runs out. Idempotent.
@@ -417,9 +449,20 @@ export class IngestSession {
   }
 
   #stopUploads({ uploads, stream, tombstoneRevision }: Tombstone): void {
-    if (uploads.length === 0) return;
+    const waiting = this.#window.withdraw(stream.incarnation);
+    if (uploads.length + waiting.length === 0) return;
     const reason = tombstoneError(stream, tombstoneRevision);
     for (const upload of uploads) this.#running.get(upload)?.abort(reason);
+    if (waiting.length === 0) return;
+    this.#confirmTombstone(stream, reason, {}).catch((error: unknown) => {
+      for (const { refuse } of waiting) refuse(error);
+    });
+  }
+
+  /** The watch may have shown the tombstone long after an undelete, or after the next incarnation was created. */
+  async #confirmTombstone(stream: Stream, reason: SextonError, call: CallOptions): Promise<never> {
+    const present = await this.lookUp(stream, call);
+    throw present === undefined ? reason : revivedError(reason, present);
   }
 
   #stopAll(reason: SextonError): void {
@@ -447,6 +490,7 @@ export class IngestSession {
     if (this.#endedWith !== undefined) return { settled: false };
     const { clock } = this.#deps;
     const byMs = clock.monotonicMs() + waitMs;
+    this.#refuseWaiting();
     while (this.#endedWith === undefined) {
       const wakeMs = Math.min(byMs, this.#ledger.settledFromMs());
       if (wakeMs <= clock.monotonicMs()) break;
@@ -459,6 +503,11 @@ export class IngestSession {
     return { settled };
   }
 
+  #refuseWaiting(): void {
+    const reason = overError(this.#facts);
+    for (const { refuse } of this.#window.withdraw()) refuse(reason);
+  }
+
   #over(end: IngestSessionEnd): void {
     if (this.#endedWith !== undefined) return;
     this.#endedWith = end;
@@ -467,6 +516,7 @@ export class IngestSession {
     this.#keeper.stop();
     this.#leaseTimer?.cancel();
     this.#settlingTimer?.cancel();
+    this.#refuseWaiting();
     this.#stopAll(overError(this.#facts));
     this.#scope.abort(undefined);
     this.#scope.end();

@@ -30,7 +30,7 @@ export interface IngestSessionOptions {
    * part. Default: three quarters of `uploadDeadlineMs`. 1 ms to `uploadDeadlineMs`.
    */
   readonly uploadTimeoutMs?: number;
-  /** Limit of uploads in flight; more are refused. Default 1,000. 1 to 100,000. */
+  /** Limit of uploads in flight. `guard` refuses more, and `guardS3` lets them wait. Default 1,000. 1 to 100,000. */
   readonly maxUploads?: number;
   /** Watch, and upload to, only streams of this tenant; '' = streams without a tenant. Default: all tenants. */
   readonly tenant?: string;

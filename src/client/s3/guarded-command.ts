@@ -2,7 +2,7 @@
  * Sends one command for `guardS3`. Three middlewares are added to a copy of the command:
  *
  * 1. `#check` runs before the SDK reads the body or signs, and refuses what cannot be made safe.
- * 2. `#guard` runs for each of the SDK's attempts, and lasts until the answer is parsed, because a 200 may still contain an error.
+ * 2. `#guard` runs for each attempt. It waits for a turn, and the guard lasts until the answer is parsed, because a 200 may still contain an error.
  * 3. `#transmit` comes last. It signs and calls the HTTP handler itself, because the SDK has only one signal for all attempts.
  */
 import { systemClock } from '../../shared/clock.js';
@@ -12,8 +12,8 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import type { IngestSession } from '../ingest/ingest-session.js';
 import { UploadNotApplied, type UploadContext } from '../ingest/upload.js';
 import type { Stream } from '../types.js';
-import { takeOverSigning, type Presign } from './presign.js';
-import { kindOf, requireBelow, requireBodyInMemory, type RequestKind } from './requests.js';
+import { backdatingMs, takeOverSigning, type Presign } from './presign.js';
+import { bodyBytesOf, kindOf, requireBelow, type RequestKind } from './requests.js';
 import type { Command, Config, Handler, HandlerArguments, HandlerContext, SendOptions } from './sdk.js';
 
 /** The name and the place of the first middleware. It replaces the one that the guarded client has there. */
@@ -21,6 +21,9 @@ export const CHECK = { name: 'sextonCheck', step: 'build', priority: 'high', ove
 
 /** These errors occur before a connection exists. */
 const UNSENT_CODES: readonly unknown[] = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'];
+
+/** The SDK reads the store's clock in whole seconds, so smaller corrections are noise. */
+const CLOCK_NOISE_MS = 2_000;
 
 export interface GuardedCommandDeps {
   readonly session: IngestSession;
@@ -32,7 +35,9 @@ export interface GuardedCommandDeps {
 interface Attempt {
   readonly signal: AbortSignal;
   readonly upload: UploadContext;
+  readonly backdatedMs: number;
   wasSent: boolean;
+  status?: number;
   /** False while the request is not sent, and after the store has certainly refused it. */
   mayBeApplied: boolean;
 }
@@ -41,17 +46,14 @@ interface Attempt {
 const ATTEMPT = Symbol('attempt');
 type AttemptArguments = HandlerArguments & { readonly [ATTEMPT]?: Attempt };
 
-/** Carries the guard's error through the SDK, which retries by an error's name, and would also search its `cause`. */
+/** Carries the guard's error past the SDK's retries, which go by an error's name, and would also search its `cause`. */
 class GuardFailure extends Error {
+  override readonly name = 'AbortError';
   readonly failure: unknown;
-  /** Only an attempt that has timed out is worth another one. */
-  readonly isFinal: boolean;
 
   constructor(failure: unknown) {
     super(errorText(failure));
     this.failure = failure;
-    this.isFinal = !(failure instanceof SextonError && failure.reason === 'OUTCOME_UNKNOWN');
-    this.name = this.isFinal ? 'AbortError' : 'TimeoutError';
   }
 }
 
@@ -61,17 +63,43 @@ export class GuardedCommand {
   #kind: RequestKind | undefined;
   /** Set only for a write. */
   #presign: Presign | undefined;
+  #bodyBytes = 0;
   /** Set only for an abort. It limits all its attempts together. */
   #signalOfAbort: AbortSignal | undefined;
   readonly #attempts: Attempt[] = [];
-  #finalFailure: GuardFailure | undefined;
+  #guardFailure: GuardFailure | undefined;
 
   constructor(deps: GuardedCommandDeps, options: SendOptions) {
     this.#deps = deps;
     this.#options = options;
   }
 
+  /**
+   * Repeats the failures that the guard itself has caused. The SDK would pay for them from the retry quota of the whole client, which
+   * lasts for about 35, and the rest of a backlog would fail.
+   */
   async send(command: Command): Promise<unknown> {
+    for (let sends = 1; ; sends++) {
+      try {
+        return await this.#sendThroughSdk(command);
+      } catch (error) {
+        const attempts = Math.max(sends, this.#attempts.length);
+        if (!this.#isCausedByGuard(error) || attempts >= (await this.#deps.config.maxAttempts())) throw error;
+        this.#guardFailure = undefined;
+      }
+    }
+  }
+
+  #isCausedByGuard(error: unknown): boolean {
+    if (error instanceof SextonError) return this.#kind === 'write' && error.reason === 'OUTCOME_UNKNOWN';
+    // After a slow answer, the SDK believes that the store's clock is behind. The refusal of the expired request corrects that.
+    const last = this.#attempts.at(-1);
+    return (
+      last?.mayBeApplied === false && last.backdatedMs > backdatingMs(this.#deps.config) + CLOCK_NOISE_MS
+    );
+  }
+
+  async #sendThroughSdk(command: Command): Promise<unknown> {
     // The caller may send its command again, also for another stream or without a guard.
     const middlewareStack = command.middlewareStack.clone();
     middlewareStack.add((next, context) => (args) => this.#check(next, args, context), CHECK);
@@ -98,16 +126,22 @@ export class GuardedCommand {
         return { $metadata: { httpStatusCode: 404 } };
       const isRefused = this.#attempts.length > 0 && !this.#attempts.some(({ mayBeApplied }) => mayBeApplied);
       throw isRefused && error.name !== 'AbortError'
-        ? new UploadNotApplied(`${error.name}: ${errorText(error)}`, { cause: error })
+        ? new UploadNotApplied(`${error.name}: ${errorText(error)}${this.#clockHint()}`, { cause: error })
         : error;
     }
+  }
+
+  #clockHint(): string {
+    const behindMs = this.#deps.config.systemClockOffset ?? 0;
+    if (behindMs < this.#deps.session.uploadDeadlineMs / 2) return '';
+    return ` (this machine's clock is ${Math.round(behindMs / 1_000)} s behind the store's, so its requests expire early; synchronise it)`;
   }
 
   async #check(next: Handler, args: HandlerArguments, context: HandlerContext): Promise<unknown> {
     this.#kind = kindOf(args.request);
     if (this.#kind !== 'read') requireBelow(this.#deps.stream.prefix, args);
     if (this.#kind === 'write') {
-      requireBodyInMemory(args.request);
+      this.#bodyBytes = bodyBytesOf(args.request);
       this.#presign = await takeOverSigning(this.#deps.config, context);
     }
     return this.#kind === 'abort' ? this.#limitAbort(next, args) : next(args);
@@ -116,12 +150,18 @@ export class GuardedCommand {
   async #guard(next: Handler, args: HandlerArguments): Promise<unknown> {
     if (this.#presign === undefined) return next(args);
     // A retry strategy of the caller may retry any error.
-    if (this.#finalFailure !== undefined) throw this.#finalFailure;
-    const { session, stream } = this.#deps;
+    if (this.#guardFailure !== undefined) throw this.#guardFailure;
+    const { session, stream, config } = this.#deps;
     const callerSignal = this.#callerSignal();
     let sdkError: unknown;
     const run = async (signal: AbortSignal, upload: UploadContext): Promise<unknown> => {
-      const attempt: Attempt = { signal, upload, wasSent: false, mayBeApplied: false };
+      const attempt: Attempt = {
+        signal,
+        upload,
+        backdatedMs: backdatingMs(config),
+        wasSent: false,
+        mayBeApplied: false,
+      };
       this.#attempts.push(attempt);
       const attemptArgs: AttemptArguments = { ...args, [ATTEMPT]: attempt };
       try {
@@ -130,17 +170,17 @@ export class GuardedCommand {
         // After an abort, the guard must reject with the reason, which it does not do for UploadNotApplied.
         if (signal.aborted) throw signal.reason;
         sdkError = error;
+        if (isRefusal(attempt, error)) attempt.mayBeApplied = false;
         throw attempt.mayBeApplied ? error : new UploadNotApplied();
       }
     };
     try {
-      return await session.guard(stream, run, callerSignal);
+      return await session.guardInTurn(stream, this.#bodyBytes, run, callerSignal);
     } catch (error) {
       // The SDK needs its own error to decide about a retry or a redirect.
       if (sdkError !== undefined) throw sdkError as Error;
-      const failure = new GuardFailure(error);
-      if (failure.isFinal) this.#finalFailure = failure;
-      throw failure;
+      this.#guardFailure = new GuardFailure(error);
+      throw this.#guardFailure;
     }
   }
 
@@ -182,25 +222,22 @@ export class GuardedCommand {
     const request = await this.#presign(args.request, upload);
     signal.throwIfAborted();
     attempt.mayBeApplied = true;
-    try {
-      const answer = await this.#deps.config.requestHandler.handle(request, {
-        ...this.#options,
-        abortSignal: signal,
-      });
-      attempt.mayBeApplied = !isRefusal(answer.response.statusCode);
-      return answer;
-    } catch (error) {
-      attempt.mayBeApplied = !(
-        error instanceof Error &&
-        'code' in error &&
-        UNSENT_CODES.includes(error.code)
-      );
-      throw error;
-    }
+    const answer = await this.#deps.config.requestHandler.handle(request, {
+      ...this.#options,
+      abortSignal: signal,
+    });
+    attempt.status = answer.response.statusCode;
+    return answer;
   }
 }
 
-/** After a 5xx, a 408 or a 499, a proxy or the store may still be working on the request. */
-function isRefusal(status: number): boolean {
-  return status >= 300 && status < 499 && status !== 408;
+/**
+ * After a 5xx, a 408, a 429 or a 499, a proxy or the store may still be working on the request. A proxy can also answer 400 after it has
+ * passed the request on, but only the store adds an error code of S3. The status in the SDK's error is not always that of the answer.
+ */
+function isRefusal({ status }: Attempt, error: unknown): boolean {
+  const { code, Code } = (error ?? {}) as { readonly code?: unknown; readonly Code?: unknown };
+  if (status === undefined) return UNSENT_CODES.includes(code);
+  if (status === 400) return Code !== undefined;
+  return status >= 300 && status < 499 && status !== 408 && status !== 429;
 }

@@ -15,7 +15,8 @@ export type Presign = (request: HttpRequest, upload: UploadContext) => Promise<H
 export async function takeOverSigning(config: Config, context: HandlerContext): Promise<Presign> {
   const scheme = context.__smithy_context?.selectedHttpAuthScheme;
   if (scheme === undefined) throw cannotExpire('this version of the SDK does not show how it signs');
-  const { schemeId, signingProperties: { signingName, signingRegion } = {} } = scheme.httpAuthOption;
+  const { schemeId, signingProperties = {} } = scheme.httpAuthOption;
+  const { signingName, signingRegion } = signingProperties;
   if (schemeId !== 'aws.auth#sigv4')
     throw cannotExpire(`the request needs ${schemeId} instead of Signature Version 4`);
   if (signingName === 's3express') throw cannotExpire('the bucket is a directory bucket of S3 Express');
@@ -27,8 +28,7 @@ export async function takeOverSigning(config: Config, context: HandlerContext): 
   scheme.signer = Object.assign(Object.create(scheme.signer) as object, { sign });
 
   return async (request, upload) => {
-    // The SDK's estimate of the store's clock may be wrong, so it may only shorten the validity.
-    const signingDate = new Date(Date.now() + Math.min(0, config.systemClockOffset ?? 0));
+    const signingDate = new Date(Date.now() - backdatingMs(config));
     // This is read after the date, so a pause between the two also shortens the validity.
     const expiresIn = Math.floor(upload.expiresInMs() / 1_000);
     // Stores ignore checksums, encryption and metadata in the query, so these stay headers.
@@ -44,8 +44,14 @@ export async function takeOverSigning(config: Config, context: HandlerContext): 
     const signed = await presign({ ...request, headers }, options);
     if (signed.query?.['X-Amz-Expires'] !== String(expiresIn))
       throw cannotExpire("the client's signer did not set the expiry");
+    signingProperties._signingAccessKeyId = String(signed.query['X-Amz-Credential']).split('/')[0];
     return signed;
   };
+}
+
+/** The SDK's estimate of the store's clock may be wrong, so it may only shorten the validity. */
+export function backdatingMs({ systemClockOffset = 0 }: Config): number {
+  return Math.max(0, -systemClockOffset);
 }
 
 function cannotExpire(why: string): SextonError {

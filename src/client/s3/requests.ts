@@ -43,12 +43,13 @@ function changedKeys({ input, request }: HandlerArguments): readonly unknown[] {
 }
 
 /**
- * Throws INVALID_ARGUMENT for a body that is a stream. The SDK cannot send it a second time, and by default wraps it in `aws-chunked`,
+ * Returns the size of the body. Throws INVALID_ARGUMENT for a body that is a stream. The SDK cannot send it a second time, and by default wraps it in `aws-chunked`,
  * which a store may not recognise in a presigned request.
  */
-export function requireBodyInMemory({ body }: HttpRequest): void {
-  const isInMemory = typeof body === 'string' || ArrayBuffer.isView(body) || body instanceof ArrayBuffer;
-  if (isInMemory || body === undefined || body === null) return;
+export function bodyBytesOf({ body }: HttpRequest): number {
+  if (body === undefined || body === null) return 0;
+  if (typeof body === 'string') return Buffer.byteLength(body);
+  if (ArrayBuffer.isView(body) || body instanceof ArrayBuffer) return body.byteLength;
   throw invalidArgument(
     'Body',
     'must be a string or a Buffer under guardS3; to upload a stream, use Upload of @aws-sdk/lib-storage',

@@ -37,7 +37,12 @@ export interface HandlerContext {
 export interface AuthScheme {
   readonly httpAuthOption: {
     readonly schemeId: string;
-    readonly signingProperties?: { readonly signingName?: string; readonly signingRegion?: string };
+    readonly signingProperties?: {
+      readonly signingName?: string;
+      readonly signingRegion?: string;
+      /** The SDK drops its credentials if the store rejects this key. */
+      _signingAccessKeyId?: string | undefined;
+    };
   };
   signer: object;
 }
@@ -63,6 +68,7 @@ export interface SendOptions {
 export interface Config {
   /** The store's clock minus the local clock, in milliseconds, as the SDK has estimated it from earlier answers. */
   readonly systemClockOffset?: number;
+  maxAttempts(): Promise<number>;
   signer(
     authScheme?: object,
   ): Promise<{ presign?(request: HttpRequest, options: object): Promise<HttpRequest> }>;

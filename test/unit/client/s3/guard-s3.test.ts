@@ -180,6 +180,7 @@ describe('a write', () => {
 describe('a failed attempt', () => {
   it.each<[string, Action]>([
     ['a 504', GATEWAY_TIMEOUT],
+    ['a 429', { kind: 'answer', status: 429, body: '' }],
     ['a broken connection', { kind: 'cut', when: 'after' }],
   ])('with %s is retried under a new guard, and purges wait for it', async (_, action) => {
     const { s3, actions, guards, bucket, isSettled } = await setUp();
@@ -221,9 +222,27 @@ describe('a failed attempt', () => {
     const { s3, actions, isSettled } = await setUp();
     actions.push(DENIED);
     const error = await failureOf(s3.putObject(PUT));
+    expect(error.message).not.toContain('clock');
     expect(error).toBeInstanceOf(UploadNotApplied);
     expect(error.cause).toMatchObject({ name: 'AccessDenied', $metadata: { httpStatusCode: 403 } });
     expect(await isSettled()).toBe(true);
+  });
+
+  it.each([
+    [400, '<Error><Code>BadDigest</Code></Error>', true],
+    [400, '<html><body>Bad Request<br></body></html>', false],
+    [400, '', false],
+    [403, '<html><body>Forbidden<br></body></html>', true],
+    [404, '<Error><Code>NoSuchBucket</Code></Error>', true],
+    [408, '', false],
+    [412, '<Error><Code>PreconditionFailed</Code></Error>', true],
+    [429, '<Error><Code>SlowDown</Code></Error>', false],
+    [499, '', false],
+  ])('with status %i and the body "%s" is a certain refusal: %s', async (status, body, isCertain) => {
+    const { s3, actions, isSettled } = await setUp({ maxAttempts: 1 });
+    actions.push({ kind: 'answer', status, body });
+    expect((await failureOf(s3.putObject(PUT))) instanceof UploadNotApplied).toBe(isCertain);
+    expect(await isSettled()).toBe(isCertain);
   });
 
   it('is UploadNotApplied if the connection is refused', async () => {
@@ -260,6 +279,57 @@ describe('a failed attempt', () => {
     expect(await failureOf(s3.putObject(PUT))).toMatchObject({ reason: 'INVALID_ARGUMENT' });
     expect(requests).toHaveLength(1);
     expect(await isSettled()).toBe(false);
+  });
+});
+
+describe('a store that checks the time and the key', () => {
+  /** Its clock is `aheadMs` ahead of the local one. It accepts requests that are dated up to 15 minutes into its future. */
+  function strictStore(aheadMs = 0) {
+    const validity: number[] = [];
+    const handle = async ({ query }: { query: Record<string, string> }) => {
+      const nowMs = Date.now() + aheadMs;
+      const signedMs = Date.parse(query['X-Amz-Date']!.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'));
+      const leftMs = signedMs + Number(query['X-Amz-Expires']) * 1_000 - nowMs;
+      validity.push(leftMs);
+      const statusCode = leftMs < 0 || signedMs > nowMs + 900_000 ? 403 : 200;
+      const body = Readable.from(
+        statusCode === 200 ? [] : [Buffer.from('<Error><Code>AccessDenied</Code></Error>')],
+      );
+      return { response: { statusCode, headers: { date: new Date(nowMs).toUTCString() }, body } };
+    };
+    return { requestHandler: { handle }, validity };
+  }
+
+  it('refuses a writer whose clock is behind, and the error names the clock', async () => {
+    const { s3 } = await setUp({ requestHandler: strictStore(600_000).requestHandler });
+    await expect(s3.putObject(PUT)).rejects.toThrow(/clock is \d+ s behind/);
+  });
+
+  it('gets a write although a slow answer has misled the SDK about its clock', async () => {
+    const { requestHandler, validity } = strictStore();
+    const { s3, isSettled } = await setUp({ requestHandler, systemClockOffset: -400_000 });
+    await s3.putObject(PUT);
+    expect(validity).toHaveLength(2);
+    expect(await isSettled()).toBe(true);
+  });
+
+  it('gets a write from a clock that is an hour ahead, which still expires in time', async () => {
+    const { requestHandler, validity } = strictStore(-3_600_000);
+    const { s3 } = await setUp({ requestHandler });
+    await s3.putObject(PUT);
+    expect(validity.at(-1)).toBeLessThan(DEADLINE_MS);
+  });
+
+  it('makes the SDK drop rejected credentials, if it does so without a guard', async () => {
+    const invalidate = vi.fn();
+    const credentials = Object.assign(async () => ({ ...TEST_CREDENTIALS }), { invalidate });
+    const { s3, plain, actions } = await setUp({ maxAttempts: 1, credentials });
+    const callsOf = async (client: ClientS3.S3) => {
+      actions.push({ kind: 'error', status: 400, code: 'ExpiredToken' });
+      await failureOf(client.putObject(PUT));
+      return invalidate.mock.calls.splice(0);
+    };
+    expect(await callsOf(s3)).toEqual(await callsOf(plain));
   });
 });
 
