@@ -3,12 +3,12 @@
  * any error the file stays and is tried again, so the program may be killed at any time. docs/client.md explains the settings.
  * Only this file uses Sexton. The folder ingest-node/ has the spool, its pacing and the store.
  */
+import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { guardS3, SextonClient, type IngestSession } from 'sexton';
 import { drainSpool, PAUSE_MS } from './ingest-node/lanes.ts';
-import { Link } from './ingest-node/link.ts';
 import {
   INGEST_NODE_ID,
   INGEST_SPOOL,
@@ -21,7 +21,7 @@ import { copyToDirectory, openS3, uploadToS3 } from './ingest-node/store.ts';
 
 const s3 = await openS3();
 const stopping = new AbortController();
-const link = new Link(stopping.signal);
+const stopped = once(stopping.signal, 'abort');
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
 await mkdir(INGEST_SPOOL, { recursive: true });
 
@@ -49,13 +49,13 @@ async function runSession(client: SextonClient): Promise<void> {
   console.log(`session ${session.sessionId} is open; waiting for files in ${INGEST_SPOOL}/STREAM/`);
   let isOver = false;
   void session.ended.then(() => (isOver = true));
+  const isWanted = (): boolean => !isOver && !signal.aborted;
+  const drained = drainSpool((name, file) => ingest(session, name, file), isWanted);
   try {
-    await drainSpool(
-      (name, file) => ingest(session, name, file),
-      () => !isOver && !signal.aborted,
-    );
+    await Promise.race([drained, stopped]);
   } finally {
-    await session.close(); // Otherwise purges wait until the lease has expired.
+    // Without a close, purges wait until the lease has expired. It ends the uploads within seconds, and their files stay.
+    await session.close().finally(() => drained);
   }
 }
 
@@ -66,7 +66,7 @@ async function ingest(session: IngestSession, name: string, file: string): Promi
   const path = join(INGEST_SPOOL, name, file);
   const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
   if (s3 === undefined) await session.guard(stream, (signal) => copyToDirectory(path, key, signal));
-  else await uploadToS3(guardS3(session, stream, s3), link, path, key);
+  else await uploadToS3(guardS3(session, stream, s3), path, key);
   await rm(path);
   console.log(`stored ${key}`);
 }

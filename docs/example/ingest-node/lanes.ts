@@ -1,17 +1,18 @@
 /** Decides which files of the spool are uploaded when. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LARGE_FILE_BYTES, SLOW_BATCH_MS } from './link.ts';
 import { claim, filesOf, streamNames } from './spool.ts';
 
 export const PAUSE_MS = 1_000;
+const LARGE_FILE_BYTES = 1024 * 1024;
 const BATCHES_AT_ONCE_MAX = 4;
 const BATCH_FILES_MAX = 8;
+const SLOW_BATCH_MS = 15_000;
 const FILES_PER_PAUSE = 100;
 
 /** Takes one file out of the spool, or rejects. */
 type Ingest = (name: string, file: string) => Promise<void>;
 
-/** Large and small files take their turns apart, so that a small file never waits for a large one. */
+/** Large and small files take their turns apart, so that a small file does not wait for the whole of a large one. */
 interface Lane {
   readonly isLarge: boolean;
   /** Negative while streams wait. */
@@ -68,14 +69,14 @@ async function ingestFolder(
   lane.backlogs.set(name, files.length);
   let count = 1;
   while (files.length > 0 && mayContinue()) {
-    // The streams take turns, which limits the memory and the load on the link.
+    // The streams take turns, which limits the memory.
     if (--lane.freeTurns < 0) await new Promise<void>((begin) => lane.waiting.push(begin));
     const startMs = performance.now();
     const batch = mayContinue() ? files.splice(0, count) : [];
     const results = await Promise.all(batch.map((file) => tryFile(ingest, name, file)));
     lane.freeTurns++;
     lane.waiting.shift()?.();
-    // On a slow link, too many uploads at once would all reach their timeout, and none would be stored.
+    // On a slow link, a large batch would make the other streams wait for long.
     const isSlow = performance.now() - startMs > SLOW_BATCH_MS;
     count = isSlow ? Math.ceil(count / 2) : Math.min(count + 1, BATCH_FILES_MAX);
     if (!results.includes(true)) await sleep(PAUSE_MS);

@@ -201,7 +201,8 @@ it.each(EXAMPLES)('$name serves the other streams while an upload takes long', a
   expect(slowTries).toBe(1);
 });
 
-it.each(EXAMPLES)(
+// In TypeScript, this is the task of guardS3.
+it.each(EXAMPLES.filter((example) => example !== TYPESCRIPT))(
   '$name sends fewer large files at once after they have timed out, and small ones beside them',
   async (language) => {
     const running = await oneMember();
@@ -234,6 +235,24 @@ it.each(EXAMPLES)(
     for (const name of names) await expect.poll(() => example.waiting(name)).toEqual([]);
   },
 );
+
+it('ends at SIGTERM although the store is frozen, and keeps the file', async () => {
+  const running = await oneMember();
+  running.cluster.start();
+  await running.client.createStream({ name: 'web' });
+  const s3 = await S3Endpoint.start({ onRequest: () => ({ kind: 'silence' }) });
+  onTestFinished(() => s3.stop());
+  const example = startExample(running, {
+    INGEST_BUCKET: 's3://logs',
+    AWS_ENDPOINT_URL: s3.url,
+    ...s3.environment,
+  });
+  await example.add('web', '1', 'x');
+  await expect.poll(() => s3.requestCount).toBe(1);
+  expect(await example.stop('SIGTERM')).toBe(0);
+  expect(await example.waiting('web')).toEqual(['1']);
+  expect(s3.requestCount).toBe(1);
+});
 
 it('trusts the certificate authority in AWS_CA_BUNDLE', async () => {
   const running = await oneMember();
