@@ -322,14 +322,17 @@ describe('a store that checks the time and the key', () => {
 
   it('makes the SDK drop rejected credentials, if it does so without a guard', async () => {
     const invalidate = vi.fn();
-    const credentials = Object.assign(async () => ({ ...TEST_CREDENTIALS }), { invalidate });
+    const credentials = Object.assign(async () => ({ ...TEST_CREDENTIALS }), { invalidate, memoized: true });
     const { s3, plain, actions } = await setUp({ maxAttempts: 1, credentials });
     const callsOf = async (client: ClientS3.S3) => {
       actions.push({ kind: 'error', status: 400, code: 'ExpiredToken' });
       await failureOf(client.putObject(PUT));
       return invalidate.mock.calls.splice(0);
     };
-    expect(await callsOf(s3)).toEqual(await callsOf(plain));
+    const expected = await callsOf(plain);
+    // The old SDK never drops credentials.
+    expect(expected.length > 0 || 'SEXTON_TEST_SDK_DIR' in process.env).toBe(true);
+    expect(await callsOf(s3)).toEqual(expected);
   });
 });
 
