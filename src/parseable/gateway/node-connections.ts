@@ -71,7 +71,8 @@ export class NodeConnection {
   /** The node has closed the connection, or may be about to. */
   isClosedByNode = false;
   readonly #client: Client;
-  #socket: Socket | undefined;
+  /** With TLS, the socket below it. */
+  #tcp: Socket | undefined;
   #firstErrorMs: number | undefined;
 
   constructor(origin: string, connect: Connector) {
@@ -83,8 +84,14 @@ export class NodeConnection {
       keepAliveMaxTimeout: IDLE_CONNECTION_MS,
       // The certificate is checked against the node's own name. undici would take the name from the client's Host header.
       connect: ({ servername: _ofClient, ...target }, done) => {
-        this.#socket = connect(target, done);
-        watchWrites(this.#socket, () => (this.isClosedByNode = true));
+        const watched = (socket: Socket): Socket => watchWrites(socket, () => (this.isClosedByNode = true));
+        // Only a plain socket can be reset, so TLS is started on one.
+        this.#tcp =
+          target.protocol === 'https:'
+            ? connect({ ...target, protocol: 'http:', port: target.port || '443' }, (error, httpSocket) =>
+                error === null ? watched(connect({ ...target, httpSocket }, done)) : done(error, null),
+              )
+            : watched(connect(target, done));
       },
     });
   }
@@ -100,10 +107,12 @@ export class NodeConnection {
   }
 
   destroy(): void {
+    // Every refused request ends its connection. An orderly close would keep the port for a minute, until no port is left.
+    if (this.isClosedByNode && this.#tcp?.readyState === 'open') this.#tcp.resetAndDestroy();
     // A request that is still under way gets the error.
     this.#client.destroy(() => undefined);
     // The client does not know a socket before it is connected.
-    this.#socket?.destroy();
+    this.#tcp?.destroy();
   }
 }
 
@@ -114,7 +123,7 @@ type WriteCallback = (error?: NodeJS.ErrnoException | null) => void;
  * and Node would destroy the socket with the answer unread. Such a failure is therefore left to the reading side, which
  * gets the answer if there is one, and then the end of the connection. Also frees the chunks that have been written.
  */
-function watchWrites(socket: Socket, onClosedByNode: () => void): void {
+function watchWrites(socket: Socket, onClosedByNode: () => void): Socket {
   const after =
     (chunks: readonly { readonly chunk: unknown }[], done: WriteCallback): WriteCallback =>
     (error) => {
@@ -128,4 +137,5 @@ function watchWrites(socket: Socket, onClosedByNode: () => void): void {
   const writev = socket._writev?.bind(socket);
   socket._write = (chunk: unknown, encoding, done) => write(chunk, encoding, after([{ chunk }], done));
   if (writev !== undefined) socket._writev = (chunks, done) => writev(chunks, after(chunks, done));
+  return socket;
 }

@@ -1,9 +1,64 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { readFileSync } from 'node:fs';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NodeConnections } from '../../../../src/parseable/gateway/node-connections.js';
+import { type NodeConnection, NodeConnections } from '../../../../src/parseable/gateway/node-connections.js';
+import { pemPath } from '../../../support/tls/files.js';
+
+const pem = (name: Parameters<typeof pemPath>[0]): string => readFileSync(pemPath(name), 'utf8');
+
+function send(connection: NodeConnection): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    connection.send(
+      { method: 'POST', path: '/' },
+      {
+        onRequestStart: () => undefined,
+        onResponseEnd: resolve,
+        onResponseError: (_, error) => reject(error),
+      },
+    );
+  });
+}
+
+async function connectionsTo(scheme: string, listener: RequestListener, ca = pem('authority')) {
+  const tls = { cert: pem('member'), key: pem('member-key') };
+  const server = scheme === 'http' ? createServer(listener) : createTlsServer(tls, listener);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const connections = new NodeConnections(
+    `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    ca,
+  );
+  onTestFinished(() => {
+    connections.close();
+    server.close();
+  });
+  return connections;
+}
+
+it.each(['http', 'https'])(
+  'resets a connection after a refusal over %s, which frees its port',
+  async (scheme) => {
+    let ending: string | undefined;
+    const connections = await connectionsTo(scheme, ({ socket }, answer) => {
+      socket.on('error', (error: NodeJS.ErrnoException) => (ending ??= error.code));
+      socket.on('close', () => (ending ??= 'closed in order'));
+      answer.writeHead(401).end();
+    });
+    const connection = connections.take(0);
+    await send(connection);
+    connection.isClosedByNode = true;
+    connections.release(connection, true, 0);
+    await expect.poll(() => ending).toBe('ECONNRESET');
+  },
+);
+
+it('refuses a node whose certificate it does not trust', async () => {
+  const connections = await connectionsTo('https', (_, answer) => answer.end(), pem('foreign-authority'));
+  await expect(send(connections.take(0))).rejects.toThrow(/certificate/);
+});
 
 it("reuses a connection, but not after half of Parseable's idle time", async () => {
   const server = createServer({ keepAliveTimeout: 0 }, (_, answer) => answer.end());
@@ -26,16 +81,7 @@ it("reuses a connection, but not after half of Parseable's idle time", async () 
     nowMs += idleMs;
     if (timersRun) vi.advanceTimersByTime(idleMs);
     const connection = connections.take(nowMs);
-    await new Promise((resolve, reject) => {
-      connection.send(
-        { method: 'POST', path: '/' },
-        {
-          onRequestStart: () => undefined,
-          onResponseEnd: resolve,
-          onResponseError: (_, error) => reject(error),
-        },
-      );
-    });
+    await send(connection);
     connections.release(connection, true, nowMs);
     // undici starts its idle timer in the next turn of the event loop.
     await setImmediate();
