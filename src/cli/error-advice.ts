@@ -7,7 +7,7 @@ import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { neededRole, refusedStream } from '../shared/refusal-texts.js';
-import { printable, quoted, shellWord, streamWord } from '../shared/text.js';
+import { quoted, shellWord, streamWord } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
 import { parseStreamName } from './streams/selection.js';
@@ -37,64 +37,55 @@ function nameOf(command: Command): string {
   return command.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
 }
 
-/** The flags that say which cluster is called, and by whom. */
-const CONNECTION_FLAGS = [
-  '--endpoints',
-  '--tls',
-  '--tls-ca-file',
-  '--tls-cert-file',
-  '--tls-key-file',
-  '--token-file',
-];
+/** The flags that say which cluster is called. */
+const CLUSTER_FLAGS = ['--endpoints', '--tls', '--tls-ca-file'];
+/** The flags that say who calls it. */
+const CREDENTIAL_FLAGS = ['--tls-cert-file', '--tls-key-file', '--token-file'];
 
-/**
- * Adds the connection flags of the caller's command line to `next`, if it takes them. Without them it would ask another cluster,
- * or be refused. Variables of the environment apply to `next` anyway.
- */
-export function forCaller({ command }: Pick<CliIo, 'command'>, next: string): string {
+/** Those of `flags` that are on the command line, each with its value. Variables of the environment apply to the next command anyway. */
+function givenFlags(command: Command | undefined, flags: readonly string[]): string[] {
+  // A node has TLS flags too, but with another meaning.
+  if (command === undefined || !hasFlag(command, '--endpoints')) return [];
+  return command.options.flatMap((option) => {
+    const { long = '' } = option;
+    const key = option.attributeName();
+    if (!flags.includes(long) || command.getOptionValueSource(key) !== 'cli') return [];
+    return option.isBoolean() ? long : `${long} ${shellWord(String(command.getOptionValue(key)))}`;
+  });
+}
+
+/** Adds the caller's connection flags to `next`, if it takes them. Without them it would ask another cluster, or be refused. */
+export function forCaller(io: Pick<CliIo, 'command'>, next: string): string {
+  return withFlags(io, next, [...CLUSTER_FLAGS, ...CREDENTIAL_FLAGS]);
+}
+
+/** Like {@link forCaller}, for a command that needs another person's credentials. */
+export function forAdmin(io: Pick<CliIo, 'command'>, next: string): string {
+  return withFlags(io, next, CLUSTER_FLAGS);
+}
+
+function withFlags({ command }: Pick<CliIo, 'command'>, next: string, flags: readonly string[]): string {
   const [program, ...words] = next.split(' ');
   if (command === undefined || program !== 'sexton' || words.includes('--help')) return next;
   let advised = command;
   while (advised.parent !== null) advised = advised.parent;
   for (const word of words) advised = advised.commands.find((child) => child.name() === word) ?? advised;
-  // A node has TLS flags too, but with another meaning.
-  if (![command, advised].every((each) => hasFlag(each, '--endpoints'))) return next;
-  const flags = command.options.flatMap((option) => {
-    const { long = '' } = option;
-    const key = option.attributeName();
-    if (!CONNECTION_FLAGS.includes(long) || command.getOptionValueSource(key) !== 'cli') return [];
-    if (words.includes(long) || !hasFlag(advised, long)) return [];
-    return option.isBoolean() ? [long] : [long, shellWord(String(command.getOptionValue(key)))];
-  });
-  // After `--`, a flag would be taken for a name.
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
-  return [program, ...words.slice(0, end), ...flags, ...words.slice(end)].join(' ');
+  if (!hasFlag(advised, '--endpoints')) return next;
+  const missing = flags.filter((flag) => !words.includes(flag) && hasFlag(advised, flag));
+  return [next, ...givenFlags(command, missing)].join(' ');
 }
 
-/** A label, or the reason of a hold or a pause, is the rest of its line. */
-const USERS_TEXT =
-  /(?:^(?:label|held|paused) |\b(?:held|paused) since |\b(?:held|paused|(?:has a|its) hold|releases it): |\bpause (?:stays, )?of \d).*/;
+/** Whether `text` names a command without connection flags. A wrong answer only adds or omits {@link flagsLine}. */
+export function namesBareCommand(text: string): boolean {
+  return /(?<!Next: )\bsexton [a-z](?!.* --(?:endpoints|tls))/.test(text);
+}
 
-const COMMAND_OR_USERS_TEXT = new RegExp(
-  [
-    USERS_TEXT,
-    /(?<=`)sexton [^`\n]+(?=`)/,
-    /(?<=')sexton [^'\n]*[^'\n ](?=')/,
-    // Without quotes, a command follows a colon or an indentation. It ends with its line, at a semicolon, or at a full stop after a quote.
-    /(?<=[: ] )sexton(?= )(?:'[^'\n]*'|\\'|[\w@%+:,./=-]| (?! ))+?(?=$|;|(?<=')\. )/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
-  'gm',
-);
-
-/** Applies {@link forCaller} to every command in a text for people, except in what users have written. Most hints come from a node, which does not know the caller's flags. */
-export function withCallerFlags(io: Pick<CliIo, 'command'>, text: string): string {
-  // A service logs lines of JSON in every output format.
-  if (!text.includes('sexton ') || text.startsWith('{')) return text;
-  return text.replace(COMMAND_OR_USERS_TEXT, (found) =>
-    found.startsWith('sexton ') ? printable(forCaller(io, found)) : found,
-  );
+/** The last line after such output. It has no credentials, because a hint may be meant for an admin or a service. */
+export function flagsLine({ command }: Pick<CliIo, 'command'>): string | undefined {
+  const flags = givenFlags(command, CLUSTER_FLAGS).join(' ');
+  const credentials =
+    givenFlags(command, CREDENTIAL_FLAGS).length > 0 ? ", besides its user's credentials" : '';
+  return flags === '' ? undefined : `Add to each command that calls the cluster${credentials}: ${flags}`;
 }
 
 function hasFlag(command: Command | undefined, flag: string): boolean {

@@ -17,7 +17,7 @@ import { statusCommand } from './cluster/status.js';
 import { completionCommand } from './completion/completion.js';
 import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
-import { seeHelp, withCallerFlags } from './error-advice.js';
+import { flagsLine, namesBareCommand, seeHelp } from './error-advice.js';
 import { loadEnvFiles } from './flags/env-files.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
 import { unknownVariables, variablesWithLineEnds } from './flags/variable-warnings.js';
@@ -61,17 +61,16 @@ const COMMANDS = [
 ];
 
 export async function runCli(args: readonly string[], outer: CliIo): Promise<number> {
-  // Only text for people is completed. With CSV, that is on stderr.
-  const format = (): unknown => io.command?.getOptionValue('output');
-  // The cells of `stream list` hold users' text, and no hints.
-  const hasHints = (): boolean =>
-    format() === 'table' && !(io.command?.name() === 'list' && io.command.parent?.name() === 'stream');
+  let hasBareCommand = false;
+  // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
+  const safe = (text: string): string => {
+    hasBareCommand ||= namesBareCommand(text);
+    return printableJson(text);
+  };
   const io: CliIo = {
     ...outer,
-    // For every command: a text from the cluster or the bucket must not reverse or hide others. JSON keeps its value.
-    stdout: (text: string) => outer.stdout(printableJson(hasHints() ? withCallerFlags(io, text) : text)),
-    stderr: (text: string) =>
-      outer.stderr(printableJson(format() === 'json' ? text : withCallerFlags(io, text))),
+    stdout: (text: string) => outer.stdout(safe(text)),
+    stderr: (text: string) => outer.stderr(safe(text)),
     get columns() {
       return outer.columns;
     },
@@ -99,6 +98,11 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     const isDefault = io.command?.getOptionValueSource('output') === 'default';
     const output: unknown = isDefault ? io.env['SEXTON_OUTPUT'] : io.command?.getOptionValue('output');
     return reportError(io, error, output === 'json' ? 'json' : 'table');
+  } finally {
+    // Most hints come from a node, which does not know the caller's flags. A service that was stopped gets no such line.
+    const isRead = io.command?.getOptionValue('output') !== 'json' && !io.interrupt.aborted;
+    const line = hasBareCommand && isRead ? flagsLine(io) : undefined;
+    if (line !== undefined) io.stderr(`${printable(line)}\n`);
   }
 }
 

@@ -92,7 +92,7 @@ export function afterDeleteLines(
   if (stream.state !== 'DELETED' || !isParseableStream(stream)) return [];
   const due = new Date(stream.purgeAfterMs ?? 0).toISOString();
   return [
-    `Parseable's SQL can read the stream until its purge, which is due at ${due}. To purge it at once, run: ${withFlags(`sexton purge now ${streamWord(stream)}`)}`,
+    `Parseable's SQL can read the stream until its purge, which is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`,
     `By default, Parseable also keeps values of the events in its stream ${STREAM}, even after the purge. That command shows how to remove them.`,
   ];
 }

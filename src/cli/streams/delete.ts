@@ -5,7 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable, shellWord, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { type ClientFlags, clientCommand } from '../client-command.js';
-import { forCaller } from '../error-advice.js';
+import { forAdmin, forCaller } from '../error-advice.js';
 import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../flags/common.js';
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
@@ -94,7 +94,7 @@ async function tellWhatStays(io: CliIo, stream: Stream, subject: string): Promis
   if (hasDefaultPrefix(stream)) return;
   const { afterDeleteLines } = await import('../../parseable/field-statistics.js');
   const lines = afterDeleteLines(stream, (command) =>
-    forCaller(io, `${command} --incarnation ${stream.incarnation}`),
+    forAdmin(io, `${command} --incarnation ${stream.incarnation}`),
   );
   // Other log systems can have the same prefixes.
   if (lines.length > 0) io.stderr(`If Parseable writes ${subject}:\n`);
@@ -113,13 +113,10 @@ function graceNote(io: CliIo, stream: Stream, cause: string): string {
   const name = printable(qualifiedName(stream));
   if ((stream.purgeAfterMs ?? 0) <= Date.now())
     return `note: ${name} ${cause}: its grace period has ended. 'sexton purge list ${printable(streamWord(stream))}' shows what it waits for\n`;
-  const purgeNow = forCaller(
-    io,
-    `sexton purge now ${streamWord(stream)} --incarnation ${stream.incarnation}`,
-  );
+  const purgeNow = forAdmin(io, `sexton purge now ${streamWord(stream)} --incarnation ${stream.incarnation}`);
   return (
     `note: ${name} ${cause}: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
-    `An admin can end it earlier with '${printable(purgeNow)}'\n`
+    `An admin can end it earlier (with access control, not the one who deleted it): ${printable(purgeNow)}\n`
   );
 }
 

@@ -3,7 +3,6 @@
  * flicker, because each line is overwritten before the rest of it is cleared. If the output is not a terminal, the caller
  * prints changes line by line instead.
  */
-import { withCallerFlags } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { displayWidth } from './table.js';
 
@@ -16,10 +15,10 @@ const CLEAR_BELOW = '\u001b[J';
 const COLOR = /\u001b\[\d+m/g;
 
 export class LiveView {
-  readonly #io: Pick<CliIo, 'stdout' | 'columns' | 'rows' | 'command'>;
+  readonly #io: Pick<CliIo, 'stdout' | 'columns' | 'rows'>;
   #begun = false;
 
-  constructor(io: Pick<CliIo, 'stdout' | 'columns' | 'rows' | 'command'>) {
+  constructor(io: Pick<CliIo, 'stdout' | 'columns' | 'rows'>) {
     this.#io = io;
   }
 
@@ -31,8 +30,7 @@ export class LiveView {
     let drawn = '';
     // The cursor stands below the last line: one row more would scroll the first line away.
     let rowsLeft = rows - 1;
-    // The flags make a line longer, so they are added before it is measured.
-    for (const line of withCallerFlags(this.#io, text).trimEnd().split('\n')) {
+    for (const line of text.trimEnd().split('\n')) {
       const width = displayWidth(line.replace(COLOR, ''));
       rowsLeft -= Math.max(1, Math.ceil(width / columns));
       if (rowsLeft < 0) break;

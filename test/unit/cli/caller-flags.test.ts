@@ -1,55 +1,40 @@
-/** A command in a hint must ask the cluster that its caller has asked. */
+/** Output that names a command ends with the flags that make that command ask the same cluster. */
 import { expect, it } from 'vitest';
-import { withCallerFlags } from '../../../src/cli/error-advice.js';
-import { reason } from '../../../src/cli/purges/render.js';
+import { flagsLine, forAdmin, namesBareCommand } from '../../../src/cli/error-advice.js';
 import { createProgram } from '../../../src/cli/run-cli.js';
-import { holdText, pauseText } from '../../../src/cli/terminal/format.js';
-import { renderFields } from '../../../src/cli/terminal/table.js';
-import type { Purge } from '../../../src/client/index.js';
 import { testIo } from './run.js';
 
-const command = createProgram(testIo(), () => undefined).commands.find((each) => each.name() === 'status')!;
-command.parseOptions(['--endpoints', 'a:1', '--token-file', 'my token', '--verbose']);
-const FLAGS = " --endpoints a:1 --token-file 'my token'";
+function caller(...flags: string[]) {
+  const command = createProgram(testIo(), () => undefined).commands.find((each) => each.name() === 'status')!;
+  command.parseOptions(flags);
+  return { command };
+}
 
-// `^` marks where the flags belong.
+it("names the cluster, but never the caller's credentials", () => {
+  const credentials = [
+    '--token-file',
+    'bob.token',
+    '--tls-cert-file',
+    'bob.crt',
+    '--tls-key-file',
+    'bob.key',
+  ];
+  const bob = caller('--endpoints', 'a:1', '--tls-ca-file', 'my ca', ...credentials);
+  expect(forAdmin(bob, 'sexton purge now web')).toBe(
+    "sexton purge now web --endpoints a:1 --tls-ca-file 'my ca'",
+  );
+  expect(flagsLine(bob)).toBe(
+    "Add to each command that calls the cluster, besides its user's credentials: --endpoints a:1 --tls-ca-file 'my ca'",
+  );
+  expect(flagsLine(caller(...credentials))).toBeUndefined();
+});
+
 it.each([
-  "see 'sexton member list^', and the node's log\n",
-  "run 'sexton stream undelete NAME^' or 'sexton purge approve NAME^'",
-  "run `sexton adopt 'web' --prefix 'web/' --wait --yes^`, or delete it",
-  '`sexton check --repair^ -- -x`',
-  'Make it a voter:\n  sexton member promote 4^\n',
-  "To keep it, run: sexton adopt 'web' --prefix 'it'\\''s. a; b/'^. To have it purged, add --force",
-  "run: sexton adopt 'web' --prefix 'web/' --as deleted^; it is young",
-  'to undelete  sexton stream undelete web. --incarnation 3^',
-  "'sexton serve --join', 'sexton inspect' and 'sexton status --help' call no cluster",
-  'acme  sexton  DELETED  audit\n',
-  'NOTE  run: sexton adopt web --pre…\n',
-  '{"message":"see \'sexton status\'"}\n',
-])('completes %j, and only once', (marked) => {
-  const completed = withCallerFlags({ command }, marked.replaceAll('^', ''));
-  expect(completed).toBe(marked.replaceAll('^', FLAGS));
-  expect(withCallerFlags({ command }, completed)).toBe(completed);
-});
-
-it("leaves a user's text alone, but completes the next line", () => {
-  const text = "do not run 'sexton stream delete web' yet";
-  const hold = { holdTimeMs: 0, heldBy: 'alice', reason: text };
-  const written = [
-    renderFields([
-      ['label note', text],
-      ['held', holdText(hold)],
-      ['paused', pauseText({ pauseTimeMs: 0, pausedBy: 'alice', reason: text })],
-    ]),
-    `web  WAITING  ${reason({ stream: { hold } } as unknown as Purge)}\n`,
-  ].join('');
-  expect(withCallerFlags({ command }, `${written}Next: sexton status\n`)).toBe(
-    `${written}Next: sexton status${FLAGS}\n`,
-  );
-});
-
-it('keeps the endpoint that a hint names', () => {
-  expect(withCallerFlags({ command }, "Next: sexton health --endpoints 'b:2'\n")).toBe(
-    "Next: sexton health --endpoints 'b:2' --token-file 'my token'\n",
-  );
+  ["see 'sexton member list', and the node's log\n", true],
+  ['Make it a voter:\n  sexton member promote 4\n', true],
+  ['Next: sexton token create --name NAME --role reader\n', false],
+  ['to undelete  sexton stream undelete web --endpoints a:1\n', false],
+  ['acme  sexton  DELETED  audit\n', false],
+])('%j needs the line: %s', (text, expected) => {
+  expect(namesBareCommand(text)).toBe(expected);
 });

@@ -75,18 +75,19 @@ describe('status', () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetLeaderStatus', () => LEADER_STATUS);
     const { status, stdout, stderr } = await ask([node], ['status']);
-    expect(stderr).toBe('');
+    expect(stderr).toBe(`Add to each command that calls the cluster: --endpoints ${node.address}\n`);
+    expect((await ask([node], ['status', '-o', 'json'])).stderr).toBe('');
     expect(status).toBe(0);
-    expect(`\n${stdout.replaceAll(node.address, 'NODE')}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
       ALARM  MEMBER_UNREACHABLE  member 3 is \\x1b[31mgone
-             see 'sexton member list --endpoints NODE'
+             see 'sexton member list'
 
       cluster       logs-eu-1
       leader        member 2 at b:7401
       streams       1,234 active, 0 deleted, 2 purging, 0 purged
       purges        1 running, 0 waiting, 0 retrying, 1 blocked
-      next purge    see 'sexton purge list --endpoints NODE'
+      next purge    see 'sexton purge list'
       object store  s3://logs
 
       ID  ADDRESS  ROLE     STATE        MATCH  ENTRIES BEHIND  LAST CONTACT  CLOCK
@@ -216,7 +217,7 @@ describe('status', () => {
       ],
     }));
     const { stdout } = await ask([node], ['status', '--verbose']);
-    expect(`\n${stdout.replaceAll(node.address, 'NODE')}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
       OK  no alarm, but member 3 is a learner that does not answer: start it, or remove it
 
@@ -225,7 +226,7 @@ describe('status', () => {
       log             commit 120, applied 119, revision 118
       streams         1,234 active, 0 deleted, 2 purging, 0 purged
       purges          1 running, 0 waiting, 0 retrying, 1 blocked, 2 paused individually; NOTHING IS PURGED: members differ
-      next purge      see 'sexton purge list --endpoints NODE'
+      next purge      see 'sexton purge list'
       deleted         at least 5,000,000 objects, 1.5 GiB
       object store    s3://logs (versioned, accepts expired requests, so conditions protect a reused prefix, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
       late objects    3 objects were written after the purge of their stream, and then deleted

@@ -57,12 +57,12 @@ describe('member list', () => {
     node.on('GetLeaderStatus', () => STATUS);
     const { status, stdout } = await ask(node, 'list');
     expect(status).toBe(0);
-    expect(`\n${stdout.replace(node.address, 'NODE')}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
       ID  ADDRESS      ROLE     STATE      ENTRIES BEHIND  LAST CONTACT  NOTE
        1  host-1:7401  voter    leader                  0           0ms
        4  host-4:7401  learner  snapshot             4000          50ms  learner 4 is 4000 entries behind (snapshot)
-       5  host-5:7401  learner  replicate               0          50ms  can be promoted: sexton member promote 5 --endpoints NODE
+       5  host-5:7401  learner  replicate               0          50ms  can be promoted: sexton member promote 5
 
       A membership change is in progress.
       "
@@ -117,14 +117,14 @@ describe('member add', () => {
     node.on('AddMember', () => ({ member: learner(4), members, clusterId: 'logs' }));
     const { status, stdout } = await ask(node, 'add', '--address', 'host-4:7401');
     expect(status).toBe(0);
-    expect(`\n${stdout.replace(node.address, 'NODE')}`).toMatchInlineSnapshot(`
+    expect(`\n${stdout}`).toMatchInlineSnapshot(`
       "
       member 4 is a learner at host-4:7401
 
       Start its node with an empty directory and the same object store as the other members:
         sexton serve --join --cluster-id logs --member-id 4 --advertise host-4:7401 --members 1=host-1:7401,2=host-2:7401 --data-dir DIRECTORY --object-store URL
       After it has caught up, make it a voter:
-        sexton member promote 4 --endpoints NODE
+        sexton member promote 4
       "
     `);
     expect(node.requests('AddMember')[0]).toMatchObject({ address: 'host-4:7401', memberId: 0 });

@@ -88,10 +88,8 @@ describe('a name that was created again after a wrong delete', () => {
     const [keep = '', restore = ''] = [...stderr.matchAll(/'sexton (stream [^']+)'/g)].map(
       ([, line]) => line,
     );
-    expect([status, keep]).toEqual([
-      4,
-      `stream hold web --incarnation 2 --reason TEXT --endpoints ${server.address}`,
-    ]);
+    expect(stderr).toContain(`Add to each command that calls the cluster: --endpoints ${server.address}\n`);
+    expect([status, keep]).toEqual([4, 'stream hold web --incarnation 2 --reason TEXT']);
     for (const line of [keep, 'stream delete web', restore])
       expect(await sexton(line)).toMatchObject({ status: 0 });
     expect((await sexton('stream get web')).stdout).toMatch(/incarnation +2\nstate +ACTIVE/);

@@ -179,7 +179,7 @@ describe('purge', () => {
       .on('ResumePurges', () => ({ stream: wireStream(), summary: {} }));
     const all = await ask([node], ['purge', 'pause', '--all']);
     expect(all.stdout).toBe(
-      `all purges of the cluster are paused; 'sexton purge resume --all --endpoints ${node.address}' resumes them\n`,
+      "all purges of the cluster are paused; 'sexton purge resume --all' resumes them\n",
     );
     expect(node.requests('PausePurges')[0]).toMatchObject({ target: null });
     await ask([node], ['purge', 'resume', 'acme/web', '--incarnation=7']);
@@ -249,9 +249,7 @@ describe('purge', () => {
     expect(status).toBe(0);
     expect(node.requests('RetryPurge')[0]).toMatchObject({ name: 'web', discardNewWrites: true });
     expect(stdout).toMatch(/^drain started +2026-01-01T00:00:00Z$/m);
-    expect(stdout).toMatch(
-      /^waits for +nodes that still hold the stream; see 'sexton purge list --endpoints \S+'$/m,
-    );
+    expect(stdout).toMatch(/^waits for +nodes that still hold the stream; see 'sexton purge list'$/m);
     expect(stdout).toMatch(/^new writes +are also removed$/m);
     node.on('RetryPurge', () => refuse('PURGE_PENDING'));
     const refused = await ask([node], args);
