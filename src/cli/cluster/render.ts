@@ -148,7 +148,7 @@ function memberTable(status: LeaderStatus, look: TableLook, isVerbose: boolean):
       ? memberState(progress, status)
       : memberState(progress, status).replace('replicate', 'follower'),
     String(progress.matchIndex),
-    String(progress.trailingEntries),
+    entriesBehind(progress),
     progress.lastContactMs === undefined ? 'never' : formatDuration(progress.lastContactMs),
     clockText(progress.clock),
   ]);
@@ -244,6 +244,11 @@ export function memberState(
   if (has('DISK_STALLED')) return 'stalled';
   if (reachable) return (state ?? 'UNKNOWN').toLowerCase();
   return has('MEMBER_BEHIND') ? 'behind' : 'unreachable';
+}
+
+/** Until a member has stored something for this leader, its distance is unknown, and is reported as the whole log. */
+export function entriesBehind({ matchIndex, trailingEntries }: MemberProgress): string {
+  return matchIndex === 0 && trailingEntries > 0 ? '-' : String(trailingEntries);
 }
 
 /** What keeps a delete request that arrives after its purge from harming a new stream. */

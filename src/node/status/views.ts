@@ -10,7 +10,7 @@ import { counted, qualifiedName } from '../../shared/text.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Transport } from '../../transport/transport.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
-import type { DiskSpace, LeaderView, NodeView, PeerView } from '../api/cluster-api.js';
+import type { DiskSpace, LeaderView, LinkView, NodeView, PeerView } from '../api/cluster-api.js';
 import { electionTimeoutMs, type NodeOptions } from '../api/options.js';
 import type { Engine } from '../engine.js';
 import { atCurrentAddresses } from '../membership/addresses.js';
@@ -66,6 +66,9 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const status = engine.core.status();
   const voters = new Set(status.configuration.voters.map((member) => member.id));
   const httpAddresses = engine.reports.httpAddresses();
+  const links = engine.reports.links();
+  const linkTo = (id: MemberId): LinkView | undefined =>
+    links.find(({ from, to }) => from === options.memberId && to === id);
   const peers = engine.membership.members().map((member): PeerView => {
     const role = voters.has(member.id) ? ('voter' as const) : ('learner' as const);
     const digestEqualIndex = engine.digests.equalUpTo(member.id);
@@ -82,6 +85,10 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       };
     const peer = status.peers.find((each) => each.id === member.id);
     const matchIndex = peer?.matchIndex ?? 0;
+    const link = linkTo(member.id);
+    // The core counts an election as contact with every member, even with one that has long been dead.
+    const isDown = matchIndex === 0 && link?.state === 'silent';
+    const answeredMs = peer === undefined ? undefined : peer.lastContactTicks * options.tickMs;
     const snapshot = engine.snapshotSender.progressOf(member.id);
     return {
       id: member.id,
@@ -91,8 +98,8 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       progress: peer?.progress ?? 'probe',
       matchIndex,
       trailingEntries: status.lastIndex - matchIndex,
-      lastContactMs: peer === undefined ? undefined : peer.lastContactTicks * options.tickMs,
-      reachable: peer?.recentlyActive ?? false,
+      lastContactMs: isDown ? link.lastHeardMs : answeredMs,
+      reachable: !isDown && peer?.recentlyActive === true,
       directoryId: member.directoryId,
       promotionObstacle: role === 'learner' ? engine.membership.whyCannotServe(member.id) : undefined,
       digestEqualIndex,
@@ -104,7 +111,6 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const purge = sources.purgeStatus();
   const { sessions } = engine.leadership;
   const clientsStillSending = sessions?.totals().stillSentTo ?? 0;
-  const links = engine.reports.links();
   const leaderSinceMs = engine.leadership.leaderSinceMs ?? 0;
   const facts: AlarmFacts = {
     voters: peers.filter(({ role }) => role === 'voter'),
@@ -112,7 +118,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     contactWith: (peer) =>
       contactOf({
         peer,
-        link: links.find(({ from, to }) => from === options.memberId && to === peer.id),
+        link: linkTo(peer.id),
         standstillMs: engine.reports.standstillMsOf(peer.id),
         electionTimeoutMs: electionTimeoutMs(options),
       }),

@@ -261,7 +261,8 @@ export function toMemberRow({ id, address, isVoter, own, progress, link }: Membe
     asOfTimeMs: own?.asOfTimeMs ?? 0,
     problem: own?.problem ?? '',
     isSilent: progress?.reachable === false,
-    entriesBehind: progress?.trailingEntries ?? null,
+    // The distance is unknown until the member has stored something for this leader.
+    entriesBehind: progress === undefined || progress.matchIndex === 0 ? null : progress.trailingEntries,
     lastContactMs: durationMs(progress === undefined ? link?.lastHeard : progress.lastContact) ?? null,
     // The error of a measured clock is half of the round trip in which it was measured.
     roundTripMs: errorMs === null ? null : 2 * errorMs,

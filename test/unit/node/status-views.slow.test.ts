@@ -115,6 +115,24 @@ describe('the leader', () => {
     expect(alarm?.message).toMatch(/^member \d is behind,/);
   });
 
+  it('calls a dead member unreachable from the moment of an election', async () => {
+    cluster = await NodeCluster.start(3);
+    const leader = await cluster.leader();
+    const dead = (leader.memberId % 3) + 1;
+    const { core, reports } = leader.engine!;
+    await cluster.stopNode(dead);
+    await cluster.until(() => reports.ownLinks().find(({ to, state }) => to === dead && state === 'silent'));
+    const status = core.status();
+    const elected = { matchIndex: 0, recentlyActive: true, lastContactTicks: 0 };
+    const peers = status.peers.map((peer) => ({ ...peer, ...elected }));
+    vi.spyOn(core, 'status').mockReturnValue({ ...status, peers });
+    const view = await leader.cluster.leaderView();
+    expect(view?.alarms.filter(({ memberId }) => memberId === dead)).toMatchObject([
+      { kind: 'MEMBER_UNREACHABLE' },
+    ]);
+    expect(view?.peers.find(({ id }) => id === dead)?.reachable).toBe(false);
+  });
+
   it('shows both causes of one alarm about a member, and each only once', async () => {
     const processAlarms = () => [{ kind: 'DISK_STALLED', message: 'a file is lost' } as const];
     cluster = await NodeCluster.start(1, {}, () => ({ processAlarms }));
