@@ -230,7 +230,10 @@ describe('sexton usage', () => {
     create('unlisted');
     scans.incompleteReason = 'no access';
     for (const args of ['--scan', '--by tenant', '-o json', 'unread', 'unlisted'])
-      expect(await sexton(`usage ${args}`), args).toMatchObject({ status: 1, stderr: '' });
+      expect(await sexton(`usage ${args}`), args).toMatchObject({
+        status: 1,
+        stderr: expect.stringMatching(/^(Add to each .*\n)?$/),
+      });
     expect((await sexton('usage web')).status).toBe(0);
   });
 

@@ -136,7 +136,7 @@ it.each(['old', '--all'])(
   async (target) => {
     await sexton(`purge pause ${target} --reason first`);
     expect((await sexton(`purge pause ${target} --reason second`)).stderr).toMatch(
-      /reason was not kept.*: first\n$/,
+      /reason was not kept.*: first$/m,
     );
     expect((await sexton('purge list old')).stdout).toMatch(/why .*paused since \S+Z: first\n/);
   },
@@ -168,7 +168,7 @@ it('an advised command runs for a name that looks like a flag', async () => {
 
 it('a hold of an unknown name says how to adopt the stream', async () => {
   expect((await sexton('stream hold fresh --reason x')).stderr).toMatch(
-    /'sexton adopt fresh --yes --endpoints \S+', and repeat the hold/,
+    /'sexton adopt fresh --yes', and repeat the hold/,
   );
 });
 
@@ -179,7 +179,7 @@ it.each(['stream delete again --wait', 'purge now again --yes --wait', 'stream h
     node.apply(markDeleted('again', { gracePeriodMs: 0 }));
     node.apply(beginPurge(incarnation, node.apply(beginDrain(incarnation)).index));
     node.apply(markPurged(incarnation));
-    expect((await sexton(line)).stderr).toMatch(/'sexton adopt again --yes --endpoints \S+', and repeat the/);
+    expect((await sexton(line)).stderr).toMatch(/'sexton adopt again --yes', and repeat the/);
   },
 );
 
@@ -222,7 +222,7 @@ it('usage does not tell a caller who may be a reader to scan', async () => {
   await writeFile(join(directory, 'token'), 'abc');
   const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
   expect(stderr).toMatch(
-    /An operator can start one with 'sexton usage --scan --endpoints \S+ --token-file \S+'\n$/,
+    /An operator can start one with 'sexton usage --scan'\nAdd to each .* credentials: --endpoints \S+\n$/,
   );
 });
 

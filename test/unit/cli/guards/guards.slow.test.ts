@@ -49,11 +49,9 @@ describe('purge now', () => {
     const { purgeAfterMs = 0 } = readCurrent(world.node.catalog, '', 'web')!;
     expect((await sexton('stream delete test-b --grace-period 1d')).stderr).toBe('');
     expect(await noteAt(purgeAfterMs - 1)).toMatch(
-      /nothing was changed.*'sexton purge now web --incarnation \d+ --endpoints \S+'/,
+      /nothing was changed.*: sexton purge now web --incarnation \d+ --endpoints \S+\n$/,
     );
-    expect(await noteAt(purgeAfterMs)).toMatch(
-      /its grace period has ended. 'sexton purge list web --endpoints \S+'/,
-    );
+    expect(await noteAt(purgeAfterMs)).toMatch(/its grace period has ended. 'sexton purge list web'/);
   });
 
   it('previews each stream, asks once, and says what the purges still wait for', async () => {
@@ -70,7 +68,7 @@ describe('purge now', () => {
     ]);
     expect(await sexton('purge now web')).toMatchObject({
       status: 0,
-      stderr: 'the grace period of web was over already\n',
+      stderr: expect.stringMatching(/^the grace period of web was over already\nAdd to each .*\n$/),
     });
   });
 
@@ -80,7 +78,9 @@ describe('purge now', () => {
     const { status, stderr } = await sexton('purge now web -y --wait 1s');
     expect([status, stderr]).toEqual([
       2,
-      expect.stringMatching(/waits for .*'sexton purge resume --all --endpoints \S+'.*but not purged yet/s),
+      expect.stringMatching(
+        /waits for .*'sexton purge resume --all'.*but not purged yet.*: --endpoints \S+\n$/s,
+      ),
     ]);
   });
 
