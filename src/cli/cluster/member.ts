@@ -21,7 +21,7 @@ import type { CliIo } from '../io.js';
 import { printAnswer, tableLook } from '../terminal/print.js';
 import { type Column, renderTable, type TableLook } from '../terminal/table.js';
 import { promoteWithProgress } from './promotion.js';
-import { memberState } from './render.js';
+import { entriesBehind, memberState } from './render.js';
 
 const ADD_HELP = `
 Example:
@@ -98,8 +98,10 @@ const removeCommand = clientCommand({
   flags: [PREVIEW_ONLY],
   run: async (io, flags, client, id: number) => {
     if (flags.validateOnly) return preview(io, flags, client, 'remove', id);
+    // The cluster gives the same answer for a member that was removed earlier.
+    const before = flags.output === 'json' ? undefined : await client.leaderStatus();
     const answer = await client.removeMember(id);
-    printAnswer(io, flags, answer, () => removedText(id, answer));
+    printAnswer(io, flags, answer, () => removedText(id, answer, before));
   },
 });
 
@@ -151,7 +153,7 @@ function memberTable(status: LeaderStatus, look: TableLook = {}): string {
     progress.member.address,
     progress.member.role.toLowerCase(),
     memberState(progress, status),
-    String(progress.trailingEntries),
+    entriesBehind(progress),
     progress.lastContactMs === undefined ? 'never' : formatDuration(progress.lastContactMs),
     note(progress),
   ]);
@@ -189,6 +191,7 @@ function addedText({ member, members, clusterId, joinArguments = [] }: AddMember
     `  ${serve}`,
     'After it has caught up, make it a voter:',
     `  sexton member promote ${member.memberId}`,
+    'In Kubernetes, follow docs/operating/kubernetes.md instead.',
     '',
   ]
     .map(printable)
@@ -199,7 +202,13 @@ function promotedText({ member, members }: PromoteMemberAnswer): string {
   return `member ${member.memberId} at ${printable(member.address)} is a voter; ${listed(members)}\n`;
 }
 
-function removedText(memberId: number, { members }: RemoveMemberAnswer): string {
+function removedText(
+  memberId: number,
+  { members }: RemoveMemberAnswer,
+  before: LeaderStatus | undefined,
+): string {
+  if (before?.members.every(({ member }) => member.memberId !== memberId) === true)
+    return `member ${memberId} was removed earlier; ${listed(members)}\nNothing was changed.\n`;
   return `member ${memberId} is removed; ${listed(members)}\n`;
 }
 

@@ -61,7 +61,7 @@ describe('member list', () => {
       "
       ID  ADDRESS      ROLE     STATE      ENTRIES BEHIND  LAST CONTACT  NOTE
        1  host-1:7401  voter    leader                  0           0ms
-       4  host-4:7401  learner  snapshot             4000          50ms  learner 4 is 4000 entries behind (snapshot)
+       4  host-4:7401  learner  snapshot                -          50ms  learner 4 is 4000 entries behind (snapshot)
        5  host-5:7401  learner  replicate               0          50ms  can be promoted: sexton member promote 5
 
       A membership change is in progress.
@@ -125,6 +125,7 @@ describe('member add', () => {
         sexton serve --join --cluster-id logs --member-id 4 --advertise host-4:7401 --members 1=host-1:7401,2=host-2:7401 --data-dir DIRECTORY --object-store URL
       After it has caught up, make it a voter:
         sexton member promote 4
+      In Kubernetes, follow docs/operating/kubernetes.md instead.
       "
     `);
     expect(node.requests('AddMember')[0]).toMatchObject({ address: 'host-4:7401', memberId: 0 });
@@ -161,11 +162,15 @@ describe('member promote and remove', () => {
   it('print the voters after the change', async () => {
     const node = await oneNode();
     node.on('PromoteMember', () => ({ member: voter(4), members: [voter(1), voter(4), learner(5)] }));
-    node.on('RemoveMember', () => ({ members: [voter(1), voter(4)] }));
+    node.on('RemoveMember', () => ({ members: [voter(1), voter(4)] })).on('GetLeaderStatus', () => STATUS);
     expect((await ask(node, 'promote', '4')).stdout).toBe(
       'member 4 at host-4:7401 is a voter; voters: 1, 4; learners: 5\n',
     );
     expect((await ask(node, 'remove', '5')).stdout).toBe('member 5 is removed; voters: 1, 4\n');
+    expect(await ask(node, 'remove', '3')).toMatchObject({
+      status: 0,
+      stdout: 'member 3 was removed earlier; voters: 1, 4\nNothing was changed.\n',
+    });
     expect(JSON.parse((await ask(node, 'remove', '5', '-o', 'json')).stdout)).toMatchObject({
       members: [{ memberId: 1 }, { memberId: 4 }],
     });
@@ -173,7 +178,7 @@ describe('member promote and remove', () => {
 
   it('exit with 4 after a refusal, and print the reason', async () => {
     const node = await oneNode();
-    node.on('RemoveMember', () => refuse('QUORUM_AT_RISK'));
+    node.on('RemoveMember', () => refuse('QUORUM_AT_RISK')).on('GetLeaderStatus', () => STATUS);
     const { status, stderr } = await ask(node, 'remove', '2');
     expect([status, stderr]).toEqual([
       4,
