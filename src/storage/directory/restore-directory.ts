@@ -30,7 +30,7 @@ export async function assertEmptyDirectory(directory: string): Promise<void> {
   throw new FatalError(
     'WRONG_DATA_DIRECTORY',
     `${directory} is not empty: it contains '${found}'. Restore into an empty directory. ` +
-      `If it is a member's, stop that node and move the directory away, but keep it: it may be newer than the backup`,
+      `If it is a member's, stop that node and move its files away, but keep them: they may be newer than the backup`,
   );
 }
 

@@ -54,6 +54,7 @@ export function otherDirectoryAdvice({ directory, memberId }: DirectoryOwner): s
 export function rejoinAdvice(owner: DirectoryOwner): string {
   const { memberId, isRemoved = false } = owner;
   const directory = shellWord(owner.directory);
+  const kept = shellWord(`${owner.directory}.member-${memberId}`);
   const address = owner.address ?? 'THIS_HOST:7401';
   const others = owner.endpoints ?? [];
   const endpoints = `--endpoints ${others.length === 0 ? 'LIVING_HOST:7401' : others.join(',')}`;
@@ -70,14 +71,15 @@ export function rejoinAdvice(owner: DirectoryOwner): string {
       ];
   return [
     ...intent,
+    '(In Kubernetes, where you delete the claim, follow docs/operating/kubernetes.md, "Replace a member", instead.)',
     '',
     '1. On any machine, with the TLS and token flags that your cluster needs:',
     ...(isRemoved ? [] : [`     sexton member remove ${memberId} ${endpoints}`]),
     `     sexton member add --address ${address} ${endpoints}`,
-    '   This prints the id of the new member, NEW below.',
-    '2. On this machine, with all other settings unchanged, including --members:',
-    // With a fixed name, a second replacement would move the directory into the first one.
-    `     mv ${directory} ${directory}.$(date +%Y%m%dT%H%M%S)`,
+    '   This prints the id of the new member, NEW below. Stop here if a command was refused, or printed no new id.',
+    '2. On this machine, with the node stopped and all other settings unchanged, including --members:',
+    // A mount point cannot be renamed. If the line is pasted again, mkdir fails, and the new member keeps its files.
+    `     mkdir -m 700 ${kept} && mv ${directory}/* ${kept}/`,
     `     sexton serve --member-id NEW --data-dir ${directory} --advertise ${address} --join`,
     '3. On any machine, after the node has started; the command waits until the member has caught up:',
     `     sexton member promote NEW ${endpoints}`,

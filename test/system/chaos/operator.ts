@@ -54,11 +54,12 @@ export async function followAdvice(cluster: ChaosCluster, node: NodeProcess): Pr
 /** The same where a node refuses and does not say how it can be replaced. */
 export async function replaceByHand(cluster: ChaosCluster, node: NodeProcess): Promise<void> {
   const { dataDirectory } = node.setup;
+  const kept = `${dataDirectory}.member-${node.memberId}`;
   const endpoints = `--endpoints ${cluster.endpointsBut(node)}`;
   await carryOut(cluster, node, [
     `sexton member remove ${node.memberId} ${endpoints}`,
     `sexton member add --address ${node.address} ${endpoints}`,
-    `mv ${dataDirectory} ${dataDirectory}.$(date +%Y%m%dT%H%M%S)`,
+    `mkdir ${kept} && mv ${dataDirectory}/* ${kept}/`,
     `sexton serve --member-id NEW --data-dir ${dataDirectory} --advertise ${node.address} --join`,
     `sexton member promote NEW ${endpoints}`,
   ]);
@@ -78,7 +79,7 @@ async function carryOut(
       .replaceAll('NEW', String(newId))
       .split(' ');
     const [program, ...args] = words;
-    if (program === 'mv') {
+    if (program === 'mkdir') {
       const { code, stderr } = await run('sh', ['-c', command]);
       if (code !== 0) throw new Error(`${command}: ${stderr}`);
     } else if (program === 'sexton' && args[0] === 'member' && args[1] === 'add') {

@@ -3,7 +3,7 @@
  * they are taken from the text and run as they stand, with NEW replaced by the id that the program printed.
  */
 import { execSync } from 'node:child_process';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
@@ -30,7 +30,7 @@ async function startedCluster(serveArguments: readonly string[] = []): Promise<T
 
 /** The lines that are commands: indented by five, in order. */
 function commandsIn(text: string): string[] {
-  return [...text.matchAll(/^ {5}((?:sexton|mv) .*)$/gm)].map((match) => match[1] ?? '');
+  return [...text.matchAll(/^ {5}((?:sexton|mkdir) .*)$/gm)].map((match) => match[1] ?? '');
 }
 
 /** "With all other settings unchanged": the arguments that LocalCluster gives a member, followed by the printed ones. */
@@ -54,15 +54,19 @@ async function follow(of: TestCluster, member: MemberProcess, commands: readonly
   let added = '';
   for (const command of commands) {
     const [program, verb = '', ...args] = command.replaceAll('NEW', added).split(' ');
-    if (program === 'mv') {
+    if (program === 'mkdir') {
+      // A mount point cannot be renamed.
+      const { ino } = await stat(member.options.dataDirectory);
       execSync(command);
+      expect(await stat(member.options.dataDirectory)).toMatchObject({ ino });
     } else if (verb === 'serve') {
       const options = { ...member.options, logFile: join(of.directory, 'replacement.log') };
       replacement = new MemberProcess(options, serveArguments(of, member, args), process.env);
       replacement.start();
     } else {
       const { code, stdout, stderr } = await runProgram([verb, ...args, '--timeout=60s']);
-      expect([command, code, stderr]).toEqual([command, EXIT_STATUS.OK, '']);
+      const problems = stderr.replace(/^Add to each command .*\n/m, '');
+      expect([command, code, problems]).toEqual([command, EXIT_STATUS.OK, '']);
       added = /^member (\d+) is a learner/m.exec(stdout)?.[1] ?? added;
     }
   }
@@ -98,12 +102,14 @@ describe('a lost disk', () => {
     expect(commands.map((command) => command.split(' ').slice(0, 3).join(' '))).toEqual([
       'sexton member remove',
       'sexton member add',
-      `mv ${member.options.dataDirectory} ${member.options.dataDirectory}.$(date`,
+      'mkdir -m 700',
       'sexton serve --member-id',
       'sexton member promote',
     ]);
     const id = await follow(cluster, member, commands);
     expect(id).toBe(4);
+    expect(() => execSync(commands[2] ?? '', { stdio: 'ignore' }), 'pasted again').toThrow('Command failed');
+    await stat(join(member.options.dataDirectory, 'identity'));
     await expectNewVoter(cluster, member, id);
   });
 

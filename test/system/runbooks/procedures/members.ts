@@ -56,17 +56,18 @@ export async function replaceRevertedDisk(stage: Stage): Promise<void> {
   await replace(stage, EXIT_STATUS.DISK_SET_BACK);
 }
 
-async function replace(
-  { cluster: { desk }, cast: [one, two, lost], operator }: Stage,
-  refusal: number,
-): Promise<void> {
+async function replace({ cluster, cast: [one, two, lost], operator }: Stage, refusal: number): Promise<void> {
+  const { desk } = cluster;
   const { machine } = lost;
   await machine.run('systemctl start sexton');
   await eventually(() => assert.equal(Number(machine.read('/run/sexton.status')), refusal));
+  // A restore uses the ids again.
+  const kept = `member-${lost.id}-of-${cluster.setting('SEXTON_CLUSTER_ID')}`;
   await desk.run(adapt(REPLACE.remove, { 3: String(lost.id) }));
   lost.id = printedId(await desk.run(adapt(REPLACE.add, { 'sexton-3': machine.host })));
   await machine.run(
     adapt(REPLACE.start, {
+      'member-3': kept,
       'ID=4': `ID=${lost.id}`,
       [FIRST_TWO]: listed(one, two),
       '4=sexton-3:7401': listed(lost),
