@@ -239,7 +239,7 @@ function nextForBucket({ command }: ObjectStoreError, location: string): string 
 
 /**
  * The next command after work on a data directory has ended with this exit status. Undefined: the status is not one of a node, or
- * its message has the commands to rejoin.
+ * its message has the commands.
  */
 export function nextForNode(status: number, directory: string, storeUrl?: string): string | undefined {
   const commands: Readonly<Record<number, string | undefined>> = {
@@ -248,7 +248,6 @@ export function nextForNode(status: number, directory: string, storeUrl?: string
     [EXIT_STATUS.WRONG_DATA_DIRECTORY]: `ls -la ${quoted(directory)}`,
     [EXIT_STATUS.DATA_DIRECTORY_UNUSABLE]: `ls -ld ${quoted(dirname(directory))} ${quoted(directory)}`,
     [EXIT_STATUS.DATA_DIRECTORY_LOCKED]: `lsof +D ${quoted(directory)}`,
-    [EXIT_STATUS.PORT_IN_USE]: 'lsof -nP -iTCP -sTCP:LISTEN',
     [EXIT_STATUS.OBJECT_STORE_UNUSABLE]: storeUrl && `${DOCTOR} --object-store ${quoted(storeUrl)}`,
     [EXIT_STATUS.MEMBER_REMOVED]: MEMBERS,
     [EXIT_STATUS.COMMITTED_ENTRIES_LOST]: `sexton backup save --from-data-dir ${quoted(directory)} sexton.backup`,

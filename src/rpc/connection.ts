@@ -86,6 +86,8 @@ export function callErrorText(error: { readonly code: number; readonly details: 
   const wrapped = /Last error: (?:Error: )?(.*?)\.? Resolution note:/s.exec(details)?.[1];
   const text = (wrapped ?? details).trim();
   if (wrapped?.includes('The operation was aborted')) return 'the connection was not established in time';
+  if (wrapped?.startsWith('Failed to connect ('))
+    return 'it closed the new connection; if it uses TLS, so must the caller';
   if (!['', 'undefined', 'null', 'AggregateError'].includes(text)) return text;
   return wrapped === undefined
     ? `the call ended with ${status[code] ?? `status ${code}`}`

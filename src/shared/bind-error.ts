@@ -17,7 +17,7 @@ export function bindError(what: string, flag: string, address: string, cause: un
   if (text.includes('EADDRINUSE')) {
     return new FatalError(
       'PORT_IN_USE',
-      `cannot listen for ${what} on ${address}: this port is in use. Stop the program that uses it, or choose another address with ${flag}`,
+      `cannot listen for ${what} on ${address}: this port is in use. Stop the program that uses it (see 'lsof -nP -iTCP -sTCP:LISTEN'), or choose another address with ${flag}`,
       { cause },
     );
   }

@@ -5,6 +5,7 @@
  * - Callers with the same question share one lookup. Only a few lookups run at once (`thread-pool.ts`),
  *   and Node cannot cancel one. Lookups of abandoned connections would pile up without end.
  * - If the resolver is slow or fails, the last known addresses are used. A prompt answer that the name does not exist removes them.
+ *   glibc also gives that answer after some prompt failures of a name server, and Node cannot tell the two apart.
  * - A slow "does not exist" proves little. After a timeout the resolver skips the rest of its search list, and reports the answer for
  *   the bare name. It removes the addresses only if it keeps coming, as it does for a removed name when every lookup is slow.
  */

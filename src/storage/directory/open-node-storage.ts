@@ -126,7 +126,7 @@ async function open(
   ) {
     throw damageError(options, {
       file: IDENTITY_FILE,
-      what: 'the file is missing, but other files of a node exist',
+      what: `the file is missing, but '${DATABASE}', '${MARK_FILE}' or a journal exists. A member that has never run needs a directory without them, even without an empty '${DATABASE}'`,
     });
   }
   const identity = existing ?? newIdentity(options);

@@ -81,7 +81,7 @@ describe('serve refuses', () => {
       });
       expect(ran.code).toBe(EXIT_STATUS.PORT_IN_USE);
       expect(ran.stdout + ran.stderr).toContain(`127.0.0.1:${port}`);
-      expect(ran.stderr).toMatch(/^Next: lsof /m);
+      expect(ran.stderr).toContain("see 'lsof ");
     } finally {
       blocker.close();
     }

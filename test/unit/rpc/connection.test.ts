@@ -41,11 +41,12 @@ describe('callErrorText', () => {
   const wrapped = (cause: string): string =>
     unavailable(`No connection established. Last error: ${cause}. Resolution note: `);
 
+  it('names TLS if the node has closed a new connection without an error', () => {
+    expect(wrapped('Failed to connect (2026-01-01T00:00:00.000Z)')).toContain('if it uses TLS');
+  });
+
   it('returns the system’s text', () => {
     expect(wrapped('Error: connect ECONNREFUSED 127.0.0.1:7401')).toBe('connect ECONNREFUSED 127.0.0.1:7401');
-    expect(wrapped('Failed to connect (2026-01-01T00:00:00.000Z)')).toBe(
-      'Failed to connect (2026-01-01T00:00:00.000Z)',
-    );
     expect(unavailable('what a proxy said')).toBe('what a proxy said');
   });
 

@@ -29,7 +29,7 @@ describe('listening', () => {
     await expect(second.listen(grpc.address)).rejects.toMatchObject({
       name: 'FatalError',
       kind: 'PORT_IN_USE',
-      message: `cannot listen for gRPC on ${grpc.address}: this port is in use. Stop the program that uses it, or choose another address with --listen`,
+      message: `cannot listen for gRPC on ${grpc.address}: this port is in use. Stop the program that uses it (see 'lsof -nP -iTCP -sTCP:LISTEN'), or choose another address with --listen`,
     });
     await second.stop(0);
   });
