@@ -3,7 +3,8 @@
 #   export COMPOSE_FILE=deploy/compose.parseable.yaml P_PASSWORD=...      # choose one, for Parseable's user admin
 #   docker compose up --build --wait
 #   docker compose exec sexton sexton stream list
-#   docker compose down --volumes      # deletes all data
+#
+# `docker compose down --volumes` removes both, and deletes all data.
 #
 # Parseable's console and API are at http://localhost:8080, behind the gateway. Its own port is not published, because a delete
 # that reaches it directly cannot be undone. For a bucket, use `s3-store`, and put the P_S3_* variables in the place of P_FS_DIR.

@@ -2,7 +2,8 @@
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml exec sexton-1 sexton status
-#   docker compose -f deploy/compose.yaml down --volumes      # deletes all data
+#
+# `docker compose -f deploy/compose.yaml down --volumes` ends the trial, and deletes all data.
 #
 # Only this network resolves the names that the members advertise. Therefore run the command line inside it,
 # as above. From the host, each of localhost:7401 to 7403 accepts any call and forwards it to the leader.

@@ -28,6 +28,7 @@ async function replaceStream(stage: Stage, pauseS: number): Promise<void> {
   const env = {
     ...process.env,
     NAME: stream.name,
+    INCARNATION: String((await stream.inCatalog())?.incarnation),
     GATEWAY: gateway.node.url,
     P_USERNAME: deployment.credentials.username,
     P_PASSWORD: deployment.credentials.password,

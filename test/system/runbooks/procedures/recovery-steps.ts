@@ -14,7 +14,7 @@ const { adopt: ADOPT, logs: READ_LOGS } = blocks(step(3), 'adopt', 'logs');
 const { resume: RESUME } = blocks(step(4), 'resume');
 const LOST = blocks(step(5), 'look', 'repeat');
 const REPEAT = lines(LOST.repeat, 'undelete', 'hold', 'pause', 'policy');
-const FINISH = lines(blocks(step(6), 'finish').finish, 'preview', 'confirm');
+const FINISH = blocks(step(6), 'preview', 'confirm');
 const BACKUP_NAME = /logs-eu-\d+-\d{8}T\d{6}Z[\w.]*\.backup/;
 
 /** The value of a line that `backup save`, `backup verify` or a `stream` command has printed. */
@@ -35,7 +35,7 @@ export function stopAndSave(machine: Machine): Promise<string> {
 
 /** Step 1 on a machine that has lost its data. */
 export async function stopEmpty(machine: Machine): Promise<void> {
-  await assert.rejects(machine.run(CHOOSE.stop), /^error: /m);
+  await assert.rejects(machine.run(CHOOSE.stop), /^(error|mv): /m);
 }
 
 export async function newestBackup({ desk }: Cluster): Promise<string> {

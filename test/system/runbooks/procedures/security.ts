@@ -3,12 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster.js';
 import { INTENDED, WITHDRAWN_TOKEN } from '../faults.js';
 import { HOME } from '../machine.js';
-import { adapt, blocks, lines, section, settingScript, steps } from '../page.js';
+import { adapt, blocks, section, settingScript, steps } from '../page.js';
 import { onEach, type Stage } from './stage.js';
 
 const PAGE = 'docs/operating/security.md';
-const TOKENS = blocks(section(PAGE, 'Tokens'), 'change', 'check');
-const { revoke: REVOKE } = lines(TOKENS.change, 'rotate', 'revoke');
+const TOKENS = blocks(section(PAGE, 'Tokens'), 'rotate', 'revoke', 'check');
 // These steps have no commands, so only their number is checked.
 steps(section(PAGE, 'Members without TLS'), 'add', 'swap', 'remove');
 
@@ -77,7 +76,7 @@ export async function withdrawToken({ cluster: { desk }, cast, operator }: Stage
     `sexton token create --name ${name} --role reader --token-to ${WITHDRAWN_TOKEN} --entry-to access.json`,
   );
   for (const member of cast) await copy(member);
-  await desk.run(adapt(REVOKE, { bob: name }));
+  await desk.run(adapt(TOKENS.revoke, { bob: name }));
   await operator.onEach('copy', cast, copy);
   await operator.step('check', async () => {
     await sleep(RELOAD_MS);
