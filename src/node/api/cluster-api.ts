@@ -186,6 +186,8 @@ export interface ClusterApi {
   leaderHint(): LeaderHint | undefined;
   /** Why no leader is known, as a clause; undefined: this node knows no reason. */
   whyNoLeader(): string | undefined;
+  /** Whether this member has a vote in the latest configuration that it knows. */
+  isVoter(): boolean;
   /** The running members with which this node has not exchanged messages yet. With `until`, the list is empty after its first minute. */
   unlinkedMembers(until?: 'firstMinute'): readonly MemberId[];
   /** An undefined `target`: the most up-to-date voter. */

@@ -3,7 +3,7 @@
  *
  *   /          the status page (`server/page/status-page.ts`); its data are below /status/
  *   /livez     200 while the process answers
- *   /readyz    200 when the node is ready (`server/process/read-probe.ts`), otherwise 503 with the reason
+ *   /readyz    200 when the node is ready (`server/process/read-probe.ts`), otherwise 503 with the reason; with ?voter it also needs a vote
  *   /metrics   Prometheus text
  *
  * With access control, metrics and the data of the page are for principals that may read. The rest is open to everybody.
@@ -134,11 +134,13 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
       case '/livez':
         return { status: 200, headers: TEXT, body: 'ok\n' };
       case '/readyz': {
-        if (isStopping) return { status: 503, headers: TEXT, body: 'not ready: this node is stopping\n' };
+        if (isStopping) return notReady('this node is stopping');
         const readiness = await probe.check();
-        return readiness.ready
-          ? { status: 200, headers: TEXT, body: 'ok\n' }
-          : { status: 503, headers: TEXT, body: `not ready: ${readiness.cause}\n` };
+        if (!readiness.ready) return notReady(readiness.cause);
+        // Kubernetes stops another member as soon as all pods are ready, and a learner does not count for the majority.
+        if (searchParams.has('voter') && !node.cluster.isVoter())
+          return notReady(`this member has no vote: run 'sexton member promote ${node.cluster.memberId}'`);
+        return { status: 200, headers: TEXT, body: 'ok\n' };
       }
       case '/metrics':
         await admit(request, path);
@@ -229,6 +231,10 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
       return sockets.destroyUnless(closed, clock, STOP_MS_MAX);
     },
   };
+}
+
+function notReady(cause: string): Answer {
+  return { status: 503, headers: TEXT, body: `not ready: ${cause}\n` };
 }
 
 function asJson(document: object): Answer {

@@ -48,6 +48,10 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
     return this.node.openSnapshot();
   }
 
+  isVoter(): boolean {
+    return this.core().configuration.voters.some(({ id }) => id === this.memberId);
+  }
+
   unlinkedMembers(): readonly MemberId[] {
     return [];
   }

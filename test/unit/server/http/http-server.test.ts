@@ -64,6 +64,21 @@ describe('probes', () => {
     expect(await get('/readyz')).toMatchObject({ status: 503, body: 'not ready: bug\n' });
   });
 
+  it('/readyz?voter also needs a vote, and /readyz does not', async () => {
+    expect(await get('/readyz?voter')).toMatchObject({ status: 200, body: 'ok\n' });
+    node.cluster.isVoter = () => false;
+    expect(await get('/readyz?voter')).toMatchObject({
+      status: 503,
+      body: "not ready: this member has no vote: run 'sexton member promote 1'\n",
+    });
+    expect(await get('/readyz')).toMatchObject({ status: 200, body: 'ok\n' });
+  });
+
+  it('/readyz?voter fails on a voter that cannot read', async () => {
+    node.readsFail = new SextonError('NO_LEADER', 'no leader is known');
+    expect((await get('/readyz?voter')).status).toBe(503);
+  });
+
   it('makes one read for all requests that arrive together', async () => {
     node.readsHang = true;
     // In one packet, so that all requests have arrived before the first one is answered.
