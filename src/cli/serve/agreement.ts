@@ -33,6 +33,7 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
   peerPortOffset: byValue((flags) => String(flags.peerPortOffset)),
   httpListen: OWN,
   join: OWN,
+  preferStoredId: OWN,
   objectStore: { agree: 'by bucket tokens' },
   defaultGracePeriod: byValue((flags) => exactDuration(flags.defaultGracePeriod)),
   tickInterval: byValue((flags) => exactDuration(flags.tickInterval)),

@@ -129,6 +129,12 @@ export const SERVE_FLAGS = [
     'false',
     (value) => value === 'true',
   ),
+  row(
+    '--prefer-stored-id',
+    'for pods: run the member of a used data directory despite --member-id, if that member has the address of this node',
+    'false',
+    (value) => value === 'true',
+  ),
   rowWithoutDefault(
     '--object-store <url>',
     'bucket to purge: s3://BUCKET?endpoint=URL&region=NAME&path-style=true, azure://CONTAINER?account=NAME, or local:/path',

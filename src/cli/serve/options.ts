@@ -93,6 +93,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
       joinArguments: joinArguments(flags),
     },
     dataDirectory,
+    prefersStoredId: flags.preferStoredId,
     listen: flags.listen,
     peerPortOffset: flags.peerPortOffset === 0 ? undefined : flags.peerPortOffset,
     httpListen: flags.httpListen === 'off' ? undefined : flags.httpListen,

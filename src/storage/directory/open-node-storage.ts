@@ -17,6 +17,7 @@ import {
   checkOwnership,
   IDENTITY_FILE,
   readIdentity,
+  reassignedIfUnused,
   writeIdentity,
   type IdentityRecord,
 } from '../files/identity-file.js';
@@ -107,8 +108,9 @@ async function open(
   options: NodeStorageOptions,
 ): Promise<DurableNodeStorage> {
   const { files } = environment;
-  const existing = await readIdentity(files, options);
+  let existing = await readIdentity(files, options);
   if (existing !== undefined) {
+    if (options.reassignsUnused === true) existing = reassignedIfUnused(existing, options.memberId);
     checkOwnership(existing, options);
     checkNotCondemned(existing, options);
   }

@@ -43,6 +43,8 @@ export interface NodeStorageOptions extends Partial<StorageSizes> {
   readonly directory: string;
   readonly clusterId: string;
   readonly memberId: MemberId;
+  /** Accepts a directory that was created for another member of this cluster, if it was never used. */
+  readonly reassignsUnused?: boolean;
   readonly logger: Logger;
   /** The address of this node and those of other members, for the commands in a refusal (S4). */
   readonly address?: string;

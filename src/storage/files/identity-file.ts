@@ -12,7 +12,7 @@ import type { MemberId } from '../../raft/types.js';
 import { checkVersion, NewerVersionError } from '../../shared/binary.js';
 import { FatalError, programTooOld } from '../../shared/fatal.js';
 import { IDENTITY_FILE } from '../../shared/volume.js';
-import type { CondemnedAs, Identity } from '../node-storage.js';
+import type { CondemnedAs, Identity, MembershipState } from '../node-storage.js';
 import type { DurableFiles } from './durable-file.js';
 import { damageError, otherDirectoryAdvice, rejoinAdvice, type DirectoryOwner } from './rejoin-advice.js';
 
@@ -190,9 +190,20 @@ const CONDEMNED_ERRORS: Readonly<Record<CondemnedAs, (what: string, owner: Direc
   RESTORE_INCOMPLETE: incompleteRestoreError,
 };
 
+/** A directory that has neither been restored nor finished its first start has never voted or acknowledged an entry. */
+export function isUsed({ initialized, restoredFrom }: IdentityRecord): boolean {
+  return initialized || restoredFrom !== undefined;
+}
+
+/** The file keeps the old member until the directory is initialised. Until then, that member can still start on it. */
+export function reassignedIfUnused(record: IdentityRecord, memberId: MemberId): IdentityRecord {
+  if (isUsed(record)) return record;
+  return { ...record, memberId, knownDirectories: new Map([[memberId, record.directoryId]]) };
+}
+
 /** Throws FatalError WRONG_DATA_DIRECTORY unless the directory belongs to the configured member. */
 export function checkOwnership(
-  record: IdentityRecord,
+  record: Identity & MembershipState,
   configured: { readonly directory: string; readonly clusterId: string; readonly memberId: MemberId },
 ): void {
   if (record.clusterId === configured.clusterId && record.memberId === configured.memberId) return;
@@ -205,14 +216,14 @@ export function checkOwnership(
 }
 
 function ownershipAdvice(
-  { clusterId, memberId, restoredFrom, initialized }: IdentityRecord,
+  { clusterId, memberId, restoredFrom, initialized }: Identity & MembershipState,
   configuredId: string,
 ): string {
   if (clusterId === configuredId) {
     return (
-      `to run member ${memberId}, set the id to ${memberId}: --member-id, SEXTON_MEMBER_ID, or this pod's entry in the Helm chart's ` +
-      "memberIds, which 'helm rollback' can take back. Otherwise check --data-dir and its mount. " +
-      `Only if member ${memberId} was removed and this node replaces it, move this directory away`
+      `check --data-dir and its mount. If they are right, set the id to ${memberId}: --member-id, SEXTON_MEMBER_ID, or this pod's entry ` +
+      `in the Helm chart's memberIds. Only if member ${memberId} was removed and this node replaces it, move this directory away, ` +
+      "or delete the pod's claim"
     );
   }
   if (restoredFrom !== undefined && !initialized)

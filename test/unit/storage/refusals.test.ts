@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openNodeStorageIn } from '../../../src/storage/directory/open-node-storage.js';
 import { lockedError } from '../../../src/storage/level-store.js';
-import { append, commands, nodeFixture, nodeOptions } from './node-fixture.js';
+import { append, commands, nodeFixture, nodeOptions, VOTERS } from './node-fixture.js';
 import type { NodeFixture } from './node-fixture.js';
 import { NO_CRASH, SimulatedEnvironment } from './simulated-environment.js';
 
@@ -28,6 +28,19 @@ describe('a directory of another node', () => {
       ) as string,
     });
     await (await node.open()).close();
+  });
+
+  test('is reassigned on request, but only within its cluster, and only if it was never used', async () => {
+    const reassigned = { memberId: 7, reassignsUnused: true };
+    const refusal = { kind: 'WRONG_DATA_DIRECTORY' };
+    await (await node.open()).close();
+    await expect(node.open({ ...reassigned, clusterId: 'other' })).rejects.toMatchObject(refusal);
+    const storage = await node.open(reassigned);
+    expect([...storage.membership.knownDirectories.keys()]).toEqual([7]);
+    await storage.initialize({ configuration: VOTERS }, storage.membership.knownDirectories);
+    await storage.close();
+    await expect(node.open({ ...reassigned, memberId: 8 })).rejects.toMatchObject(refusal);
+    expect((await node.open({ memberId: 7 })).identity.memberId).toBe(7);
   });
 
   test('partly: a journal or a database brought from elsewhere is refused', async () => {
