@@ -18,9 +18,9 @@ data:
   SEXTON_SCAN_EVERY: 24h
   SEXTON_SCAN_REQUESTS_PER_SECOND: '50'
 ---
-# Which member each pod runs. A pod reads its entry when it starts, so a change here restarts no other member.
-# When you replace a member, give its entry the new SEXTON_MEMBER_ID and the second line SEXTON_JOIN=true, and run
-# `kubectl apply -k deploy/kubernetes`. Keep that entry: with the old id, the pod refuses its data directory.
+# Which member each pod runs on an empty volume. A volume that has been used keeps its member, whatever its entry says.
+# A pod reads its entry when it starts, so a change here restarts no other member.
+# "Replace a member" in docs/operating/kubernetes.md gives an entry the new SEXTON_MEMBER_ID and the second line SEXTON_JOIN=true.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,6 +1,6 @@
 # Gives each member a name, for example sexton-1.sexton-peers.sexton.svc. Addresses of members that are not
 # ready are published too: a member is ready only when there is a leader, and the members can elect one only
-# when they find each other.
+# when they find each other. The leader must also reach a new member, which is not ready until it has a vote.
 apiVersion: v1
 kind: Service
 metadata:

@@ -93,6 +93,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # The id in the file counts only for a volume that was never used.
+            - name: SEXTON_PREFER_STORED_ID
+              value: 'true'
             - name: SEXTON_PEER_PORT_OFFSET
               value: '20'
             - name: SEXTON_ADVERTISE
@@ -127,10 +130,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Makes a linearizable read. Ready means that this member reaches a leader with a majority.
+          # Makes a linearizable read. Ready means that this member has a vote, and reaches a leader with a majority.
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /readyz?voter
               port: http
             periodSeconds: 5
             timeoutSeconds: 3

@@ -103,8 +103,8 @@ parseable:
       limits:
         memory: 1Gi
 
-# The ids of members that replaced a lost one, by the number of the pod: {'2': 4} means that pod 2 now runs member 4. The
-# first three pods start as members 1 to 3. `helm rollback` also takes these ids back, so set them again after it.
+# The id with which a pod starts on an empty volume, by the number of the pod: {'2': 4} lets pod 2 join as member 4. By default, it
+# is that number. A volume that has been used keeps its member, whatever this value says.
 memberIds: {}
 
 # The chart refuses an upgrade that would stop a second member while one is down. The refusal names the number to set here.

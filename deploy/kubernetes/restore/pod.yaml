@@ -2,34 +2,38 @@
 # logs-eu-2. The new cluster gets its own folder on each volume, so the old files stay where they are.
 #
 # First set the members' image in the pod below. If a node is dead, declare it out of service: see "A dead node" in
-# docs/operating/kubernetes.md. Then replace each volume that is lost, or cannot leave a dead node, here the second:
+# docs/operating/kubernetes.md. Then replace each volume that is lost, or cannot leave a dead node, here the second.
+# The pod of such a volume is Pending. The first command checks that, so a pod that runs keeps its volume.
 #
-#   kubectl -n sexton delete pvc/data-sexton-2 pod/sexton-2 --force
-#   kubectl -n sexton wait --for create pod/sexton-2 --timeout 5m
-#   kubectl -n sexton wait --for condition=PodScheduled pod/sexton-2 --timeout 5m
+#   pod=sexton-2
+#   kubectl -n sexton wait --for 'jsonpath={.status.phase}=Pending' pod/$pod --timeout 10s &&
+#     kubectl -n sexton delete pvc/data-$pod pod/$pod --force &&
+#     kubectl -n sexton wait --for create pod/$pod --timeout 5m &&
+#     kubectl -n sexton wait --for condition=PodScheduled pod/$pod --timeout 5m
 #
-# 1. Stop the members, and start one such pod for each volume.
+# 1. Stop the members of the old cluster, and start one such pod for each volume.
 #
-#   kubectl -n sexton scale statefulset sexton --replicas 0
-#   kubectl -n sexton wait --for delete pod/sexton-1 pod/sexton-2 pod/sexton-3 --timeout 5m
-#   for id in 1 2 3; do sed "s/ORDINAL/$id/" deploy/kubernetes/restore/pod.yaml | kubectl -n sexton apply -f -; done
-#   kubectl -n sexton wait --for condition=Ready pod/restore-1 pod/restore-2 pod/restore-3 --timeout 5m
+#   kubectl -n sexton get configmap sexton -o 'jsonpath={.data.SEXTON_CLUSTER_ID}' | grep -x logs-eu-1 &&
+#     kubectl -n sexton scale statefulset sexton --replicas 0 &&
+#     kubectl -n sexton wait --for delete pod/sexton-1 pod/sexton-2 pod/sexton-3 --timeout 5m &&
+#     for id in 1 2 3; do sed "s/ORDINAL/$id/" deploy/kubernetes/restore/pod.yaml | kubectl -n sexton apply -f -; done &&
+#     kubectl -n sexton wait --for condition=Ready pod/restore-1 pod/restore-2 pod/restore-3 --timeout 5m
 #
 # 2. Save a backup from each volume that has survived, here the first. After an earlier restore, give the folder of that one.
 #    Then choose among these and the scheduled backups as the guide says, and put your choice into sexton.backup.
 #
-#   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /backups/last.backup
-#   kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup
+#   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /backups/last.backup &&
+#     kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup
 #
 # 3. Restore each member. If you repeat the restore, choose another folder.
 #
 #   peers=sexton-peers.sexton.svc:7401
-#   for id in 1 2 3; do
-#     kubectl -n sexton cp sexton.backup restore-$id:/backups/sexton.backup &&
-#     kubectl -n sexton exec restore-$id -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id ${id} \
-#       --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
-#   done
-#   kubectl -n sexton delete pod restore-1 restore-2 restore-3
+#   restore() {
+#     kubectl -n sexton cp sexton.backup restore-$1:/backups/sexton.backup &&
+#       kubectl -n sexton exec restore-$1 -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id $1 \
+#         --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
+#   }
+#   restore 1 && restore 2 && restore 3 && kubectl -n sexton delete pod restore-1 restore-2 restore-3
 #
 # 4. Start the members with the new settings, and with the ids 1 to 3. With Helm, use the chart of the running release:
 #

@@ -4,12 +4,13 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { readText, root } from './deploy-files.js';
 
 const PAGE = readText('docs/operating/kubernetes.md');
 const VALUES = readText('deploy/helm/sexton/values.yaml');
 const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
+const hasJq = spawnSync('jq', ['--version']).status === 0;
 
 it('creates every Secret that the installation names', () => {
   const text = PAGE.slice(0, PAGE.indexOf('### Beside Parseable')) + VALUES;
@@ -41,4 +42,40 @@ it('checks the members before each command that restarts them unseen by the char
   const commands = routine.match(/^kubectl .*(rollout restart|rollback|apply -k).*|^helm rollback.*/gm) ?? [];
   expect(commands).toHaveLength(3);
   for (const command of commands) expect(command).toMatch(/^kubectl -n sexton rollout status \S+ \S+ \S+ &&/);
+});
+
+/** Runs a block as a terminal does, without `-e`. Each command that contains `failing` fails. Returns whether a claim was deleted. */
+function deletesClaim(block: string, failing: string, members: readonly string[] = []): boolean {
+  const list = members.map((pod) => ({ member: { address: `${pod}.sexton-peers.sexton.svc:7401` } }));
+  const standIns = `
+    helm() { kubectl helm "$@"; }
+    kubectl() {
+      case "$*" in
+        *'${failing}'*) return 1 ;;
+        *'member list'*) echo '${JSON.stringify(list)}' ;;
+        *'delete pvc/data-sexton-2 '*) echo deleted ;;
+      esac
+    }`;
+  return spawnSync('sh', ['-c', `${standIns}\n${block}`], { encoding: 'utf8' }).stdout.includes('deleted');
+}
+
+describe.runIf(hasJq)('the replacement of a member', () => {
+  const block = /```sh\n([^`]*member remove[^`]*)```/.exec(PAGE)![1]!;
+  const others = ['sexton-1', 'sexton-3'];
+
+  it('deletes the claim only if no member has the address of its pod', () => {
+    expect(deletesClaim(block, 'nothing', others)).toBe(true);
+    expect(deletesClaim(block, 'nothing', [...others, 'sexton-2'])).toBe(false);
+  });
+
+  it.each(['member remove', 'helm upgrade', 'member list'])('keeps the claim if %s fails', (failing) => {
+    expect(deletesClaim(block, failing, others)).toBe(false);
+  });
+});
+
+it('deletes a claim for a restore only if its pod is Pending', () => {
+  const paragraphs = readText('deploy/kubernetes/restore/pod.yaml').replaceAll(/^#/gm, '').split('\n\n');
+  const block = paragraphs.find((paragraph) => paragraph.includes('delete pvc'))!;
+  expect(deletesClaim(block, 'nothing')).toBe(true);
+  expect(deletesClaim(block, '=Pending')).toBe(false);
 });

@@ -16,8 +16,6 @@ interface Cluster {
   /** The numbers of the pods that an unfinished rollout has replaced. */
   readonly updated?: readonly number[];
   readonly missing?: number;
-  /** The states of the containers in a pod that is not ready. By default, one fails to start. */
-  readonly states?: readonly object[];
 }
 
 const INSTALLED = { SEXTON_CLUSTER_ID: 'logs', SEXTON_OBJECT_STORE: 's3://logs', SEXTON_INSECURE: 'true' };
@@ -27,7 +25,6 @@ const REVISION = 1;
 const PODS = [1, 2, 3];
 const RUNNING = { running: {} };
 const CRASHING = { waiting: { reason: 'CrashLoopBackOff' } };
-const AT_POD_2 = { down: [2], updated: [2, 3] };
 
 describe('an upgrade with Helm', () => {
   if (spawnSync('helm', ['version']).status !== 0) {
@@ -54,7 +51,7 @@ describe('an upgrade with Helm', () => {
   });
   afterAll(() => rmSync(chart, { recursive: true }));
 
-  function objectsOf({ down, updated = [], missing, states = [CRASHING] }: Cluster): object {
+  function objectsOf({ down, updated = [], missing }: Cluster): object {
     const podOf = (pod: number) => ({
       metadata: { labels: { 'controller-revision-hash': updated.includes(pod) ? 'new' : 'old' } },
       status: {
@@ -62,7 +59,7 @@ describe('an upgrade with Helm', () => {
           { type: 'Ready', status: down.includes(pod) ? 'False' : 'True' },
           { type: 'PodScheduled', status: 'True' },
         ],
-        containerStatuses: (down.includes(pod) ? states : [RUNNING]).map((state) => ({ state })),
+        containerStatuses: [{ state: down.includes(pod) ? CRASHING : RUNNING }],
       },
     });
     const byPod = (pods: readonly number[], valueOf: (pod: number) => unknown) =>
@@ -88,13 +85,7 @@ describe('an upgrade with Helm', () => {
     ['an image while pod 2 is down', { down: [2] }, { image: { tag: 'next' } }],
     ['a pod label while pod 1 does not exist', { down: [1], missing: 1 }, { podLabels: { team: 'logs' } }],
     ['a pod that is down before a rollout has reached it', { down: [1], updated: [3] }, NEW_SETTING],
-    ['an updated pod on a dead node', { ...AT_POD_2, states: [RUNNING] }, NEW_SETTING],
-    ['an updated pod that waits for a node', { ...AT_POD_2, states: [] }, NEW_SETTING],
-    [
-      'an updated pod that waits for its volume',
-      { ...AT_POD_2, states: [{ waiting: { reason: 'ContainerCreating' } }] },
-      NEW_SETTING,
-    ],
+    ['a rollout that is stuck at pod 2', { down: [2], updated: [2, 3] }, NEW_SETTING],
     ['a setting beside a change of memberIds', { down: [2] }, { ...NEW_SETTING, memberIds: { 2: 4 } }],
     ['the override of another revision', { down: [1] }, { ...NEW_SETTING, allowOutageInRevision: 7 }],
   ])('is refused with %s', (_, cluster, values) => {
@@ -110,12 +101,7 @@ describe('an upgrade with Helm', () => {
     ['there is no majority anyway', { down: [1, 2] }, NEW_SETTING],
     ['it restarts no member', { down: [1] }, { networkPolicy: { enabled: false } }],
     ['it changes memberIds', { down: [2] }, { memberIds: { 2: 4 } }],
-    ['it corrects a stuck rollout', AT_POD_2, NEW_SETTING],
-    [
-      'it corrects a pod that has just failed',
-      { ...AT_POD_2, states: [{ terminated: { exitCode: 3 } }] },
-      NEW_SETTING,
-    ],
+    ['it corrects a rollout that is stuck at pod 3', { down: [3], updated: [3] }, NEW_SETTING],
     ['the override names it', { down: [1] }, { ...NEW_SETTING, allowOutageInRevision: REVISION }],
   ])('passes if %s', (_, cluster, values) => {
     const { status, stderr } = render({ ...values, live: objectsOf(cluster) });

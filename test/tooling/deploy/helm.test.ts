@@ -166,6 +166,8 @@ describe('helm', () => {
   it('sets the policy of the manifests after the installation, as a client of the service', async () => {
     const job = rendered(ALL_OPTIONS)['Job/sexton-policy'];
     expect(job?.metadata).toMatchObject({ annotations: { 'helm.sh/hook': 'post-install' } });
+    // Only Helm obeys the hook. Other tools need the Job gone before they can change it.
+    expect(job?.spec).toHaveProperty('ttlSecondsAfterFinished');
     const { metadata, spec } = (job!.spec as JobSpec).template;
     // With the label of the members, the services would send calls to this pod.
     expect(metadata.labels).toEqual({ 'sexton.io/client': 'true' });
@@ -306,6 +308,15 @@ describe('helm', () => {
           authorization: { credentials: { name: 'sexton-token', key: 'token' } },
         },
       ],
+    });
+  });
+
+  it('lets the command line in a pod reach its member with TLS and without a name server', () => {
+    const { spec } = podOf(rendered(ALL_OPTIONS)['StatefulSet/sexton']);
+    expect(spec).toMatchObject({ hostAliases: [{ ip: '127.0.0.1', hostnames: ['sexton.sexton.svc'] }] });
+    expect(spec.containers[0].env).toContainEqual({
+      name: 'SEXTON_ENDPOINTS',
+      value: 'sexton.sexton.svc:7401',
     });
   });
 

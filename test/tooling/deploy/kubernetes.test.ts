@@ -152,6 +152,7 @@ describe('deploy/kubernetes', () => {
       JSON.parse(entrypoint),
     );
     expect(container.command).toContain(`--env-file=${folder}/$(POD_NAME)`);
+    expect(variable('SEXTON_PREFER_STORED_ID')?.value).toBe('true');
     // A variable of the container would take precedence over the file.
     expect(variable('SEXTON_MEMBER_ID')).toBeUndefined();
     expect(configMap.data).not.toHaveProperty('SEXTON_MEMBER_ID');
@@ -203,7 +204,7 @@ describe('deploy/kubernetes', () => {
   it('has all three probes, and allows more time for a start than for a stall', () => {
     expect(container.startupProbe.httpGet).toEqual({ path: '/livez', port: 'http' });
     expect(container.livenessProbe.httpGet).toEqual({ path: '/livez', port: 'http' });
-    expect(container.readinessProbe.httpGet).toEqual({ path: '/readyz', port: 'http' });
+    expect(container.readinessProbe.httpGet).toEqual({ path: '/readyz?voter', port: 'http' });
     const patience = (probe: Probe) => probe.periodSeconds * probe.failureThreshold;
     expect(patience(container.startupProbe)).toBeGreaterThan(patience(container.livenessProbe));
     expect(patience(container.livenessProbe)).toBeGreaterThan(patience(container.readinessProbe));

@@ -10,6 +10,12 @@ terminationGracePeriodSeconds: 60
 {{- with .Values.serviceAccountName }}
 serviceAccountName: {{ . }}
 {{- end }}
+{{- if .Values.tls.secret }}
+# The command line must reach this pod's member without a name server. The certificate has this name, but may lack 127.0.0.1.
+hostAliases:
+  - ip: 127.0.0.1
+    hostnames: [{{ .Release.Name }}.{{ .Release.Namespace }}.svc]
+{{- end }}
 affinity:
   podAntiAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:
@@ -46,6 +52,9 @@ containers:
         valueFrom:
           fieldRef:
             fieldPath: metadata.namespace
+      # The id in the file counts only for a volume that was never used.
+      - name: SEXTON_PREFER_STORED_ID
+        value: 'true'
       - name: SEXTON_PEER_PORT_OFFSET
         value: '20'
       - name: SEXTON_ADVERTISE
@@ -60,11 +69,11 @@ containers:
         value: /etc/sexton/tls/tls.key
       - name: SEXTON_TLS_CLIENT_CA_FILE
         value: /etc/sexton/tls/ca.crt
-      # For the command line in this pod. The certificate has the name of the pod, but not 127.0.0.1.
+      # For the command line in this pod. The endpoint is this pod: see hostAliases.
       - name: SEXTON_TLS_CA_FILE
         value: /etc/sexton/tls/ca.crt
       - name: SEXTON_ENDPOINTS
-        value: {{ include "sexton.address" (dict "pod" "$(POD_NAME)" "release" .Release.Name) }}
+        value: {{ .Release.Name }}.{{ .Release.Namespace }}.svc:7401
       {{- else }}
       # For the command line in this pod. By default, it expects all three members on this machine.
       - name: SEXTON_ENDPOINTS
@@ -104,10 +113,10 @@ containers:
       periodSeconds: 10
       timeoutSeconds: 5
       failureThreshold: 6
-    # Makes a linearizable read. Ready means that this member reaches a leader with a majority.
+    # Makes a linearizable read. Ready means that this member has a vote, and reaches a leader with a majority.
     readinessProbe:
       httpGet:
-        path: /readyz
+        path: /readyz?voter
         port: http
         {{- if .Values.tls.secret }}
         scheme: HTTPS

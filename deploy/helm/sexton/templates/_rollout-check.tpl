@@ -21,17 +21,8 @@ A change of `memberIds` alone restarts no member, and passes. So do `helm templa
     {{- range dig "status" "conditions" list $pod }}
       {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
     {{- end }}
-    {{- /* A pod on a dead node still shows as running. One that waits for a node or a volume has not tried to start. */}}
-    {{- $failsToStart := false }}
-    {{- range dig "status" "containerStatuses" list $pod }}
-      {{- $reason := dig "state" "waiting" "reason" "ContainerCreating" . }}
-      {{- $failsToStart = or (hasKey .state "terminated") (ne $reason "ContainerCreating") }}
-    {{- end }}
-    {{- /* An unfinished rollout has reached this pod, and may be the reason why it fails. */}}
-    {{- $revision := dig "metadata" "labels" "controller-revision-hash" "" $pod }}
-    {{- $isStuck := and $failsToStart (eq $revision $live.status.updateRevision) (ne $revision $live.status.currentRevision) }}
-    {{- if not (or $isReady $isStuck) }}
-      {{- fail (printf `%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, or replace it: see "A dead node" in docs/operating/kubernetes.md. If this upgrade is the repair, or if you accept that writes stop while each other member restarts, add --set allowOutageInRevision=%d` $name $release.Revision) }}
+    {{- if not $isReady }}
+      {{- fail (printf `%s is not ready, and this upgrade would stop a second member, which leaves no majority. Nothing was changed. First bring that member back, promote it if it has no vote, or replace it: see "A dead node" in docs/operating/kubernetes.md. If this upgrade is the repair, or if you accept that writes stop while each other member restarts, add --set allowOutageInRevision=%d` $name $release.Revision) }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -4,7 +4,7 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
 data:
-  {{- range $name := list "SEXTON_MEMBER_ID" "SEXTON_MEMBERS" "SEXTON_ADVERTISE" "SEXTON_JOIN" "SEXTON_PEER_PORT_OFFSET" }}
+  {{- range $name := list "SEXTON_MEMBER_ID" "SEXTON_MEMBERS" "SEXTON_ADVERTISE" "SEXTON_JOIN" "SEXTON_PREFER_STORED_ID" "SEXTON_PEER_PORT_OFFSET" }}
   {{- if hasKey $.Values.settings $name }}
   {{- fail (printf "settings.%s: the chart sets this variable for each member" $name) }}
   {{- end }}
@@ -22,7 +22,7 @@ data:
   {{ $name }}: {{ $value | quote }}
   {{- end }}
 ---
-# Which member each pod runs. A pod reads its file when it starts, so a change here restarts no other member.
+# Which member each pod runs on an empty volume. A pod reads its file when it starts, so a change here restarts no other member.
 apiVersion: v1
 kind: ConfigMap
 metadata:

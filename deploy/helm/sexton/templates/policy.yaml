@@ -10,6 +10,8 @@ metadata:
 spec:
   # The members may still be starting.
   backoffLimit: 10
+  # `helm template | kubectl apply` ignores the hook, and cannot change a Job that still exists.
+  ttlSecondsAfterFinished: 60
   template:
     metadata:
       labels:
