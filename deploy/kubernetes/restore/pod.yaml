@@ -7,7 +7,7 @@
 #
 #   pod=sexton-2
 #   kubectl -n sexton wait --for 'jsonpath={.status.phase}=Pending' pod/$pod --timeout 10s &&
-#     kubectl -n sexton delete pvc/data-$pod pod/$pod --force &&
+#     kubectl -n sexton delete pvc/data-$pod pod/$pod --force --wait=false &&
 #     kubectl -n sexton wait --for create pod/$pod --timeout 5m &&
 #     kubectl -n sexton wait --for condition=PodScheduled pod/$pod --timeout 5m
 #
