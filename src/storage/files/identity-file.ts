@@ -222,7 +222,7 @@ function ownershipAdvice(
   if (clusterId === configuredId) {
     return (
       `check --data-dir and its mount. If they are right, set the id to ${memberId}: --member-id, SEXTON_MEMBER_ID, or this pod's entry ` +
-      `in the Helm chart's memberIds. Only if member ${memberId} was removed and this node replaces it, move this directory away, ` +
+      `in the Helm chart's memberIds. Only if member ${memberId} was removed and this node replaces it, move this directory's files away, ` +
       "or delete the pod's claim"
     );
   }
@@ -230,6 +230,6 @@ function ownershipAdvice(
     return `it was restored from a backup: set --cluster-id (SEXTON_CLUSTER_ID) to "${clusterId}"`;
   return (
     'correct --cluster-id (SEXTON_CLUSTER_ID), or --data-dir and its mount. ' +
-    "If you are restoring a backup, move this directory away and run 'sexton restore' on this machine too"
+    "If you are restoring a backup, move this directory's files away and run 'sexton restore' on this machine too"
   );
 }

@@ -8,7 +8,8 @@ import { onEach, type Stage } from './stage.js';
 
 const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
 const CHECK = lines(inlineScript(TEXT), 'cluster', 'store');
-const ROLL = lines(blocks(TEXT, 'roll').roll, 'save', 'restart', 'health');
+const BLOCKS = blocks(TEXT, 'save', 'roll');
+const ROLL = lines(BLOCKS.roll, 'restart', 'health');
 
 export function upgrade(stage: Stage): Promise<void> {
   return changeTo('current', stage);
@@ -36,7 +37,7 @@ async function changeTo(version: Version, { cluster, cast, operator }: Stage): P
   await cluster.replaceProgram(desk);
   if (version === 'current')
     await desk.run(adapt(CHECK.store, { URL: `'${cluster.setting('SEXTON_OBJECT_STORE')}'` }));
-  await desk.run(ROLL.save);
+  await desk.run(BLOCKS.save);
   await operator.onEach('restart', cast, async ({ machine }) => {
     await cluster.replaceProgram(machine);
     await machine.run(ROLL.restart);
