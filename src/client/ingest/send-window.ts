@@ -2,8 +2,8 @@
  * Lets only as many writes of a session begin as can end well before their timeout. The others wait in the order of their arrival.
  * Otherwise the writes of a backlog would share the link and the sockets, time out together, and start again together.
  *
- * Connections get equal shares of a link, so the largest write ends last. The *load* is therefore the number of running writes times
- * the size of the largest, and the *window* is the highest load that is allowed. A write that is larger than the window runs alone.
+ * The *window* limits the running writes by their bytes, and by their number, because each takes a socket and some of the store's time. A
+ * write that is larger than the window runs alone.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -12,32 +12,49 @@ import { SextonError } from '../../shared/errors.js';
 
 /** No session may set `maxUploads` higher. */
 export const WAITING_WRITES_MAX = 100_000;
-/** A small write still takes a socket and some of the store's time, so it counts as this size. */
-const WRITE_MIN_BYTES = 80 * 1024;
-/** This holds the four parts that lib-storage's Upload sends at once, or 256 small writes. */
-const FIRST_WINDOW_BYTES = 20 * 1024 * 1024;
+/** This holds one part of lib-storage's Upload, or a burst of small writes. */
+const FIRST_WINDOW: Amount = { count: 256, bytes: 5 * 1024 * 1024 };
 /** A store may be slow at any load, and small writes should not pass one by one then. */
-const WINDOW_MIN_BYTES = 8 * WRITE_MIN_BYTES;
+const WINDOW_MIN: Amount = { count: 8, bytes: 512 * 1024 };
+/** While a write above this size runs, smaller ones may overtake the queue, but only so many at once, and with so many bytes in a period. */
+const OVERTAKING_MAX: Amount = { count: 32, bytes: 512 * 1024 };
+/** A full window then takes half of the timeout. */
+const GROWTH = 1.5;
+const HEADERS_BYTES = 1024;
+
+interface Amount {
+  count: number;
+  bytes: number;
+}
+
+/** Its amount is that of the writes that have both begun and succeeded in it. */
+interface Period extends Amount {
+  readonly endMs: number;
+  overtakingBytes: number;
+}
 
 interface Write {
   readonly incarnation: number;
   readonly sizeBytes: number;
-  readonly begin: (runningCount: number) => void;
+  readonly begin: (turn: undefined) => void;
   readonly refuse: (error: unknown) => void;
 }
 
 export class SendWindow {
   readonly #clock: Clock;
-  readonly #targetMs: number;
+  /** A write should take about this long at most. */
+  readonly #periodMs: number;
   readonly #runningMax: number;
   readonly #waiting = new Set<Write>();
-  readonly #running = new Set<Write>();
-  #largestBytes = 0;
-  #windowBytes = FIRST_WINDOW_BYTES;
+  /** With the time at which each began. */
+  readonly #running = new Map<Write, number>();
+  #overtakingCount = 0;
+  readonly #window = { ...FIRST_WINDOW };
+  #period: Period = { endMs: -Infinity, count: 0, bytes: 0, overtakingBytes: 0 };
 
   constructor(clock: Clock, timeoutMs: number, runningMax: number) {
     this.#clock = clock;
-    this.#targetMs = timeoutMs / 3;
+    this.#periodMs = timeoutMs / 3;
     this.#runningMax = runningMax;
   }
 
@@ -53,20 +70,18 @@ export class SendWindow {
         'TOO_MANY_REQUESTS',
         `${WAITING_WRITES_MAX} writes wait already; wait for one to end`,
       );
-    const turn = deferred<number>();
-    const sizeBytes = Math.max(bodyBytes, WRITE_MIN_BYTES);
+    const sizeBytes = HEADERS_BYTES + bodyBytes;
+    const turn = deferred<undefined>();
     const write: Write = { incarnation, sizeBytes, begin: turn.resolve, refuse: turn.reject };
     this.#waiting.add(write);
     this.#admit();
     try {
-      const runningCount = await abortable(turn.promise, signal);
-      return await this.#measure(sizeBytes, runningCount, send);
+      if (this.#mayOvertake(write)) return await this.#overtake(write, send);
+      await abortable(turn.promise, signal);
+      return await this.#measure(sizeBytes, send);
     } finally {
       this.#waiting.delete(write);
-      if (this.#running.delete(write) && sizeBytes === this.#largestBytes) {
-        this.#largestBytes = 0;
-        for (const other of this.#running) this.#largestBytes = Math.max(this.#largestBytes, other.sizeBytes);
-      }
+      this.#running.delete(write);
       this.#admit();
     }
   }
@@ -81,32 +96,80 @@ export class SendWindow {
     return writes;
   }
 
-  /** A fast success can double the window. After a slow end, the window shrinks to the load that would have met the target. */
-  async #measure<T>(sizeBytes: number, runningCount: number, send: () => Promise<T>): Promise<T> {
+  #currentPeriod(): Period {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs > this.#period.endMs)
+      this.#period = { endMs: nowMs + this.#periodMs, count: 0, bytes: 0, overtakingBytes: 0 };
+    return this.#period;
+  }
+
+  /** The window grows with what a period has delivered. After a slow end, it shrinks to what would have fitted into a period. */
+  async #measure<T>(sizeBytes: number, send: () => Promise<T>): Promise<T> {
+    const window = this.#window;
+    const period = this.#currentPeriod();
     const startMs = this.#clock.monotonicMs();
-    const speed = (): number => this.#targetMs / (this.#clock.monotonicMs() - startMs);
     try {
       const answer = await send();
-      const provenBytes = sizeBytes * Math.min(runningCount, this.#running.size);
-      this.#windowBytes = Math.max(this.#windowBytes, provenBytes * Math.min(speed(), 2));
+      if (this.#clock.monotonicMs() <= period.endMs) {
+        period.count += 1;
+        period.bytes += sizeBytes;
+        window.count = Math.max(window.count, GROWTH * period.count);
+        window.bytes = Math.max(window.bytes, GROWTH * period.bytes);
+      }
       return answer;
     } finally {
-      if (speed() < 1 / 2) {
-        const fittingBytes = sizeBytes * this.#running.size * speed();
-        this.#windowBytes = Math.max(WINDOW_MIN_BYTES, Math.min(this.#windowBytes, fittingBytes));
+      const periods = (this.#clock.monotonicMs() - startMs) / this.#periodMs;
+      if (periods > 2) {
+        const count = this.#running.size / periods;
+        window.count = Math.max(WINDOW_MIN.count, Math.min(window.count, count));
+        window.bytes = Math.max(WINDOW_MIN.bytes, Math.min(window.bytes, count * sizeBytes));
       }
     }
   }
 
+  #mayOvertake(write: Write): boolean {
+    return (
+      this.#waiting.has(write) &&
+      this.#overtakingCount < Math.min(OVERTAKING_MAX.count, this.#runningMax - this.#running.size) &&
+      this.#currentPeriod().overtakingBytes + write.sizeBytes <= OVERTAKING_MAX.bytes &&
+      [...this.#running.keys()].some(({ sizeBytes }) => sizeBytes > OVERTAKING_MAX.bytes)
+    );
+  }
+
+  async #overtake<T>(write: Write, send: () => Promise<T>): Promise<T> {
+    const startMs = this.#clock.monotonicMs();
+    this.#waiting.delete(write);
+    this.#period.overtakingBytes += write.sizeBytes;
+    this.#overtakingCount += 1;
+    try {
+      return await send();
+    } finally {
+      this.#overtakingCount -= 1;
+      // A store that does not answer would otherwise use up all attempts of the small writes.
+      if (this.#clock.monotonicMs() - startMs > this.#periodMs)
+        this.#currentPeriod().overtakingBytes = Infinity;
+    }
+  }
+
   #admit(): void {
+    const nowMs = this.#clock.monotonicMs();
     for (const write of this.#waiting) {
       const count = this.#running.size + 1;
-      const largestBytes = Math.max(this.#largestBytes, write.sizeBytes);
-      if (count > 1 && (count > this.#runningMax || count * largestBytes > this.#windowBytes)) return;
+      if (count + this.#overtakingCount > this.#runningMax || (count > 1 && !this.#fits(write, count, nowMs)))
+        return;
       this.#waiting.delete(write);
-      this.#running.add(write);
-      this.#largestBytes = largestBytes;
-      write.begin(count);
+      this.#running.set(write, nowMs);
+      write.begin(undefined);
     }
+  }
+
+  #fits({ sizeBytes }: Write, count: number, nowMs: number): boolean {
+    let bytes = sizeBytes;
+    for (const [other, startMs] of this.#running) {
+      // Connections get equal shares of a link, so a stream of small writes could keep a large one from ending.
+      if (nowMs - startMs > this.#periodMs && count * other.sizeBytes > this.#window.bytes) return false;
+      bytes += other.sizeBytes;
+    }
+    return count <= this.#window.count && bytes <= this.#window.bytes;
   }
 }

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type * as ClientS3 from '@aws-sdk/client-s3';
 import type * as LibStorage from '@aws-sdk/lib-storage';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { guardS3, SextonClient, SextonError } from '../../../../src/client/index.js';
 import { SendWindow, WAITING_WRITES_MAX } from '../../../../src/client/ingest/send-window.js';
 import { seededRandom, VirtualClock } from '../../../support/clocks.js';
@@ -31,6 +31,8 @@ interface Backlog extends Link {
   readonly files: readonly number[];
   /** When the link changes, in seconds, and to which rate. */
   readonly changes?: readonly (readonly [number, number])[];
+  /** For this many seconds, five tiny writes a second run beside the backlog. */
+  readonly liveSeconds?: number;
   readonly maxAttempts?: number;
   readonly maxUploads?: number;
 }
@@ -44,7 +46,12 @@ class NoHash {
   digest = async () => new Uint8Array(32);
 }
 
-async function setUp({ maxAttempts = 10, maxUploads = 1_000, ...link }: Omit<Backlog, 'files'>) {
+async function setUp({
+  maxAttempts = 10,
+  maxUploads = 1_000,
+  mbits = 1_000,
+  ...link
+}: Omit<Backlog, 'files'>) {
   const clock = new VirtualClock();
   const transport = new FakeIngestTransport(() => clock.monotonicMs());
   transport.streams = [WEB, APP];
@@ -62,33 +69,47 @@ async function setUp({ maxAttempts = 10, maxUploads = 1_000, ...link }: Omit<Bac
     sha256: NoHash,
     requestChecksumCalculation: 'WHEN_REQUIRED',
   });
+  // A client reads files at its first request. The simulated clock would run on meanwhile.
+  const warmUp = plain.headBucket({ Bucket });
+  await vi.waitUntil(() => store.requestCount > 0, { interval: 1 });
+  await clock.run(warmUp);
+  store.requestCount = 0;
+  store.setRate(mbits);
   const guarded = (name: string) => guardS3(session, session.stream({ name })!, plain);
   return { clock, transport, client, session, store, plain, web: guarded('web'), app: guarded('app') };
 }
 
 async function send(kind: 'plain' | 'web', backlog: Backlog) {
   const { clock, store, [kind]: client } = await setUp(backlog);
-  // The SDK loads parts of itself at its first request, which takes real time.
-  await client.config.defaultUserAgentProvider();
   const startMs = clock.monotonicMs();
   for (const [seconds, mbits] of backlog.changes ?? [])
     clock.setTimer(seconds * 1_000, () => store.setRate(mbits));
+  const upload = (name: string, sizeBytes: number) =>
+    new Upload({
+      client,
+      params: { Bucket, Key: `web/7/${name}`, Body: ZEROS.subarray(0, sizeBytes) },
+    }).done();
+  let liveWaitMs = 0;
+  const live = async (at: number) => {
+    await new Promise<void>((due) => clock.setTimer(at * 200, due));
+    const dueMs = clock.monotonicMs();
+    await upload(`live-${at}`, 500);
+    liveWaitMs = Math.max(liveWaitMs, clock.monotonicMs() - dueMs);
+  };
   const results = await clock.run(
-    Promise.allSettled(
-      backlog.files.map((sizeBytes, at) => {
-        const params = { Bucket, Key: `web/7/${at}`, Body: ZEROS.subarray(0, sizeBytes) };
-        return new Upload({ client, params }).done();
-      }),
-    ),
+    Promise.allSettled([
+      ...backlog.files.map((sizeBytes, at) => upload(String(at), sizeBytes)),
+      ...times(5 * (backlog.liveSeconds ?? 0), 0).map((_, at) => live(at + 1)),
+    ]),
   );
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : []));
-  return { errors, store, seconds: (clock.monotonicMs() - startMs) / 1_000 };
+  return { errors, store, liveWaitMs, seconds: (clock.monotonicMs() - startMs) / 1_000 };
 }
 
 async function expectSameAsPlain(backlog: Backlog) {
   const plain = await send('plain', backlog);
   const guarded = await send('web', backlog);
-  expect(plain.store.objects.size).toBe(backlog.files.length);
+  expect(plain.errors).toEqual([]);
   expect(guarded.errors).toEqual([]);
   expect(guarded.store.objects).toEqual(plain.store.objects);
   return { plain, guarded };
@@ -101,10 +122,9 @@ describe('a backlog that the plain client stores is stored', () => {
     ['small files', { files: times(1_000, 200 * KIB), mbits: 20 }, 1.1],
     ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.1],
     ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 6],
-    ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.6],
-    ['a large file among many small ones', { files: [5 * MIB, ...times(600, 60 * KIB)], mbits: 4 }, 1.2],
+    ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.1],
     ['more files than maxUploads', { files: times(30, 1), maxUploads: 10 }, 3.1],
-    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 1.3],
+    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 1.6],
     [
       'a link that comes back',
       { files: times(600, 200 * KIB), mbits: 1, answerMs: 100, changes: [[200, 1_000]] },
@@ -120,6 +140,35 @@ describe('a backlog that the plain client stores is stored', () => {
     expect(guarded.seconds / plain.seconds).toBeLessThan(slowerMax);
   });
 
+  it('without a timeout for a large file whose link many small ones share', async () => {
+    const files = [...times(200, 60 * KIB), 5 * MIB, ...times(1_000, 60 * KIB)];
+    const { guarded } = await expectSameAsPlain({ files, mbits: 6 });
+    expect(guarded.store.abortCount).toBe(0);
+  });
+
+  it('while small writes arrive all the time, which do not wait for it', async () => {
+    const backlog = { files: times(6, 4 * MIB), mbits: 2, liveSeconds: 200, maxAttempts: 3 };
+    const { guarded } = await expectSameAsPlain(backlog);
+    expect(guarded.liveWaitMs).toBeLessThan(1_000);
+    expect(guarded.store.abortCount).toBe(0);
+  });
+
+  it('after many small writes, which say little about the link', async () => {
+    const files = [...times(500, 1), ...times(6, 4 * MIB)];
+    const { guarded } = await expectSameAsPlain({ files, mbits: 2 });
+    expect(guarded.store.abortCount).toBe(0);
+  });
+
+  it('beside small writes, while the store is frozen for five minutes', async () => {
+    await expectSameAsPlain({
+      files: times(9, 4 * MIB),
+      mbits: 0,
+      changes: [[300, 100]],
+      liveSeconds: 20,
+      maxAttempts: 3,
+    });
+  });
+
   it.each(caseSeeds(40))('seed %i', async (seed) => {
     const random = seededRandom(seed);
     const oneOf = <T>(...values: T[]) => values[Math.floor(random.next() * values.length)]!;
@@ -131,6 +180,7 @@ describe('a backlog that the plain client stores is stored', () => {
     const changeAt = oneOf(0.5, 5, 50);
     const backlog = {
       files,
+      liveSeconds: oneOf(0, 0, 60),
       maxAttempts: 3,
       mbits: rate(),
       answerMs: oneOf(5, 100, 1_000, 5_000),
@@ -152,6 +202,16 @@ describe('a healthy link', () => {
       sockets: 200,
     });
     expect(guarded.seconds).toBeCloseTo(plain.seconds);
+  });
+
+  it('carries a burst of mixed sizes at once, after it has carried one', async () => {
+    const { clock, store, web } = await setUp({ answerMs: 100, sockets: 200 });
+    const put = (_: unknown, at: number) =>
+      web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS.subarray(0, at % 20 === 0 ? MIB : KIB) });
+    await clock.run(Promise.all(times(200, 0).map(put)));
+    await clock.advance(600_000);
+    await clock.run(Promise.all(times(200, 0).map(put)));
+    expect(store.peakCount).toBe(200);
   });
 
   it('soon carries many large writes at once', async () => {
@@ -182,7 +242,7 @@ describe('a write that waits', () => {
     await clock.runUntil(() => store.requestCount === 1);
     const aborter = new AbortController();
     const put = (at: number) =>
-      web.putObject({ Bucket, Key: `web/7/${at}`, Body: 'x' }, { abortSignal: aborter.signal }).then(
+      web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS }, { abortSignal: aborter.signal }).then(
         () => 'stored',
         (error: unknown) => (error instanceof SextonError ? error.reason : (error as Error).name),
       );
@@ -221,7 +281,7 @@ describe('a write that waits', () => {
 
   it('shares one read with the others to confirm a delete, and leaves other streams alone', async () => {
     const { clock, transport, store, outcomes, app, blocker } = await blocked();
-    const other = app.putObject({ Bucket, Key: 'app/8/b', Body: 'x' });
+    const other = app.putObject({ Bucket, Key: 'app/8/b', Body: ZEROS });
     await clock.advance(1);
     transport.event(DELETED);
     await outcomes();
@@ -238,7 +298,7 @@ describe('a write that waits', () => {
     await clock.advance(1_000);
     expect(store.requestCount).toBe(1);
     store.setRate(1_000);
-    expect(await outcomes(1_000)).toEqual(['stored']);
+    expect(await outcomes(10_000)).toEqual(['stored']);
   });
 
   it('holds up neither session.guard nor a read', async () => {

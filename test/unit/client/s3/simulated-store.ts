@@ -1,6 +1,6 @@
 /**
  * A store behind a link, on a simulated clock, as the SDK's request handler. Connections share the link equally. As in the SDK, small
- * requests wait for one of a few sockets, and each large one opens its own.
+ * requests wait for one of a few sockets, and each large one opens its own. After an abort, the kernel still sends what it has buffered.
  */
 import { Readable } from 'node:stream';
 import type { Timer } from '../../../../src/shared/clock.js';
@@ -8,6 +8,7 @@ import type { VirtualClock } from '../../../support/clocks.js';
 
 const OWN_SOCKET_FROM_BYTES = 2 * 1024 * 1024;
 const HEAD_BYTES = 500;
+const SEND_BUFFER_BYTES = 1024 * 1024;
 
 interface Request {
   readonly method: string;
@@ -71,6 +72,16 @@ export class SimulatedStore {
       };
       const abort = () => {
         this.abortCount++;
+        this.#update(() => {
+          // The buffer grows with what has been sent.
+          if (!this.#transfers.has(transfer)) return;
+          const leftBytes = Math.min(
+            transfer.leftBytes,
+            HEAD_BYTES + sizeBytes - transfer.leftBytes,
+            SEND_BUFFER_BYTES,
+          );
+          this.#transfers.add({ leftBytes, done: () => undefined });
+        });
         end();
         reject(Object.assign(new Error('aborted'), { name: 'AbortError' }));
       };
