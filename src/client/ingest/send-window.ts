@@ -2,8 +2,9 @@
  * Lets only as many writes of a session begin as can end well before their timeout. The others wait in the order of their arrival.
  * Otherwise the writes of a backlog would share the link and the sockets, time out together, and start again together.
  *
- * The *window* limits the running writes by their bytes, and by their number, because each takes a socket and some of the store's time. A
- * write that is larger than the window runs alone.
+ * A write begins while the running ones do not fill the *window*. That limits their bytes, and also their number, because each takes a
+ * socket and some of the store's time. The window follows what the link carries in a *period*, which is a third of the timeout.
+ * Small writes can also *overtake* the queue, so that live data does not wait for a backlog of large files.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -12,45 +13,43 @@ import { SextonError } from '../../shared/errors.js';
 
 /** No session may set `maxUploads` higher. */
 export const WAITING_WRITES_MAX = 100_000;
-/** This holds one part of lib-storage's Upload, or a burst of small writes. */
-const FIRST_WINDOW: Amount = { count: 256, bytes: 5 * 1024 * 1024 };
+/** This holds a burst of small writes, but only one part of lib-storage's Upload. */
+const FIRST_WINDOW: Amount = { count: 256, bytes: 4 * 1024 * 1024 };
 /** A store may be slow at any load, and small writes should not pass one by one then. */
 const WINDOW_MIN: Amount = { count: 8, bytes: 512 * 1024 };
-/** While a write above this size runs, smaller ones may overtake the queue, but only so many at once, and with so many bytes in a period. */
-const OVERTAKING_MAX: Amount = { count: 32, bytes: 512 * 1024 };
-/** A full window then takes half of the timeout. */
-const GROWTH = 1.5;
+const GROWTH_MAX = 4;
 const HEADERS_BYTES = 1024;
+const SMALL_BODY_MAX_BYTES = 64 * 1024;
+/** So many writes may overtake at once, and so many bytes in a period. */
+const OVERTAKING_MAX: Amount = { count: 32, bytes: 512 * 1024 };
 
 interface Amount {
   count: number;
   bytes: number;
 }
 
-/** Its amount is that of the writes that have both begun and succeeded in it. */
-interface Period extends Amount {
-  readonly endMs: number;
-  overtakingBytes: number;
-}
-
 interface Write {
   readonly incarnation: number;
   readonly sizeBytes: number;
-  readonly begin: (turn: undefined) => void;
+  /** `load` is what the write's duration will say something about. A write that overtakes has none. */
+  readonly begin: (load: Amount | undefined) => void;
   readonly refuse: (error: unknown) => void;
 }
 
 export class SendWindow {
   readonly #clock: Clock;
-  /** A write should take about this long at most. */
   readonly #periodMs: number;
   readonly #runningMax: number;
+  readonly #window = { ...FIRST_WINDOW };
   readonly #waiting = new Set<Write>();
+  /** The small ones among those that wait. */
+  readonly #small = new Set<Write>();
   /** With the time at which each began. */
   readonly #running = new Map<Write, number>();
-  #overtakingCount = 0;
-  readonly #window = { ...FIRST_WINDOW };
-  #period: Period = { endMs: -Infinity, count: 0, bytes: 0, overtakingBytes: 0 };
+  readonly #overtaking = new Set<Write>();
+  #allowance = { untilMs: -Infinity, bytes: 0 };
+  /** Until the next success, nothing overtakes. A silent store would otherwise use up all attempts of the small writes. */
+  #hasTimedOut = false;
 
   constructor(clock: Clock, timeoutMs: number, runningMax: number) {
     this.#clock = clock;
@@ -70,18 +69,17 @@ export class SendWindow {
         'TOO_MANY_REQUESTS',
         `${WAITING_WRITES_MAX} writes wait already; wait for one to end`,
       );
-    const sizeBytes = HEADERS_BYTES + bodyBytes;
-    const turn = deferred<undefined>();
-    const write: Write = { incarnation, sizeBytes, begin: turn.resolve, refuse: turn.reject };
+    const { promise, resolve: begin, reject: refuse } = deferred<Amount | undefined>();
+    const write: Write = { incarnation, sizeBytes: HEADERS_BYTES + bodyBytes, begin, refuse };
     this.#waiting.add(write);
+    if (bodyBytes <= SMALL_BODY_MAX_BYTES) this.#small.add(write);
     this.#admit();
     try {
-      if (this.#mayOvertake(write)) return await this.#overtake(write, send);
-      await abortable(turn.promise, signal);
-      return await this.#measure(sizeBytes, send);
+      return await this.#measure(write, await abortable(promise, signal), send);
     } finally {
-      this.#waiting.delete(write);
+      this.#dequeue(write);
       this.#running.delete(write);
+      this.#overtaking.delete(write);
       this.#admit();
     }
   }
@@ -91,85 +89,81 @@ export class SendWindow {
     const writes = [...this.#waiting].filter(
       (write) => write.incarnation === (incarnation ?? write.incarnation),
     );
-    for (const write of writes) this.#waiting.delete(write);
+    for (const write of writes) this.#dequeue(write);
     this.#admit();
     return writes;
   }
 
-  #currentPeriod(): Period {
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs > this.#period.endMs)
-      this.#period = { endMs: nowMs + this.#periodMs, count: 0, bytes: 0, overtakingBytes: 0 };
-    return this.#period;
+  #dequeue(write: Write): void {
+    this.#waiting.delete(write);
+    this.#small.delete(write);
   }
 
-  /** The window grows with what a period has delivered. After a slow end, it shrinks to what would have fitted into a period. */
-  async #measure<T>(sizeBytes: number, send: () => Promise<T>): Promise<T> {
+  /** A success can only widen the window, and an end after more than two periods can only narrow it. */
+  async #measure<T>({ sizeBytes }: Write, load: Amount | undefined, send: () => Promise<T>): Promise<T> {
     const window = this.#window;
-    const period = this.#currentPeriod();
     const startMs = this.#clock.monotonicMs();
+    const periods = (): number => (this.#clock.monotonicMs() - startMs) / this.#periodMs;
     try {
       const answer = await send();
-      if (this.#clock.monotonicMs() <= period.endMs) {
-        period.count += 1;
-        period.bytes += sizeBytes;
-        window.count = Math.max(window.count, GROWTH * period.count);
-        window.bytes = Math.max(window.bytes, GROWTH * period.bytes);
-      }
+      const growth = Math.min(1 / periods(), GROWTH_MAX);
+      window.count = Math.max(window.count, growth * (load?.count ?? 0));
+      window.bytes = Math.max(window.bytes, growth * (load?.bytes ?? 0));
+      this.#hasTimedOut = false;
       return answer;
+    } catch (error) {
+      this.#hasTimedOut ||= periods() > 2;
+      throw error;
     } finally {
-      const periods = (this.#clock.monotonicMs() - startMs) / this.#periodMs;
-      if (periods > 2) {
-        const count = this.#running.size / periods;
+      if (periods() > 2) {
+        const count = this.#running.size / periods();
         window.count = Math.max(WINDOW_MIN.count, Math.min(window.count, count));
         window.bytes = Math.max(WINDOW_MIN.bytes, Math.min(window.bytes, count * sizeBytes));
       }
     }
   }
 
-  #mayOvertake(write: Write): boolean {
-    return (
-      this.#waiting.has(write) &&
-      this.#overtakingCount < Math.min(OVERTAKING_MAX.count, this.#runningMax - this.#running.size) &&
-      this.#currentPeriod().overtakingBytes + write.sizeBytes <= OVERTAKING_MAX.bytes &&
-      [...this.#running.keys()].some(({ sizeBytes }) => sizeBytes > OVERTAKING_MAX.bytes)
-    );
-  }
-
-  async #overtake<T>(write: Write, send: () => Promise<T>): Promise<T> {
-    const startMs = this.#clock.monotonicMs();
-    this.#waiting.delete(write);
-    this.#period.overtakingBytes += write.sizeBytes;
-    this.#overtakingCount += 1;
-    try {
-      return await send();
-    } finally {
-      this.#overtakingCount -= 1;
-      // A store that does not answer would otherwise use up all attempts of the small writes.
-      if (this.#clock.monotonicMs() - startMs > this.#periodMs)
-        this.#currentPeriod().overtakingBytes = Infinity;
-    }
-  }
-
   #admit(): void {
     const nowMs = this.#clock.monotonicMs();
+    const isFull = (): boolean => this.#running.size + this.#overtaking.size >= this.#runningMax;
     for (const write of this.#waiting) {
-      const count = this.#running.size + 1;
-      if (count + this.#overtakingCount > this.#runningMax || (count > 1 && !this.#fits(write, count, nowMs)))
-        return;
-      this.#waiting.delete(write);
+      const load = isFull() ? undefined : this.#loadWith(write, nowMs);
+      if (load === undefined) break;
+      this.#dequeue(write);
       this.#running.set(write, nowMs);
+      write.begin(load);
+    }
+    if (this.#hasTimedOut) return;
+    if (nowMs > this.#allowance.untilMs)
+      this.#allowance = { untilMs: nowMs + this.#periodMs, bytes: OVERTAKING_MAX.bytes };
+    for (const write of this.#small) {
+      if (
+        isFull() ||
+        this.#overtaking.size >= OVERTAKING_MAX.count ||
+        write.sizeBytes > this.#allowance.bytes
+      )
+        break;
+      this.#dequeue(write);
+      this.#overtaking.add(write);
+      this.#allowance.bytes -= write.sizeBytes;
       write.begin(undefined);
     }
   }
 
-  #fits({ sizeBytes }: Write, count: number, nowMs: number): boolean {
-    let bytes = sizeBytes;
+  /**
+   * Undefined: the window is full. Connections get equal shares of a link, so a larger write sends no more than this one meanwhile, and
+   * counts only with that much.
+   */
+  #loadWith({ sizeBytes }: Write, nowMs: number): Amount | undefined {
+    const load = { count: this.#running.size + 1, bytes: sizeBytes };
+    let runningBytes = 0;
     for (const [other, startMs] of this.#running) {
-      // Connections get equal shares of a link, so a stream of small writes could keep a large one from ending.
-      if (nowMs - startMs > this.#periodMs && count * other.sizeBytes > this.#window.bytes) return false;
-      bytes += other.sizeBytes;
+      // A stream of small writes must not keep a large one from ending.
+      if (nowMs - startMs > this.#periodMs && load.count * other.sizeBytes > this.#window.bytes)
+        return undefined;
+      runningBytes += other.sizeBytes;
+      load.bytes += Math.min(other.sizeBytes, sizeBytes);
     }
-    return count <= this.#window.count && bytes <= this.#window.bytes;
+    return this.#running.size < this.#window.count && runningBytes < this.#window.bytes ? load : undefined;
   }
 }

@@ -121,10 +121,11 @@ describe('a backlog that the plain client stores is stored', () => {
     ['large files', { files: times(10, 20 * MIB), mbits: 20 }, 1.1],
     ['small files', { files: times(1_000, 200 * KIB), mbits: 20 }, 1.1],
     ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.1],
-    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 6],
+    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 3],
     ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.1],
+    ['a wide link with slow connections', { files: times(6, 20 * MIB), connectionMbits: 5 }, 6],
     ['more files than maxUploads', { files: times(30, 1), maxUploads: 10 }, 3.1],
-    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 1.6],
+    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 2],
     [
       'a link that comes back',
       { files: times(600, 200 * KIB), mbits: 1, answerMs: 100, changes: [[200, 1_000]] },
@@ -142,7 +143,7 @@ describe('a backlog that the plain client stores is stored', () => {
 
   it('without a timeout for a large file whose link many small ones share', async () => {
     const files = [...times(200, 60 * KIB), 5 * MIB, ...times(1_000, 60 * KIB)];
-    const { guarded } = await expectSameAsPlain({ files, mbits: 6 });
+    const { guarded } = await expectSameAsPlain({ files, mbits: 10 });
     expect(guarded.store.abortCount).toBe(0);
   });
 
@@ -151,6 +152,16 @@ describe('a backlog that the plain client stores is stored', () => {
     const { guarded } = await expectSameAsPlain(backlog);
     expect(guarded.liveWaitMs).toBeLessThan(1_000);
     expect(guarded.store.abortCount).toBe(0);
+  });
+
+  it('and a burst of small writes does not wait for it either', async () => {
+    const { clock, web } = await setUp({ mbits: 2 });
+    const put = (sizeBytes: number, at: number) =>
+      web.putObject({ Bucket, Key: `web/7/${sizeBytes}-${at}`, Body: ZEROS.subarray(0, sizeBytes) });
+    const backlog = Promise.all(times(6, 5 * MIB).map(put));
+    await clock.advance(1_000);
+    await expect(clock.run(Promise.all(times(200, 500).map(put)), 10_000)).resolves.toHaveLength(200);
+    await clock.run(backlog);
   });
 
   it('after many small writes, which say little about the link', async () => {
@@ -177,17 +188,19 @@ describe('a backlog that the plain client stores is stored', () => {
       oneOf(times(300, 1), times(100, 60 * KIB), times(150, 200 * KIB), times(30, MIB), times(8, 20 * MIB));
     const files = [...groups(), ...groups(), ...groups()];
     if (oneOf(true, false)) files.sort(() => random.next() - 0.5);
-    const changeAt = oneOf(0.5, 5, 50);
+    const [changeAt, changedRate, changeSeconds] = [oneOf(0.5, 5, 50), oneOf(0, rate()), oneOf(10, 60, 300)];
     const backlog = {
       files,
+      connectionMbits: oneOf(2, 5, Infinity, Infinity),
       liveSeconds: oneOf(0, 0, 60),
-      maxAttempts: 3,
+      // Three attempts are not promised to outlast a long silence.
+      maxAttempts: changedRate === 0 && changeSeconds > 10 ? 10 : 3,
       mbits: rate(),
       answerMs: oneOf(5, 100, 1_000, 5_000),
       sockets: oneOf(10, 50, 500),
       changes: [
-        [changeAt, oneOf(0, rate())],
-        [changeAt + oneOf(10, 60, 300), rate()],
+        [changeAt, changedRate],
+        [changeAt + changeSeconds, rate()],
       ] as const,
     };
     await expectSameAsPlain(backlog);

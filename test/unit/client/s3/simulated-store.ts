@@ -33,6 +33,7 @@ export class SimulatedStore {
   ignores: (path: string) => boolean = () => false;
   readonly #clock: VirtualClock;
   readonly #answerMs: number;
+  readonly #connectionBytesPerMs: number;
   readonly #parts = new Map<string, Map<string, number>>();
   readonly #transfers = new Set<Transfer>();
   readonly #waiting = new Set<() => void>();
@@ -42,9 +43,13 @@ export class SimulatedStore {
   #updatedMs = 0;
   #timer: Timer | undefined;
 
-  constructor(clock: VirtualClock, { mbits = 1_000, answerMs = 20, sockets = 50 }) {
+  constructor(
+    clock: VirtualClock,
+    { mbits = 1_000, connectionMbits = Infinity, answerMs = 20, sockets = 50 },
+  ) {
     this.#clock = clock;
     this.#answerMs = answerMs;
+    this.#connectionBytesPerMs = connectionMbits * 125;
     this.#freeSockets = sockets;
     this.setRate(mbits);
   }
@@ -126,7 +131,8 @@ export class SimulatedStore {
   /** Credits the transfers with the time that has passed, makes the change, and sets the timer for the next one that ends. */
   #update(change: () => unknown): void {
     const nowMs = this.#clock.monotonicMs();
-    const shareBytes = ((nowMs - this.#updatedMs) * this.#bytesPerMs) / this.#transfers.size;
+    const rate = () => Math.min(this.#connectionBytesPerMs, this.#bytesPerMs / this.#transfers.size);
+    const shareBytes = (nowMs - this.#updatedMs) * rate();
     this.#updatedMs = nowMs;
     for (const transfer of this.#transfers) {
       transfer.leftBytes -= shareBytes;
@@ -135,7 +141,7 @@ export class SimulatedStore {
     change();
     this.#timer?.cancel();
     const leastBytes = Math.min(...[...this.#transfers].map(({ leftBytes }) => leftBytes));
-    const nextMs = (leastBytes * this.#transfers.size) / this.#bytesPerMs;
+    const nextMs = leastBytes / rate();
     if (Number.isFinite(nextMs))
       this.#timer = this.#clock.setTimer(nextMs, () => this.#update(() => undefined));
   }
