@@ -18,7 +18,7 @@ data:
   SEXTON_SCAN_EVERY: 24h
   SEXTON_SCAN_REQUESTS_PER_SECOND: '50'
 ---
-# Which member each pod runs on an empty volume. A volume that has been used keeps its member, whatever its entry says.
+# Which member each pod runs on an empty volume. A volume that has been used keeps its member, even if its entry is outdated.
 # A pod reads its entry when it starts, so a change here restarts no other member.
 # "Replace a member" in docs/operating/kubernetes.md gives an entry the new SEXTON_MEMBER_ID and the second line SEXTON_JOIN=true.
 apiVersion: v1

@@ -104,7 +104,7 @@ parseable:
         memory: 1Gi
 
 # The id with which a pod starts on an empty volume, by the number of the pod: {'2': 4} lets pod 2 join as member 4. By default, it
-# is that number. A volume that has been used keeps its member, whatever this value says.
+# is that number. A volume that has been used keeps its member, even if this value is outdated.
 memberIds: {}
 
 # The chart refuses an upgrade that would stop a second member while one is down. The refusal names the number to set here.

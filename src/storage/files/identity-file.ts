@@ -221,9 +221,9 @@ function ownershipAdvice(
 ): string {
   if (clusterId === configuredId) {
     return (
-      `check --data-dir and its mount. If they are right, set the id to ${memberId}: --member-id, SEXTON_MEMBER_ID, or this pod's entry ` +
-      `in the Helm chart's memberIds. Only if member ${memberId} was removed and this node replaces it, move this directory's files away, ` +
-      "or delete the pod's claim"
+      `check --data-dir and its mount. If they are right, set the id to ${memberId} with --member-id or SEXTON_MEMBER_ID, but not in a pod, ` +
+      `where this is probably another pod's volume or a copy of it. Only if member ${memberId} was removed and this node replaces it, ` +
+      "move this directory's files away, or delete the pod's claim"
     );
   }
   if (restoredFrom !== undefined && !initialized)

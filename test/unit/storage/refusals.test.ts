@@ -24,7 +24,7 @@ describe('a directory of another node', () => {
     await expect(node.open({ memberId: 7 })).rejects.toMatchObject({
       kind: 'WRONG_DATA_DIRECTORY',
       message: expect.stringMatching(
-        /belongs to member 1 .*configured as member 7.*set the id to 1: .*memberIds/s,
+        /belongs to member 1 .*configured as member 7.*set the id to 1 .*not in a pod/s,
       ) as string,
     });
     await (await node.open()).close();
