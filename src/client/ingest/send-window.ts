@@ -20,8 +20,9 @@ const WINDOW_MIN: Amount = { count: 8, bytes: 512 * 1024 };
 const GROWTH_MAX = 4;
 const HEADERS_BYTES = 1024;
 const SMALL_BODY_MAX_BYTES = 64 * 1024;
-/** So many writes may overtake at once, and so many bytes in a period. */
+/** So many writes may overtake at once, and so many bytes in each interval. */
 const OVERTAKING_MAX: Amount = { count: 32, bytes: 512 * 1024 };
+const OVERTAKING_INTERVAL_MS = 15_000;
 
 interface Amount {
   count: number;
@@ -75,7 +76,7 @@ export class SendWindow {
     if (bodyBytes <= SMALL_BODY_MAX_BYTES) this.#small.add(write);
     this.#admit();
     try {
-      return await this.#measure(write, await abortable(promise, signal), send);
+      return await this.#measure(await abortable(promise, signal), send);
     } finally {
       this.#dequeue(write);
       this.#running.delete(write);
@@ -100,7 +101,7 @@ export class SendWindow {
   }
 
   /** A success can only widen the window, and an end after more than two periods can only narrow it. */
-  async #measure<T>({ sizeBytes }: Write, load: Amount | undefined, send: () => Promise<T>): Promise<T> {
+  async #measure<T>(load: Amount | undefined, send: () => Promise<T>): Promise<T> {
     const window = this.#window;
     const startMs = this.#clock.monotonicMs();
     const periods = (): number => (this.#clock.monotonicMs() - startMs) / this.#periodMs;
@@ -116,9 +117,9 @@ export class SendWindow {
       throw error;
     } finally {
       if (periods() > 2) {
-        const count = this.#running.size / periods();
-        window.count = Math.max(WINDOW_MIN.count, Math.min(window.count, count));
-        window.bytes = Math.max(WINDOW_MIN.bytes, Math.min(window.bytes, count * sizeBytes));
+        window.count = Math.max(WINDOW_MIN.count, Math.min(window.count, this.#running.size / periods()));
+        // Aborted connections still send what they have buffered, so the link's rate must be learned again.
+        window.bytes = WINDOW_MIN.bytes;
       }
     }
   }
@@ -135,7 +136,7 @@ export class SendWindow {
     }
     if (this.#hasTimedOut) return;
     if (nowMs > this.#allowance.untilMs)
-      this.#allowance = { untilMs: nowMs + this.#periodMs, bytes: OVERTAKING_MAX.bytes };
+      this.#allowance = { untilMs: nowMs + OVERTAKING_INTERVAL_MS, bytes: OVERTAKING_MAX.bytes };
     for (const write of this.#small) {
       if (
         isFull() ||

@@ -164,6 +164,19 @@ describe('a backlog that the plain client stores is stored', () => {
     await clock.run(backlog);
   });
 
+  it('without timing out together again when the link becomes slow beside small writes', async () => {
+    const { clock, store, web } = await setUp({ answerMs: 3_000, sockets: 500 });
+    const put = (sizeBytes: number, at: number) =>
+      web.putObject({ Bucket, Key: `web/7/${sizeBytes}-${at}`, Body: ZEROS.subarray(0, sizeBytes) });
+    await clock.run(Promise.all(times(100, 3 * MIB).map(put)));
+    store.setRate(2);
+    const backlog = times(16, 3 * MIB).map(put);
+    await clock.advance(43_000);
+    await clock.run(Promise.all([...backlog, ...times(60, KIB).map(put)]));
+    // The first retry still shares the link with what the aborted connections had buffered.
+    expect(store.abortCount).toBeLessThanOrEqual(16 + 1);
+  });
+
   it('after many small writes, which say little about the link', async () => {
     const files = [...times(500, 1), ...times(6, 4 * MIB)];
     const { guarded } = await expectSameAsPlain({ files, mbits: 2 });
