@@ -106,8 +106,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/client/ingest/ingest-session.ts',
-        find: 'throw present === undefined ? error : revivedError(error, present);',
-        replace: 'throw error;',
+        find: 'throw present === undefined ? reason : revivedError(reason, present);',
+        replace: 'throw reason;',
       },
     ],
   },

@@ -76,7 +76,7 @@ function withValues(command: string): readonly string[] {
     .replaceAll('URL', 'http://host:8000')
     .replaceAll('${verb}', 'pause')
     .replaceAll('${role}', 'admin')
-    .replaceAll(/\$\{[^}]*\}|\b(NEW|ID)\b/g, '4')
+    .replaceAll(/\$\{[^}]*\}|\$\w+|\b(NEW|ID)\b/g, '4')
     .split(' ');
 }
 

@@ -310,8 +310,8 @@ describe('finding the leader', () => {
 
 describe('the outcome of a call', () => {
   it('is UNREACHABLE, with the address, if no node listens', async () => {
-    const [node] = (await cluster(1)) as [ScriptedNode];
-    node.stop();
+    // Another test could take the port of a stopped node, but the kernel never assigns this one.
+    const node = { address: '127.0.0.1:1' } as ScriptedNode;
     const error = await failure(
       clientOf([node]).createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }),
     );
