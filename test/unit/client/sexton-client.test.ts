@@ -16,7 +16,7 @@ async function cluster(count: number): Promise<ScriptedNode[]> {
 
 /** The client starts with the first endpoint, so that a test knows which node receives a call. */
 function clientOf(
-  endpoints: readonly ScriptedNode[],
+  endpoints: readonly { readonly address: string }[],
   options: Partial<SextonClientOptions> = {},
 ): SextonClient {
   const client = new SextonClient({
@@ -311,7 +311,7 @@ describe('finding the leader', () => {
 describe('the outcome of a call', () => {
   it('is UNREACHABLE, with the address, if no node listens', async () => {
     // Another test could take the port of a stopped node, but the kernel never assigns this one.
-    const node = { address: '127.0.0.1:1' } as ScriptedNode;
+    const node = { address: '127.0.0.1:1' };
     const error = await failure(
       clientOf([node]).createStream({ name: 'app' }, { timeoutMs: WHILE_IT_TRIES_MS }),
     );
