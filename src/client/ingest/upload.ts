@@ -119,6 +119,6 @@ export class RunningUpload {
 function tookTooLong({ name, incarnation }: Stream, afterMs: number): SextonError {
   return new SextonError(
     'OUTCOME_UNKNOWN',
-    `the upload to ${name} (incarnation ${incarnation}) did not end within ${afterMs} ms; the store may have applied it. Either the store does not answer, or the link is too slow for uploadDeadlineMs`,
+    `the upload to ${name} (incarnation ${incarnation}) did not end within ${afterMs} ms; the store may have applied it. Check that it answers, and raise uploadDeadlineMs if one request needs more time`,
   );
 }

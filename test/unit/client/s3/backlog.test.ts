@@ -1,4 +1,5 @@
 /** The plain and the guarded client of the real SDK send the same backlogs through a simulated link. */
+import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type * as ClientS3 from '@aws-sdk/client-s3';
@@ -267,6 +268,8 @@ describe('a write that waits', () => {
     const blocker = app.putObject({ Bucket, Key: 'app/8/a', Body: ZEROS }).catch(() => undefined);
     await clock.runUntil(() => store.requestCount === 1);
     const aborter = new AbortController();
+    // The SDK adds a listener for each request.
+    setMaxListeners(100, aborter.signal);
     const put = (at: number) =>
       web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS }, { abortSignal: aborter.signal }).then(
         () => 'stored',
