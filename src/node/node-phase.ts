@@ -3,6 +3,7 @@ import { SextonError } from '../shared/errors.js';
 import { failedHandshakes } from '../shared/handshake-problem.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { Transport } from '../transport/transport.js';
+import { removedRefusal } from './api/cluster-api.js';
 import type { NodeOptions } from './api/options.js';
 import type { Engine } from './engine.js';
 import { waitingToBeAdded } from './membership/join.js';
@@ -45,10 +46,7 @@ export class NodePhase {
       case 'joining':
         throw new SextonError('NO_LEADER', this.#whyNotYet());
       case 'removed':
-        throw new SextonError(
-          'NODE_STOPPING',
-          `member ${memberId} was removed from the cluster; ask another one`,
-        );
+        throw removedRefusal(memberId);
       case 'halted':
         throw new SextonError(
           'NODE_STOPPING',

@@ -2,6 +2,7 @@
 import type { CatalogSummary, Revision, StreamRecord } from '../../catalog/types.js';
 import type { PurgeStatus } from '../../purge/purge-status.js';
 import type { Configuration, CoreStatus, LogIndex, Member, MemberId, Term } from '../../raft/types.js';
+import { SextonError } from '../../shared/errors.js';
 import type { CatalogSnapshot } from '../../storage/node-storage.js';
 import type { ClockMeasurement } from '../../transport/transport.js';
 import type { AlarmView } from './alarm.js';
@@ -164,11 +165,18 @@ export interface LeaderHint {
   readonly address: string | undefined;
 }
 
+/** What a member that was removed while it ran answers to calls. */
+export function removedRefusal(memberId: MemberId): SextonError {
+  return new SextonError('NODE_STOPPING', `member ${memberId} was removed from the cluster; ask another one`);
+}
+
 export interface ClusterApi {
   readonly memberId: MemberId;
   readonly clusterId: string;
   /** Random, assigned once in the life of the cluster; undefined while this node does not know it. */
   clusterUid(): string | undefined;
+  /** This member was removed while it ran. `onLeaderChanged` reports the change. */
+  isRemoved(): boolean;
   /** The cluster's time, which deadlines in the catalog are compared with. Undefined while this node does not know it. */
   clusterTimeMs(): number | undefined;
   /** The same, or the best estimate while it is not known. Not for deadlines. Undefined before this node belongs to a cluster. */

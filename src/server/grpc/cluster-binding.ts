@@ -36,7 +36,10 @@ export class ClusterBinding {
     const actual = this.#clusterUid();
     if (actual === expected) return;
     if (actual === undefined)
-      throw new SextonError('NO_LEADER', 'this node does not know the uid of its cluster yet');
+      throw new SextonError(
+        'NO_LEADER',
+        'this node does not know the uid of its cluster: it is starting, or is no longer a member',
+      );
     throw clusterReplaced(String(expected), actual);
   }
 

@@ -96,6 +96,7 @@ export class GrpcConnections {
   readonly #announcing = new WeakSet<ServerHttp2Session>();
   readonly #memberAuthenticator: MemberAuthenticator;
   readonly #clock: Clock;
+  #keepsConnections = true;
   readonly sockets = new AcceptedSockets();
 
   constructor(
@@ -169,6 +170,11 @@ export class GrpcConnections {
     this.#handshakes.closeAll();
   }
 
+  /** From now on, each call is the last one on its connection, so that a load balancer chooses again. */
+  keepNoConnections(): void {
+    this.#keepsConnections = false;
+  }
+
   stop(): void {
     this.#limit.stop();
     this.#inflater.stop();
@@ -213,6 +219,7 @@ export class GrpcConnections {
       ) => {
         stream.on('error', ignoreReset);
         if (session.destroyed || isClosing || this.#expelled.has(session)) return;
+        if (!this.#keepsConnections) session.close();
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
         if (isMembers && !hasMemberSettings) {
           hasMemberSettings = true;

@@ -25,6 +25,10 @@ export class FakeCluster extends FakeStatus implements ClusterApi {
     return this.uid;
   }
 
+  isRemoved(): boolean {
+    return false;
+  }
+
   clusterTimeMs(): number | undefined {
     return this.timeMs;
   }

@@ -7,7 +7,8 @@ import { RelayedConnection } from './relayed-connection.js';
 const HOST = '127.0.0.1';
 
 export class Relay {
-  readonly targetPort: number;
+  /** A change applies only to new connections, as with a load balancer. */
+  targetPort: number;
   readonly #server = createServer((caller) => this.#accept(caller));
   readonly #connections = new Set<RelayedConnection>();
   /** These have called while the link was lost, and are never forwarded. */

@@ -5,11 +5,12 @@
 import { execSync } from 'node:child_process';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { Relay } from '../../support/relay/relay.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 
 let running: TestCluster | undefined;
@@ -126,6 +127,31 @@ describe('a lost disk', () => {
 });
 
 describe('a removed member', () => {
+  it('lets go of a client that has reached it through a load balancer', async () => {
+    const { cluster, client: operator } = await startedCluster(['--election-ticks=60']);
+    const leader = cluster.member((await operator.leaderStatus()).leader.memberId);
+    const other = assertDefined(
+      cluster.members.find(({ id }) => id !== leader.id),
+      'a follower',
+    );
+    const balancer = await Relay.start(leader.options.grpcPort);
+    const client = new SextonClient({ endpoints: [`127.0.0.1:${balancer.port}`] });
+    onTestFinished(async () => {
+      client.close();
+      await balancer.close();
+    });
+    await client.createStream({ name: 'before' });
+    balancer.targetPort = other.options.grpcPort;
+    // A member that takes part keeps its connections.
+    expect((await client.nodeStatus(`127.0.0.1:${balancer.port}`)).memberId).toBe(leader.id);
+
+    const removed = await runProgram(['member', 'remove', String(leader.id), '--endpoints', other.endpoint]);
+    expect(removed.code).toBe(EXIT_STATUS.OK);
+    await expect.poll(async () => (await operator.nodeStatus(leader.endpoint)).role).toBe('REMOVED');
+    expect((await client.createStream({ name: 'after' }, { timeoutMs: 20_000 })).name).toBe('after');
+    expect((await client.nodeStatus(`127.0.0.1:${balancer.port}`)).memberId).toBe(other.id);
+  });
+
   it('learns of its removal, reports it, disturbs nobody, and does not start again', async () => {
     // Three seconds without a word before an election: a busy machine is no reason for one.
     const cluster = await startedCluster(['--election-ticks=60']);
