@@ -150,8 +150,12 @@ export class CallLane {
 
   /** The time of a whole burst can be up at the same moment, so refusals are sent in steps too. */
   #refuse(waiting: Waiting, nowMs: number): void {
-    if (nowMs - waiting.arrivedMs > SHORT_WAIT_MS && !waiting.call.isGone())
-      this.#overloadedUntilMs = nowMs + OVERLOAD_ENDS_MS;
+    // Ending such a call costs little. Under a flood they would pile up between the steps, with memory that no limit counts any more.
+    if (waiting.call.isGone()) {
+      waiting.call.refuse?.();
+      return;
+    }
+    if (nowMs - waiting.arrivedMs > SHORT_WAIT_MS) this.#overloadedUntilMs = nowMs + OVERLOAD_ENDS_MS;
     if (this.#late.push(waiting) === 1) this.#deps.defer(() => this.#refuseSome());
   }
 

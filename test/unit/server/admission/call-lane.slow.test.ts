@@ -180,6 +180,17 @@ describe('a waiting call', () => {
     expect({ begun: begun.length, reported: counts.reported }).toEqual({ begun: 508, reported: 0 });
   });
 
+  it('is let go at the next review when its caller has gone, even if the node has no time for a step', () => {
+    const clock = new VirtualClock();
+    const nothing = () => undefined;
+    const lane = new CallLane({ clock, defer: nothing, idleMs: () => 0, onRefused: nothing }, LIMITS);
+    let endedCount = 0;
+    const call = { timeoutMs: Infinity, isGone: () => true, begin: nothing, refuse: () => endedCount++ };
+    for (let nth = 0; nth < 1_000; nth++) lane.admit('closed', call);
+    clock.advanceSync(100);
+    expect(endedCount).toBe(1_000 - CALLS_PER_STEP);
+  });
+
   it('of a pipeline keeps its order and is never refused, and others pass it', () => {
     const { clock, calls, begun, send } = node();
     for (let nth = 0; nth < 4_000; nth++) send('pipeline', Infinity, { isRefusable: false });
