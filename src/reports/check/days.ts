@@ -16,7 +16,7 @@ import { compareDay, leadsOutside, repeatedEntry, type Reference, type FileResul
 import { DayListing } from './day-listing.js';
 import { dayAt } from './day-set.js';
 import type { CheckFindingKind, CheckMemo, FindingFile } from './findings.js';
-import { readMetadata, type CheckContext, type Read } from './metadata-reader.js';
+import { currentObject, readMetadata, type CheckContext, type Read } from './metadata-reader.js';
 import type { CheckDeps } from './options.js';
 import type { Fault } from './report.js';
 import {
@@ -134,7 +134,16 @@ export class Days {
     if (listing.isTooLarge) this.#giveUp(day);
     else if (read === 'absent' || listing.settledFiles < suspect.settledFiles)
       this.#leaveOutShrinking(day, policies);
+    else if (await this.#hasLostStrayManifest(listing)) this.#leaveOutShrinking(day, policies);
     else await this.#report(listing, read, policies);
+  }
+
+  /** The manifests of other days were read only in the first round. One may have been deleted since, with its files. */
+  async #hasLostStrayManifest({ day, data }: DayListing): Promise<boolean> {
+    const missing = (this.#strays.get(day) ?? []).filter(({ id }) => !data.has(id));
+    for (const key of new Set(missing.map(({ manifest }) => manifest.object.key)))
+      if ((await currentObject(this.#context.lister, key)) === undefined) return true;
+    return false;
   }
 
   /** Call it after the day was listed. A run continues when its policy is changed. Undefined: the check is incomplete. */
