@@ -43,7 +43,8 @@ async function tracesOf(seeds: Iterable<number>, world?: WorldKind): Promise<rea
     world,
     trace: true,
     ended: ({ result }) => {
-      expect(result.trace.length).toBeGreaterThan(100);
+      // Empty traces would be equal too. A quiet scene can have fewer than 70 lines.
+      expect(result.trace.length).toBeGreaterThan(10);
       traces.push([...result.trace, `${result.events} events`].join('\n'));
       return true;
     },
