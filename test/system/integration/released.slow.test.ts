@@ -115,6 +115,8 @@ describe.each(OPENED)('release $name', (release) => {
     const client = new SextonClient({ endpoints: [member.endpoint] });
     onTestFinished(() => client.close());
     await client.openIngestSession({ nodeId: 'ingest-2' });
+    // Others appear only after the leader has probed the store, which it does after it is ready.
+    await expect.poll(async () => (await client.leaderStatus()).objectStore?.probeTimeMs).toBeDefined();
     const surface = await (currentStaticSurface ??= staticSurface(REPOSITORY));
     const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, recorded))]);
     expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
