@@ -24,4 +24,5 @@ export const RELEASES: readonly Release[] = [
   { name: '65635068', commit: '656350688ec2848cff93d28464fdace2ed7be69b', featureLevel: 44 },
   { name: 'ddb10c32', commit: 'ddb10c32a2843bbc47430960b19a908db0118310', featureLevel: 44 },
   { name: '709d1b94', commit: '709d1b94245191dd623a89ac1c774c2440372834', featureLevel: 44 },
+  { name: 'eddb8449', commit: 'eddb8449a814525c35827e9317ca9b852fc4268f', featureLevel: 44 },
 ];
