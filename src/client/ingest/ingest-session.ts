@@ -292,8 +292,8 @@ export class IngestSession {
   }
 
   /**
-   * Calls {@link guard} when the link has room for `bodyBytes`. While the upload waits, it ends for the same reasons as a running one,
-   * but has no timeout.
+   * Calls {@link guard} when the send window admits `bodyBytes`. While the upload waits, it ends for the same reasons as a running
+   * one, but has no timeout.
    *
    * @internal
    */

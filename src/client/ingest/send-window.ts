@@ -1,10 +1,9 @@
 /**
- * Lets only as many writes of a session begin as can end well before their timeout. The others wait in the order of their arrival.
- * Otherwise the writes of a backlog would share the link and the sockets, time out together, and start again together.
+ * Keeps the writes of a backlog from sharing a thin link, timing out together, and starting again together.
  *
- * A write begins while the running ones do not fill the *window*. That limits their bytes, and also their number, because each takes a
- * socket and some of the store's time. The window follows what the link carries in a *period*, which is a third of the timeout.
- * Small writes can also *overtake* the queue, so that live data does not wait for a backlog of large files.
+ * Until something times out, a full link looks like a slow connection or a hung request, so writes wait only for `maxUploads`. After a
+ * timeout, that stream's writes of at least half the size are *paced*: they begin in order, while their bytes fit the *window*. All
+ * streams share the window, as they share the link. A timeout shrinks it to its minimum, and successes widen it again.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -13,158 +12,134 @@ import { SextonError } from '../../shared/errors.js';
 
 /** No session may set `maxUploads` higher. */
 export const WAITING_WRITES_MAX = 100_000;
-/** This holds a burst of small writes, but only one part of lib-storage's Upload. */
-const FIRST_WINDOW: Amount = { count: 256, bytes: 4 * 1024 * 1024 };
-/** A store may be slow at any load, and small writes should not pass one by one then. */
-const WINDOW_MIN: Amount = { count: 8, bytes: 512 * 1024 };
+/** Each request counts this much besides its body, because it takes a socket and some of the store's time. */
+const REQUEST_BYTES = 16 * 1024;
+const WINDOW_MIN_BYTES = 8 * REQUEST_BYTES;
 const GROWTH_MAX = 4;
-const HEADERS_BYTES = 1024;
-const SMALL_BODY_MAX_BYTES = 64 * 1024;
-/** So many writes may overtake at once, and so many bytes in each interval. */
-const OVERTAKING_MAX: Amount = { count: 32, bytes: 512 * 1024 };
-const OVERTAKING_INTERVAL_MS = 15_000;
-
-interface Amount {
-  count: number;
-  bytes: number;
-}
+/** Trouble is forgotten after this many times the length of the timeout. */
+const MEMORY_TIMEOUTS = 10;
 
 interface Write {
   readonly incarnation: number;
   readonly sizeBytes: number;
-  /** `load` is what the write's duration will say something about. A write that overtakes has none. */
-  readonly begin: (load: Amount | undefined) => void;
+  /** `loadBytes` is what the link must carry until this write ends. Only a paced write has it. */
+  readonly begin: (loadBytes: number | undefined) => void;
   readonly refuse: (error: unknown) => void;
 }
 
 export class SendWindow {
   readonly #clock: Clock;
-  readonly #periodMs: number;
+  readonly #timeoutMs: number;
   readonly #runningMax: number;
-  readonly #window = { ...FIRST_WINDOW };
-  readonly #waiting = new Set<Write>();
-  /** The small ones among those that wait. */
-  readonly #small = new Set<Write>();
-  /** With the time at which each began. */
-  readonly #running = new Map<Write, number>();
-  readonly #overtaking = new Set<Write>();
-  #allowance = { untilMs: -Infinity, bytes: 0 };
-  /** Until the next success, nothing overtakes. A silent store would otherwise use up all attempts of the small writes. */
-  #hasTimedOut = false;
+  readonly #unpaced = { waiting: new Set<Write>(), running: new Set<Write>() };
+  readonly #paced = { waiting: new Set<Write>(), running: new Set<Write>() };
+  /** The size of the smallest write that has timed out, by incarnation. */
+  readonly #timedOutBytes = new Map<number, number>();
+  /** When a write last timed out, or arrived while others waited for the window. */
+  #troubleMs = -Infinity;
+  /** The paced writes that last timed out together. */
+  #overload = { atMs: -Infinity, bytes: Infinity };
+  #windowBytes = WINDOW_MIN_BYTES;
 
   constructor(clock: Clock, timeoutMs: number, runningMax: number) {
     this.#clock = clock;
-    this.#periodMs = timeoutMs / 3;
+    this.#timeoutMs = timeoutMs;
     this.#runningMax = runningMax;
   }
 
-  /** Calls `send` when its turn has come. Until then it can reject with TOO_MANY_REQUESTS, or with the reason of `signal`. */
+  /** Calls `send` once, when its turn has come. Until then it can reject with TOO_MANY_REQUESTS, or with the reason of `signal`. */
   async run<T>(
     incarnation: number,
     bodyBytes: number,
     signal: AbortSignal,
     send: () => Promise<T>,
   ): Promise<T> {
-    if (this.#waiting.size >= WAITING_WRITES_MAX)
+    if (this.#unpaced.waiting.size + this.#paced.waiting.size >= WAITING_WRITES_MAX)
       throw new SextonError(
         'TOO_MANY_REQUESTS',
         `${WAITING_WRITES_MAX} writes wait already; wait for one to end`,
       );
-    const { promise, resolve: begin, reject: refuse } = deferred<Amount | undefined>();
-    const write: Write = { incarnation, sizeBytes: HEADERS_BYTES + bodyBytes, begin, refuse };
-    this.#waiting.add(write);
-    if (bodyBytes <= SMALL_BODY_MAX_BYTES) this.#small.add(write);
+    if (this.#paced.waiting.size > 0) this.#troubleMs = this.#clock.monotonicMs();
+    else if (this.#isForgotten(this.#troubleMs)) this.#timedOutBytes.clear();
+    const { promise, resolve: begin, reject: refuse } = deferred<number | undefined>();
+    const write: Write = { incarnation, sizeBytes: REQUEST_BYTES + bodyBytes, begin, refuse };
+    this.#unpaced.waiting.add(write);
     this.#admit();
+    let startMs = Infinity;
     try {
-      return await this.#measure(await abortable(promise, signal), send);
+      const loadBytes = await abortable(promise, signal);
+      startMs = this.#clock.monotonicMs();
+      const answer = await send();
+      if (loadBytes !== undefined) this.#widen(write, loadBytes, startMs);
+      return answer;
+    } catch (error) {
+      // The timer of the timeout can fire slightly early.
+      if (this.#clock.monotonicMs() - startMs >= 0.99 * this.#timeoutMs) this.#shrink(write, startMs);
+      throw error;
     } finally {
-      this.#dequeue(write);
-      this.#running.delete(write);
-      this.#overtaking.delete(write);
+      for (const { waiting, running } of [this.#unpaced, this.#paced])
+        if (!running.delete(write)) waiting.delete(write);
       this.#admit();
     }
   }
 
   /** Takes the waiting writes of one stream, or of all, out of the queue. The caller must refuse each of them. */
   withdraw(incarnation?: number): readonly Pick<Write, 'refuse'>[] {
-    const writes = [...this.#waiting].filter(
-      (write) => write.incarnation === (incarnation ?? write.incarnation),
+    const isMeant = (write: Write): boolean => write.incarnation === (incarnation ?? write.incarnation);
+    const writes = [this.#unpaced, this.#paced].flatMap(({ waiting }) =>
+      [...waiting].filter((write) => isMeant(write) && waiting.delete(write)),
     );
-    for (const write of writes) this.#dequeue(write);
     this.#admit();
     return writes;
   }
 
-  #dequeue(write: Write): void {
-    this.#waiting.delete(write);
-    this.#small.delete(write);
-  }
-
-  /** A success can only widen the window, and an end after more than two periods can only narrow it. */
-  async #measure<T>(load: Amount | undefined, send: () => Promise<T>): Promise<T> {
-    const window = this.#window;
-    const startMs = this.#clock.monotonicMs();
-    const periods = (): number => (this.#clock.monotonicMs() - startMs) / this.#periodMs;
-    try {
-      const answer = await send();
-      const growth = Math.min(1 / periods(), GROWTH_MAX);
-      window.count = Math.max(window.count, growth * (load?.count ?? 0));
-      window.bytes = Math.max(window.bytes, growth * (load?.bytes ?? 0));
-      this.#hasTimedOut = false;
-      return answer;
-    } catch (error) {
-      this.#hasTimedOut ||= periods() > 2;
-      throw error;
-    } finally {
-      if (periods() > 2) {
-        window.count = Math.max(WINDOW_MIN.count, Math.min(window.count, this.#running.size / periods()));
-        // Aborted connections still send what they have buffered, so the link's rate must be learned again.
-        window.bytes = WINDOW_MIN.bytes;
-      }
-    }
-  }
-
   #admit(): void {
-    const nowMs = this.#clock.monotonicMs();
-    const isFull = (): boolean => this.#running.size + this.#overtaking.size >= this.#runningMax;
-    for (const write of this.#waiting) {
-      const load = isFull() ? undefined : this.#loadWith(write, nowMs);
-      if (load === undefined) break;
-      this.#dequeue(write);
-      this.#running.set(write, nowMs);
-      write.begin(load);
+    const [unpaced, paced] = [this.#unpaced, this.#paced];
+    const isFull = (): boolean => unpaced.running.size + paced.running.size >= this.#runningMax;
+    for (const write of unpaced.waiting) {
+      if (isFull()) return;
+      const isPaced = 2 * write.sizeBytes >= (this.#timedOutBytes.get(write.incarnation) ?? Infinity);
+      unpaced.waiting.delete(write);
+      (isPaced ? paced.waiting : unpaced.running).add(write);
+      if (!isPaced) write.begin(undefined);
     }
-    if (this.#hasTimedOut) return;
-    if (nowMs > this.#allowance.untilMs)
-      this.#allowance = { untilMs: nowMs + OVERTAKING_INTERVAL_MS, bytes: OVERTAKING_MAX.bytes };
-    for (const write of this.#small) {
-      if (
-        isFull() ||
-        this.#overtaking.size >= OVERTAKING_MAX.count ||
-        write.sizeBytes > this.#allowance.bytes
-      )
-        break;
-      this.#dequeue(write);
-      this.#overtaking.add(write);
-      this.#allowance.bytes -= write.sizeBytes;
-      write.begin(undefined);
+    for (const write of paced.waiting) {
+      if (isFull()) return;
+      if (paced.running.size > 0 && this.#pacedBytes() + write.sizeBytes > this.#windowBytes) return;
+      paced.waiting.delete(write);
+      paced.running.add(write);
+      // Connections get equal shares of a link, so a larger write sends no more than this one meanwhile.
+      write.begin(this.#pacedBytes(write.sizeBytes));
     }
   }
 
-  /**
-   * Undefined: the window is full. Connections get equal shares of a link, so a larger write sends no more than this one meanwhile, and
-   * counts only with that much.
-   */
-  #loadWith({ sizeBytes }: Write, nowMs: number): Amount | undefined {
-    const load = { count: this.#running.size + 1, bytes: sizeBytes };
-    let runningBytes = 0;
-    for (const [other, startMs] of this.#running) {
-      // A stream of small writes must not keep a large one from ending.
-      if (nowMs - startMs > this.#periodMs && load.count * other.sizeBytes > this.#window.bytes)
-        return undefined;
-      runningBytes += other.sizeBytes;
-      load.bytes += Math.min(other.sizeBytes, sizeBytes);
-    }
-    return this.#running.size < this.#window.count && runningBytes < this.#window.bytes ? load : undefined;
+  /** The window follows what the link carries in half the timeout. */
+  #widen({ sizeBytes }: Write, loadBytes: number, startMs: number): void {
+    const growth = Math.min(GROWTH_MAX, this.#timeoutMs / 2 / (this.#clock.monotonicMs() - startMs));
+    // A slow write may have been limited only by its connection. One more shows that, unless a similar load has just failed.
+    const { atMs, bytes } = this.#overload;
+    const trialBytes = Math.min(loadBytes + sizeBytes, this.#isForgotten(atMs) ? Infinity : bytes / 2);
+    this.#windowBytes = Math.max(this.#windowBytes, growth * loadBytes, trialBytes);
+  }
+
+  #shrink({ incarnation, sizeBytes }: Write, startMs: number): void {
+    this.#troubleMs = this.#clock.monotonicMs();
+    const smallestBytes = Math.min(sizeBytes, this.#timedOutBytes.get(incarnation) ?? Infinity);
+    this.#timedOutBytes.set(incarnation, smallestBytes);
+    this.#windowBytes = WINDOW_MIN_BYTES;
+    // Of the writes that time out together, only the first sees the whole load.
+    if (this.#paced.running.size > 1 && startMs >= this.#overload.atMs)
+      this.#overload = { atMs: this.#troubleMs, bytes: this.#pacedBytes() };
+  }
+
+  #pacedBytes(eachMaxBytes = Infinity): number {
+    return [...this.#paced.running].reduce(
+      (sum, { sizeBytes }) => sum + Math.min(sizeBytes, eachMaxBytes),
+      0,
+    );
+  }
+
+  #isForgotten(atMs: number): boolean {
+    return this.#clock.monotonicMs() - atMs > MEMORY_TIMEOUTS * this.#timeoutMs;
   }
 }

@@ -22,12 +22,14 @@ type Callback = (error: unknown, output?: unknown) => void;
  * Returns a client that writes only to `stream`, and only while `session` allows it. It has the type and the settings of `s3`, and
  * shares its connections. `s3` is not changed, and can serve many streams at once.
  *
- * Every attempt of a request that can write waits until the link has room for it. It then runs in its own {@link IngestSession.guard},
- * stops at the guard's signal, and expires at the store. Reads and the abort of a multipart upload need no guard, and do not wait. The
- * abort fails with OUTCOME_UNKNOWN if the store does not answer within the upload deadline.
+ * Every attempt of a request that can write runs in its own {@link IngestSession.guard}, stops at the guard's signal, and expires at the
+ * store. It waits only for `maxUploads`, or for room on the link after a write of its stream has timed out. Reads and the abort of a
+ * multipart upload need no guard, and do not wait. The abort fails with OUTCOME_UNKNOWN if the store does not answer within the upload
+ * deadline.
  *
  * A write rejects with:
- * - the errors of `guard`, such as STREAM_NOT_FOUND. Only OUTCOME_UNKNOWN is retried first, up to the client's `maxAttempts`;
+ * - the errors of `guard`, such as STREAM_NOT_FOUND. Only OUTCOME_UNKNOWN is retried first, until the write has had three attempts
+ *   more than the client's `maxAttempts`;
  * - TOO_MANY_REQUESTS if 100,000 writes of the session wait already;
  * - INVALID_ARGUMENT, before anything is sent: the key is not below the stream's prefix, the body is a stream (use `Upload` of
  *   `@aws-sdk/lib-storage`), or the request cannot be presigned with Signature Version 4;

@@ -25,6 +25,9 @@ const UNSENT_CODES: readonly unknown[] = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAI
 /** The SDK reads the store's clock in whole seconds, so smaller corrections are noise. */
 const CLOCK_NOISE_MS = 2_000;
 
+/** A backlog can lose this many attempts before the send window has found the link's rate. They are added to `maxAttempts`. */
+const EXTRA_ATTEMPTS = 3;
+
 export interface GuardedCommandDeps {
   readonly session: IngestSession;
   readonly stream: Stream;
@@ -75,16 +78,17 @@ export class GuardedCommand {
   }
 
   /**
-   * Repeats the failures that the guard itself has caused. The SDK would pay for them from the retry quota of the whole client, which
-   * lasts for about 35, and the rest of a backlog would fail.
+   * Repeats the failures that the guard itself has caused, such as timeouts. Nothing else repeats them: the SDK would pay for them from
+   * the retry quota of the whole client, which lasts for about 35, and the rest of a backlog would fail.
    */
   async send(command: Command): Promise<unknown> {
     for (let sends = 1; ; sends++) {
       try {
         return await this.#sendThroughSdk(command);
       } catch (error) {
-        const attempts = Math.max(sends, this.#attempts.length);
-        if (!this.#isCausedByGuard(error) || attempts >= (await this.#deps.config.maxAttempts())) throw error;
+        if (!this.#isCausedByGuard(error)) throw error;
+        const attemptsMax = (await this.#deps.config.maxAttempts()) + EXTRA_ATTEMPTS;
+        if (Math.max(sends, this.#attempts.length) >= attemptsMax) throw error;
         this.#guardFailure = undefined;
       }
     }

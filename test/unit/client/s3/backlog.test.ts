@@ -1,4 +1,4 @@
-/** The plain and the guarded client of the real SDK send the same backlogs through a simulated link. */
+/** The plain and the guarded client of the real SDK send the same backlogs and steady writes through a simulated link. */
 import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -22,22 +22,37 @@ const WEB = wireStream({ name: 'web', incarnation: 7, revision: 7, prefix: 'web/
 const APP = wireStream({ name: 'app', incarnation: 8, revision: 8, prefix: 'app/8/' });
 const KIB = 1024;
 const MIB = 1024 * KIB;
-const ZEROS = Buffer.alloc(20 * MIB);
+const MB = 1_000_000;
+const ZEROS = Buffer.alloc(100 * MB);
+const TIMEOUT_MS = 45_000;
 const Bucket = 'logs';
 
 type Link = ConstructorParameters<typeof SimulatedStore>[1];
 
-interface Backlog extends Link {
-  /** The sizes of the files, which are all sent at once. */
-  readonly files: readonly number[];
+interface Writer {
+  readonly sizeBytes: number;
+  readonly everySeconds: number;
+  readonly count: number;
+}
+
+interface Scene extends Link {
+  /** The sizes of the files that are all sent at once. */
+  readonly files?: readonly number[];
+  /** Each sends its files at a steady rate, whether or not the earlier ones have ended. */
+  readonly writers?: readonly Writer[];
+  /** Writes to another stream of the session, whose store never answers. */
+  readonly hung?: Writer | undefined;
+  readonly partBytes?: number;
   /** When the link changes, in seconds, and to which rate. */
   readonly changes?: readonly (readonly [number, number])[];
-  /** For this many seconds, five tiny writes a second run beside the backlog. */
-  readonly liveSeconds?: number;
+  /** The store never answers the request with this number. */
+  readonly lostRequest?: number;
   readonly maxAttempts?: number;
   readonly maxUploads?: number;
 }
 
+/** Five tiny writes a second. */
+const live = (seconds: number): Writer => ({ sizeBytes: 500, everySeconds: 0.2, count: 5 * seconds });
 const times = (count: number, sizeBytes: number) => Array<number>(count).fill(sizeBytes);
 
 /** Hashing the bodies would take most of the time, and the simulated store checks no signature. */
@@ -47,18 +62,7 @@ class NoHash {
   digest = async () => new Uint8Array(32);
 }
 
-async function setUp({
-  maxAttempts = 10,
-  maxUploads = 1_000,
-  mbits = 1_000,
-  ...link
-}: Omit<Backlog, 'files'>) {
-  const clock = new VirtualClock();
-  const transport = new FakeIngestTransport(() => clock.monotonicMs());
-  transport.streams = [WEB, APP];
-  const client = new SextonClient({ endpoints: 'a:1', transport, clock });
-  onTestFinished(() => client.close());
-  const session = await clock.run(client.openIngestSession({ nodeId: 'n', maxUploads }));
+async function connect(clock: VirtualClock, { maxAttempts = 10, mbits = 1_000, ...link }: Scene) {
   const store = new SimulatedStore(clock, link);
   const plain = new sdk.S3({
     endpoint: 'http://store.invalid',
@@ -76,57 +80,140 @@ async function setUp({
   await clock.run(warmUp);
   store.requestCount = 0;
   store.setRate(mbits);
-  const guarded = (name: string) => guardS3(session, session.stream({ name })!, plain);
-  return { clock, transport, client, session, store, plain, web: guarded('web'), app: guarded('app') };
+  return { store, plain };
 }
 
-async function send(kind: 'plain' | 'web', backlog: Backlog) {
-  const { clock, store, [kind]: client } = await setUp(backlog);
+async function setUp(scene: Scene) {
+  const clock = new VirtualClock();
+  const transport = new FakeIngestTransport(() => clock.monotonicMs());
+  transport.streams = [WEB, APP];
+  const client = new SextonClient({ endpoints: 'a:1', transport, clock });
+  onTestFinished(() => client.close());
+  const session = await clock.run(
+    client.openIngestSession({ nodeId: 'n', maxUploads: scene.maxUploads ?? 1_000 }),
+  );
+  const { store, plain } = await connect(clock, scene);
+  const guarded = (name: string, s3 = plain) => guardS3(session, session.stream({ name })!, s3);
+  return {
+    clock,
+    transport,
+    client,
+    session,
+    store,
+    plain,
+    guarded,
+    web: guarded('web'),
+    app: guarded('app'),
+  };
+}
+
+async function send(kind: 'plain' | 'web', scene: Scene) {
+  const { files = [], writers = [], hung, changes = [], partBytes: partSize = 5 * MIB } = scene;
+  const { clock, store, guarded, [kind]: client } = await setUp(scene);
+  const steadily = ({ everySeconds, count }: Writer, write: (at: number) => Promise<unknown>) =>
+    times(count, 0).map(async (_, at) => {
+      await new Promise<void>((due) => clock.setTimer((at + 1) * everySeconds * 1_000, due));
+      return write(at);
+    });
+  if (hung !== undefined && kind === 'web') {
+    const app = guarded('app', (await connect(clock, { mbits: 0 })).plain);
+    const Body = ZEROS.subarray(0, hung.sizeBytes);
+    void Promise.allSettled(steadily(hung, (at) => app.putObject({ Bucket, Key: `app/8/${at}`, Body })));
+  }
   const startMs = clock.monotonicMs();
-  for (const [seconds, mbits] of backlog.changes ?? [])
-    clock.setTimer(seconds * 1_000, () => store.setRate(mbits));
+  for (const [seconds, mbits] of changes) clock.setTimer(seconds * 1_000, () => store.setRate(mbits));
+  let receivedCount = 0;
+  store.ignores = () => ++receivedCount === scene.lostRequest;
   const upload = (name: string, sizeBytes: number) =>
     new Upload({
       client,
+      partSize,
       params: { Bucket, Key: `web/7/${name}`, Body: ZEROS.subarray(0, sizeBytes) },
     }).done();
-  let liveWaitMs = 0;
-  const live = async (at: number) => {
-    await new Promise<void>((due) => clock.setTimer(at * 200, due));
-    const dueMs = clock.monotonicMs();
-    await upload(`live-${at}`, 500);
-    liveWaitMs = Math.max(liveWaitMs, clock.monotonicMs() - dueMs);
-  };
+  /** For each writer, the seconds that each of its files took. */
+  const waits = writers.map((): number[] => []);
   const results = await clock.run(
     Promise.allSettled([
-      ...backlog.files.map((sizeBytes, at) => upload(String(at), sizeBytes)),
-      ...times(5 * (backlog.liveSeconds ?? 0), 0).map((_, at) => live(at + 1)),
+      ...files.map((sizeBytes, at) => upload(String(at), sizeBytes)),
+      ...writers.flatMap((writer, nth) =>
+        steadily(writer, async (at) => {
+          const dueMs = clock.monotonicMs();
+          await upload(`${nth}-${at}`, writer.sizeBytes);
+          waits[nth]![at] = (clock.monotonicMs() - dueMs) / 1_000;
+        }),
+      ),
     ]),
   );
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : []));
-  return { errors, store, liveWaitMs, seconds: (clock.monotonicMs() - startMs) / 1_000 };
+  return { errors, store, waits, seconds: (clock.monotonicMs() - startMs) / 1_000 };
 }
 
-async function expectSameAsPlain(backlog: Backlog) {
-  const plain = await send('plain', backlog);
-  const guarded = await send('web', backlog);
+/** Also checks the rule: if no request of the plain client reaches the timeout, the guarded one takes no longer. */
+async function expectSameAsPlain(scene: Scene) {
+  const plain = await send('plain', scene);
+  const guarded = await send('web', scene);
   expect(plain.errors).toEqual([]);
   expect(guarded.errors).toEqual([]);
   expect(guarded.store.objects).toEqual(plain.store.objects);
-  return { plain, guarded };
+  const isHealthy = plain.store.slowestMs < TIMEOUT_MS && scene.maxUploads === undefined;
+  if (isHealthy) {
+    expect(guarded.seconds).toBeCloseTo(plain.seconds);
+    expect(guarded.waits.flat()).toEqual(plain.waits.flat().map((each) => expect.closeTo(each) as unknown));
+  }
+  return { plain, guarded, isHealthy };
 }
 
+function chooser(seed: number) {
+  const random = seededRandom(seed);
+  return <T>(...values: T[]) => values[Math.floor(random.next() * values.length)]!;
+}
+
+describe('no write waits until one of its stream has timed out', () => {
+  const steady = { sizeBytes: 10 * MB, everySeconds: 5, count: 18 };
+
+  it.each<[string, Scene]>([
+    ['200 small writes at once', { files: times(200, KIB), answerMs: 100, sockets: 200 }],
+    ['many large files at once', { files: times(20, 20 * MIB), mbits: 10_000, answerMs: 100 }],
+    ['a wide link with slow connections', { files: times(6, 20 * MIB), connectionMbits: 2 }],
+    ['a steady writer on slow connections', { writers: [steady], partBytes: 10 * MB, connectionMbits: 2 }],
+    ['beside a stream that hangs', { writers: [{ ...steady, count: 60 }], hung: steady }],
+  ])('%s', async (_, scene) => {
+    expect((await expectSameAsPlain(scene)).isHealthy).toBe(true);
+  });
+
+  // Each request could end in time if it ran alone. In most of these scenes, all do.
+  it.each(caseSeeds(40))('seed %i', async (seed) => {
+    const oneOf = chooser(seed);
+    const sizeBytes = oneOf(10, 20, 50, 100) * MB;
+    const [aloneSeconds, connectionCount] = [oneOf(1, 5, 14, 20, 30, 39), oneOf(2, 4, 20, 100)];
+    const connectionMbits = sizeBytes / 125_000 / aloneSeconds;
+    const everySeconds = Math.max(2, (aloneSeconds / connectionCount) * oneOf(1.5, 3));
+    await expectSameAsPlain({
+      files: times(oneOf(0, 0, 4, 20), sizeBytes),
+      writers: [
+        { sizeBytes, everySeconds, count: oneOf(0, 30, 60) },
+        { sizeBytes: oneOf(20, 300) * KIB, everySeconds: 5, count: oneOf(0, 20) },
+      ],
+      hung: oneOf(undefined, { sizeBytes: oneOf(KIB, MIB, sizeBytes), everySeconds: 3, count: 20 }),
+      partBytes: oneOf(sizeBytes, sizeBytes, 0.6 * sizeBytes),
+      connectionMbits,
+      mbits: connectionMbits * connectionCount,
+      answerMs: oneOf(20, 150, 1_000),
+    });
+  });
+});
+
 describe('a backlog that the plain client stores is stored', () => {
-  // The number limits the time, as a multiple of the plain client's. A wrong guess of the link's rate wastes the running attempts.
-  it.each<[string, Backlog, number]>([
-    ['large files', { files: times(10, 20 * MIB), mbits: 20 }, 1.1],
+  // The number limits the time, as a multiple of the plain client's. The attempts that time out are wasted.
+  it.each<[string, Scene, number]>([
+    ['large files', { files: times(10, 20 * MIB), mbits: 20 }, 1.8],
     ['small files', { files: times(1_000, 200 * KIB), mbits: 20 }, 1.1],
-    ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.1],
-    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 3],
-    ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.1],
-    ['a wide link with slow connections', { files: times(6, 20 * MIB), connectionMbits: 5 }, 6],
+    ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.3],
+    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 5],
+    ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.8],
     ['more files than maxUploads', { files: times(30, 1), maxUploads: 10 }, 3.1],
-    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 2],
+    ['more files than maxUploads on a thin link', { files: times(100, MIB), maxUploads: 20, mbits: 2 }, 1.4],
+    ['a link that becomes slow', { files: times(40, 20 * MIB), mbits: 1_000, changes: [[3, 4]] }, 2.5],
     [
       'a link that comes back',
       { files: times(600, 200 * KIB), mbits: 1, answerMs: 100, changes: [[200, 1_000]] },
@@ -137,22 +224,26 @@ describe('a backlog that the plain client stores is stored', () => {
       { files: times(300, KIB), mbits: 0, changes: [[600, 1_000]] },
       1.1,
     ],
-  ])("with the SDK's three attempts: %s", async (_, backlog, slowerMax) => {
-    const { plain, guarded } = await expectSameAsPlain({ ...backlog, maxAttempts: 3 });
+    [
+      'a large file among many small ones',
+      { files: [...times(200, 60 * KIB), 5 * MIB, ...times(1_000, 60 * KIB)], mbits: 10 },
+      1.3,
+    ],
+    ['large files after many small ones', { files: [...times(500, 1), ...times(6, 4 * MIB)], mbits: 2 }, 2.3],
+    [
+      'beside small writes, while the store is frozen for five minutes',
+      { files: times(9, 4 * MIB), writers: [live(20)], mbits: 0, changes: [[300, 100]] },
+      1.1,
+    ],
+  ])("with the SDK's three attempts: %s", async (_, scene, slowerMax) => {
+    const { plain, guarded } = await expectSameAsPlain({ ...scene, maxAttempts: 3 });
     expect(guarded.seconds / plain.seconds).toBeLessThan(slowerMax);
   });
 
-  it('without a timeout for a large file whose link many small ones share', async () => {
-    const files = [...times(200, 60 * KIB), 5 * MIB, ...times(1_000, 60 * KIB)];
-    const { guarded } = await expectSameAsPlain({ files, mbits: 10 });
-    expect(guarded.store.abortCount).toBe(0);
-  });
-
   it('while small writes arrive all the time, which do not wait for it', async () => {
-    const backlog = { files: times(6, 4 * MIB), mbits: 2, liveSeconds: 200, maxAttempts: 3 };
-    const { guarded } = await expectSameAsPlain(backlog);
-    expect(guarded.liveWaitMs).toBeLessThan(1_000);
-    expect(guarded.store.abortCount).toBe(0);
+    const scene = { files: times(6, 4 * MIB), writers: [live(200)], mbits: 2, maxAttempts: 3 };
+    const { guarded } = await expectSameAsPlain(scene);
+    expect(Math.max(...guarded.waits.flat())).toBeLessThan(1);
   });
 
   it('and a burst of small writes does not wait for it either', async () => {
@@ -160,7 +251,7 @@ describe('a backlog that the plain client stores is stored', () => {
     const put = (sizeBytes: number, at: number) =>
       web.putObject({ Bucket, Key: `web/7/${sizeBytes}-${at}`, Body: ZEROS.subarray(0, sizeBytes) });
     const backlog = Promise.all(times(6, 5 * MIB).map(put));
-    await clock.advance(1_000);
+    await clock.advance(TIMEOUT_MS + 1_000);
     await expect(clock.run(Promise.all(times(200, 500).map(put)), 10_000)).resolves.toHaveLength(200);
     await clock.run(backlog);
   });
@@ -174,39 +265,22 @@ describe('a backlog that the plain client stores is stored', () => {
     const backlog = times(16, 3 * MIB).map(put);
     await clock.advance(43_000);
     await clock.run(Promise.all([...backlog, ...times(60, KIB).map(put)]));
-    // The first retry still shares the link with what the aborted connections had buffered.
-    expect(store.abortCount).toBeLessThanOrEqual(16 + 1);
-  });
-
-  it('after many small writes, which say little about the link', async () => {
-    const files = [...times(500, 1), ...times(6, 4 * MIB)];
-    const { guarded } = await expectSameAsPlain({ files, mbits: 2 });
-    expect(guarded.store.abortCount).toBe(0);
-  });
-
-  it('beside small writes, while the store is frozen for five minutes', async () => {
-    await expectSameAsPlain({
-      files: times(9, 4 * MIB),
-      mbits: 0,
-      changes: [[300, 100]],
-      liveSeconds: 20,
-      maxAttempts: 3,
-    });
+    // The first retries share the link with what the aborted connections had buffered, and the window then tries one load too many.
+    expect(store.abortCount).toBeLessThanOrEqual(16 + 5);
   });
 
   it.each(caseSeeds(40))('seed %i', async (seed) => {
-    const random = seededRandom(seed);
-    const oneOf = <T>(...values: T[]) => values[Math.floor(random.next() * values.length)]!;
+    const oneOf = chooser(seed);
     const rate = () => oneOf(1.5, 2, 5, 20, 100, 1_000);
     const groups = () =>
       oneOf(times(300, 1), times(100, 60 * KIB), times(150, 200 * KIB), times(30, MIB), times(8, 20 * MIB));
     const files = [...groups(), ...groups(), ...groups()];
-    if (oneOf(true, false)) files.sort(() => random.next() - 0.5);
+    if (oneOf(true, false)) files.sort(() => oneOf(-1, 1));
     const [changeAt, changedRate, changeSeconds] = [oneOf(0.5, 5, 50), oneOf(0, rate()), oneOf(10, 60, 300)];
-    const backlog = {
+    await expectSameAsPlain({
       files,
       connectionMbits: oneOf(2, 5, Infinity, Infinity),
-      liveSeconds: oneOf(0, 0, 60),
+      writers: [live(oneOf(0, 0, 60))],
       // Three attempts are not promised to outlast a long silence.
       maxAttempts: changedRate === 0 && changeSeconds > 10 ? 10 : 3,
       mbits: rate(),
@@ -215,38 +289,61 @@ describe('a backlog that the plain client stores is stored', () => {
       changes: [
         [changeAt, changedRate],
         [changeAt + changeSeconds, rate()],
-      ] as const,
-    };
-    await expectSameAsPlain(backlog);
+      ],
+    });
   });
 });
 
-describe('a healthy link', () => {
-  it('carries 200 small writes at once', async () => {
-    const { plain, guarded } = await expectSameAsPlain({
-      files: times(200, KIB),
-      answerMs: 100,
-      sockets: 200,
-    });
-    expect(guarded.seconds).toBeCloseTo(plain.seconds);
+describe('after a timeout', () => {
+  // A file takes 35 s, so the writer keeps up only with four at once.
+  const writers = [{ sizeBytes: 50 * MB, everySeconds: 10, count: 360 }];
+
+  it.each<[string, Scene]>([
+    [
+      'a frozen store',
+      {
+        changes: [
+          [100, 0],
+          [200, 1_000],
+        ],
+      },
+    ],
+    ['a hung request', { lostRequest: 5 }],
+    [
+      'a slow half hour',
+      {
+        changes: [
+          [100, 20],
+          [1_900, 1_000],
+        ],
+      },
+    ],
+  ])('a steady writer catches up: %s', async (_, trouble) => {
+    const scene = { ...trouble, writers, partBytes: 50 * MB, connectionMbits: 11.5 };
+    const { errors, store, waits } = await send('web', scene);
+    expect(errors).toEqual([]);
+    expect(store.abortCount).toBeGreaterThan(0);
+    expect(waits[0]?.at(-1)).toBeLessThan(36);
   });
 
-  it('carries a burst of mixed sizes at once, after it has carried one', async () => {
-    const { clock, store, web } = await setUp({ answerMs: 100, sockets: 200 });
-    const put = (_: unknown, at: number) =>
-      web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS.subarray(0, at % 20 === 0 ? MIB : KIB) });
-    await clock.run(Promise.all(times(200, 0).map(put)));
-    await clock.advance(600_000);
-    await clock.run(Promise.all(times(200, 0).map(put)));
-    expect(store.peakCount).toBe(200);
+  it.each([
+    ['is paced within', 9, 2],
+    ['is no longer paced after', 11, 20],
+  ])('a burst %s %i times its length', async (_, timeouts, runningCount) => {
+    const { clock, store, web } = await setUp({ mbits: 0 });
+    const put = (at: number) => web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS.subarray(0, MIB) });
+    const first = put(0);
+    await clock.advance(TIMEOUT_MS + 1);
+    store.setRate(0.3);
+    await clock.run(first);
+    await clock.advance((timeouts - 1) * TIMEOUT_MS);
+    store.requestCount = 0;
+    void Promise.allSettled(times(20, 0).map((__, at) => put(at)));
+    await clock.advance(1);
+    expect(store.requestCount).toBe(runningCount);
   });
 
-  it('soon carries many large writes at once', async () => {
-    const { store } = await send('web', { files: times(50, 20 * MIB), mbits: 10_000, answerMs: 100 });
-    expect(store.peakCount).toBeGreaterThan(50);
-  });
-
-  it('does not wait for a request that is never answered', async () => {
+  it('a write that is never answered fails after maxAttempts and three more, and holds up no small write', async () => {
     const { clock, store, web } = await setUp({});
     store.ignores = (path) => path.endsWith('lost');
     const put = (name: unknown) => web.putObject({ Bucket, Key: `web/7/${String(name)}`, Body: 'x' });
@@ -256,27 +353,31 @@ describe('a healthy link', () => {
       await clock.advance(10_000);
     }
     expect(await clock.run(lost)).toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
-    expect(store.abortCount).toBe(10);
+    expect(store.abortCount).toBe(10 + 3);
   });
 });
 
 describe('a write that waits', () => {
-  /** A write to another stream fills the window, and the store is frozen. */
-  async function blocked() {
-    const world = await setUp({ mbits: 0 });
+  const Body = ZEROS.subarray(0, 20 * MIB);
+
+  /** The store is frozen, and a write to another stream runs. With room in `maxUploads`, all writes have timed out once. */
+  async function blocked(maxUploads = 1_000) {
+    const world = await setUp({ mbits: 0, maxUploads });
     const { clock, app, web, store } = world;
-    const blocker = app.putObject({ Bucket, Key: 'app/8/a', Body: ZEROS }).catch(() => undefined);
+    const blocker = app.putObject({ Bucket, Key: 'app/8/a', Body }).catch(() => undefined);
     await clock.runUntil(() => store.requestCount === 1);
     const aborter = new AbortController();
     // The SDK adds a listener for each request.
     setMaxListeners(100, aborter.signal);
     const put = (at: number) =>
-      web.putObject({ Bucket, Key: `web/7/${at}`, Body: ZEROS }, { abortSignal: aborter.signal }).then(
+      web.putObject({ Bucket, Key: `web/7/${at}`, Body }, { abortSignal: aborter.signal }).then(
         () => 'stored',
         (error: unknown) => (error instanceof SextonError ? error.reason : (error as Error).name),
       );
     const writes = Promise.all(times(20, 0).map((_, at) => put(at)));
-    await clock.advance(1_000);
+    await clock.advance(maxUploads === 1 ? 1_000 : TIMEOUT_MS + 1_000);
+    expect(store.requestCount - store.abortCount).toBe(1);
+    store.requestCount = 0;
     const outcomes = async (withinMs = 100) => [...new Set(await clock.run(writes, withinMs))];
     return { ...world, blocker, aborter, put, outcomes };
   }
@@ -301,16 +402,18 @@ describe('a write that waits', () => {
     ['the client is closed', 'CANCELLED', ({ client }) => client.close()],
     ['the session expires', 'SESSION_EXPIRED', ({ transport }) => transport.link.end(EXPIRED)],
   ])('ends at once when %s', async (_, reason, change) => {
-    const world = await blocked();
-    change(world);
-    expect(await world.outcomes()).toEqual([reason]);
-    expect(await world.clock.run(world.put(20), 100)).toBe(reason);
-    expect(world.store.requestCount).toBe(1);
+    for (const maxUploads of [1_000, 1]) {
+      const world = await blocked(maxUploads);
+      change(world);
+      expect(await world.outcomes()).toEqual([reason]);
+      expect(await world.clock.run(world.put(20), 100)).toBe(reason);
+      expect(world.store.requestCount).toBe(0);
+    }
   });
 
   it('shares one read with the others to confirm a delete, and leaves other streams alone', async () => {
     const { clock, transport, store, outcomes, app, blocker } = await blocked();
-    const other = app.putObject({ Bucket, Key: 'app/8/b', Body: ZEROS });
+    const other = app.putObject({ Bucket, Key: 'app/8/b', Body });
     await clock.advance(1);
     transport.event(DELETED);
     await outcomes();
@@ -325,7 +428,7 @@ describe('a write that waits', () => {
     transport.event(DELETED);
     transport.event(WEB);
     await clock.advance(1_000);
-    expect(store.requestCount).toBe(1);
+    expect(store.requestCount).toBe(0);
     store.setRate(1_000);
     expect(await outcomes(10_000)).toEqual(['stored']);
   });
@@ -335,7 +438,7 @@ describe('a write that waits', () => {
     expect(await session.guard(session.stream({ name: 'web' })!, async () => 'ran')).toBe('ran');
     void web.headObject({ Bucket, Key: 'a' });
     await clock.advance(1);
-    expect(store.requestCount).toBe(2);
+    expect(store.requestCount).toBe(1);
   });
 });
 

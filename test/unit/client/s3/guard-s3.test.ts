@@ -211,10 +211,12 @@ describe('a failed attempt', () => {
 
   it('is OUTCOME_UNKNOWN if the last attempt times out', async () => {
     const { s3, silence, clock } = await setUp({ maxAttempts: 1 });
-    const arrived = silence();
+    const arrivals = Array.from({ length: 1 + 3 }, silence);
     const put = failureOf(s3.putObject(PUT));
-    await arrived;
-    await clock.advance(45_000);
+    for (const arrived of arrivals) {
+      await arrived;
+      await clock.advance(45_000);
+    }
     expect(await put).toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
   });
 

@@ -29,6 +29,8 @@ export class SimulatedStore {
   abortCount = 0;
   /** The highest number of requests that were open at once. */
   peakCount = 0;
+  /** How long the slowest answered request took, with its wait for a socket. */
+  slowestMs = 0;
   /** The store never answers a request for which this returns true. */
   ignores: (path: string) => boolean = () => false;
   readonly #clock: VirtualClock;
@@ -62,6 +64,7 @@ export class SimulatedStore {
   handle(request: Request, { abortSignal }: { readonly abortSignal?: AbortSignal } = {}) {
     const sizeBytes = request.body?.length ?? 0;
     const isPooled = sizeBytes < OWN_SOCKET_FROM_BYTES;
+    const startMs = this.#clock.monotonicMs();
     this.requestCount++;
     this.peakCount = Math.max(this.peakCount, ++this.#openCount);
     return new Promise((resolve, reject) => {
@@ -91,6 +94,7 @@ export class SimulatedStore {
         reject(Object.assign(new Error('aborted'), { name: 'AbortError' }));
       };
       const answer = () => {
+        this.slowestMs = Math.max(this.slowestMs, this.#clock.monotonicMs() - startMs);
         end();
         const body = Readable.from([Buffer.from(this.#apply(request, sizeBytes))]);
         resolve({ response: { statusCode: 200, headers: { etag: '"1"' }, body } });
