@@ -1,6 +1,7 @@
 # A Parseable with Sexton beside it, on one machine. `sexton parseable run` runs one member, the helper and the gateway.
+# Choose a password for Parseable's user admin:
 #
-#   export COMPOSE_FILE=deploy/compose.parseable.yaml P_PASSWORD=...      # choose one, for Parseable's user admin
+#   export COMPOSE_FILE=deploy/compose.parseable.yaml P_PASSWORD=...
 #   docker compose up --build --wait
 #   docker compose exec sexton sexton stream list
 #

@@ -48,7 +48,7 @@ it.each([
 ])('%s has only settings of its command', (file, known) => {
   const [, settings = ''] = guides.split(new RegExp(`cat >/etc/sexton/${file} <<END\n`));
   const [block = ''] = settings.split('\nEND\n');
-  const standalone = guides.matchAll(new RegExp(`^# in ${file}\n(SEXTON_[A-Z_]+)=`, 'gm'));
+  const standalone = guides.matchAll(new RegExp(`^\\| \`${file}\` \\| \`(SEXTON_[A-Z_]+)=`, 'gm'));
   const names = [...block.matchAll(/^(SEXTON_[A-Z_]+)=/gm), ...standalone].map(([, name]) => name);
   expect(names.length).toBeGreaterThan(4);
   expect(names.filter((name) => !known.includes(name))).toEqual([]);
@@ -73,6 +73,21 @@ const manual = textOf('docs', '.md');
 it('no setting has a comment after its value, which systemd and Docker would read as part of it', () => {
   const text = [manual, textOf('deploy', '.service'), textOf('deploy', '.example')].join('\n');
   expect(text.match(/^[# ]*[A-Z][A-Z0-9_]*=\S*[ \t]+#.*/gm)).toBeNull();
+});
+
+it('no command for pasting has a comment, which an interactive zsh would read as arguments or as a command', () => {
+  const pages = [
+    manual,
+    readText('README.md'),
+    ...['.github', 'deploy', 'proto', 'src', 'test'].map((folder) => textOf(folder, '.md')),
+  ].join('\n');
+  const commands = [
+    ...namesIn(pages, /^ *```(?:sh|bash|shell)\n([^]*?)```/gm).flatMap((block) => block.split('\n')),
+    ...namesIn(pages, /^ *\$ (.*)/gm),
+    // The files for deployment give their commands as indented lines of a comment.
+    ...namesIn(textOf('deploy', ''), /^# {3,}(.*)/gm),
+  ];
+  expect(commands.filter((command) => /(^|\s)#/.test(command))).toEqual([]);
 });
 
 it('the manual names only alerts that exist', () => {
