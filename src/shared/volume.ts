@@ -73,5 +73,13 @@ export function ignoreMissing(error: unknown): undefined {
 /** A first start that was interrupted can leave this folder in a member's directory. It contains no data. */
 export const CREATION_LOCK = 'creating.lock';
 
+/**
+ * Whether a data directory still counts as empty with this name in it. A new file system has `lost+found`. No file of a member begins with a
+ * dot, but the directory can be a user's home, and `mv DIR/*` leaves such files behind.
+ */
+export function isHarmlessLeftover(name: string): boolean {
+  return name === 'lost+found' || name === CREATION_LOCK || name.startsWith('.');
+}
+
 /** Every member's directory has this file. */
 export const IDENTITY_FILE = 'identity';

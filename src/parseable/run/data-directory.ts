@@ -7,7 +7,7 @@ import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { makeOwnDirectory } from '../../shared/own-directory.js';
-import { CREATION_LOCK, IDENTITY_FILE, pathExists, volumeAdvice } from '../../shared/volume.js';
+import { IDENTITY_FILE, isHarmlessLeftover, pathExists, volumeAdvice } from '../../shared/volume.js';
 
 /** Where the README's command and the systemd unit keep the catalog. */
 const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
@@ -49,9 +49,7 @@ export async function createDataDirectory(directory: string): Promise<void> {
 /** A directory that cannot be read is left to the member, which names the cause. */
 export function lacksCatalog(directory: string): boolean {
   try {
-    return readdirSync(memberDirectoryIn(directory)).every(
-      (name) => name === 'lost+found' || name === CREATION_LOCK,
-    );
+    return readdirSync(memberDirectoryIn(directory)).every(isHarmlessLeftover);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

@@ -8,7 +8,7 @@
 import { readdir } from 'node:fs/promises';
 import { FatalError } from '../../shared/fatal.js';
 import type { SnapshotHeader } from '../node-storage.js';
-import { CREATION_LOCK, ignoreMissing } from '../../shared/volume.js';
+import { ignoreMissing, isHarmlessLeftover } from '../../shared/volume.js';
 import { openNodeStorage } from './open-node-storage.js';
 import type { NodeStorageOptions } from './storage-environment.js';
 
@@ -19,13 +19,10 @@ export interface RestoredState {
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
-/** Present in the root directory of a new file system. */
-const LOST_AND_FOUND = 'lost+found';
-
 /** Throws FatalError WRONG_DATA_DIRECTORY if the directory is not empty. It may be missing. */
 export async function assertEmptyDirectory(directory: string): Promise<void> {
   const names = (await readdir(directory).catch(ignoreMissing)) ?? [];
-  const found = names.find((name) => name !== LOST_AND_FOUND && name !== CREATION_LOCK);
+  const found = names.find((name) => !isHarmlessLeftover(name));
   if (found === undefined) return;
   throw new FatalError(
     'WRONG_DATA_DIRECTORY',

@@ -99,7 +99,9 @@ describe('a restored directory', () => {
     });
     await mkdir(join(fixture.path, 'new'));
     await mkdir(join(fixture.path, 'new', 'lost+found'));
+    await writeFile(join(fixture.path, 'new', '.bash_history'), '');
     await restore(file, 'new');
+    expect(await readdir(join(fixture.path, 'new'))).toContain('.bash_history');
     await expect(restore(file, 'new')).rejects.toThrow(/is not empty/);
     await writeFile(join(fixture.path, 'file'), '');
     await expect(restore(file, 'old')).rejects.toThrow(/is not empty/);

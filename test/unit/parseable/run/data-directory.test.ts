@@ -6,6 +6,7 @@ import {
   clusterIdOf,
   isInStore,
   isRestored,
+  lacksCatalog,
   memberDirectoryIn,
   moveAdvice,
 } from '../../../../src/parseable/run/data-directory.js';
@@ -39,6 +40,13 @@ it('tells a restored catalog from that of an interrupted first start', async () 
   expect(isRestored(directory)).toBe(true);
   await clusterIdOf(directory, undefined);
   expect(isRestored(directory)).toBe(false);
+});
+
+it('does not take the dot files that `mv DIR/*` leaves for a catalog', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-run-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, 'member', '.aws'), { recursive: true });
+  expect(lacksCatalog(directory)).toBe(true);
 });
 
 it('uses a catalog that was restored into the directory itself', () => {
