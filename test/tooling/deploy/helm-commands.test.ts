@@ -44,19 +44,26 @@ it('checks the members before each command that restarts them unseen by the char
   for (const command of commands) expect(command).toMatch(/^kubectl -n sexton rollout status \S+ \S+ \S+ &&/);
 });
 
-/** Runs a block as a terminal does, without `-e`. Each command that contains `failing` fails. Returns whether a claim was deleted. */
-function deletesClaim(block: string, failing: string, members: readonly string[] = []): boolean {
-  const list = members.map((pod) => ({ member: { address: `${pod}.sexton-peers.sexton.svc:7401` } }));
+/** Runs a block as a terminal does, without `-e`. Each command that contains `failing` fails. Returns what was removed or deleted. */
+function effectsOf(block: string, failing: string, members: readonly string[] = []): string {
+  const list = members.map((pod) => ({
+    member: { memberId: Number(pod.at(-1)), address: `${pod}.sexton-peers.sexton.svc:7401` },
+  }));
   const standIns = `
     helm() { kubectl helm "$@"; }
     kubectl() {
       case "$*" in
         *'${failing}'*) return 1 ;;
         *'member list'*) echo '${JSON.stringify(list)}' ;;
+        *'member remove'*) echo removed ;;
         *'delete pvc/data-sexton-2 '*) echo deleted ;;
       esac
     }`;
-  return spawnSync('sh', ['-c', `${standIns}\n${block}`], { encoding: 'utf8' }).stdout.includes('deleted');
+  return spawnSync('sh', ['-c', `${standIns}\n${block}`], { encoding: 'utf8' }).stdout;
+}
+
+function deletesClaim(block: string, failing: string, members: readonly string[] = []): boolean {
+  return effectsOf(block, failing, members).includes('deleted');
 }
 
 describe.runIf(hasJq)('the replacement of a member', () => {
@@ -66,6 +73,18 @@ describe.runIf(hasJq)('the replacement of a member', () => {
   it('deletes the claim only if no member has the address of its pod', () => {
     expect(deletesClaim(block, 'nothing', others)).toBe(true);
     expect(deletesClaim(block, 'nothing', [...others, 'sexton-2'])).toBe(false);
+  });
+
+  it('removes a member only if the list shows that it does not belong to another pod', () => {
+    const all = [...others, 'sexton-2'];
+    expect(effectsOf(block, 'nothing', all)).toContain('removed');
+    expect(effectsOf(block.replace(' old=2 ', ' old=3 '), 'nothing', all)).toBe('');
+    expect(effectsOf(block, 'member list', all)).toBe('');
+  });
+
+  it('keeps the claim if only the second list fails', () => {
+    const failsLater = block.replace(/(helm upgrade[^]*member list)/, '$1 --fail');
+    expect(effectsOf(failsLater, '--fail', others)).toBe('removed\n');
   });
 
   it.each(['member remove', 'helm upgrade', 'member list'])('keeps the claim if %s fails', (failing) => {
