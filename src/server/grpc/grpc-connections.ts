@@ -263,7 +263,10 @@ export class GrpcConnections {
 
   #countCall(session: ServerHttp2Session, stream: ServerHttp2Stream, isMembers: boolean): void {
     this.#limit.callBegan(session, isMembers);
-    stream.on('close', () => this.#limit.callEnded(session, isMembers));
+    stream.on('close', () => {
+      this.#limit.callEnded(session, isMembers);
+      releaseCall(stream);
+    });
   }
 
   /**
@@ -354,6 +357,15 @@ export class GrpcConnections {
 /** A call that its client resets ends with an error. gRPC ignores it too, and acts on the 'close' that follows. */
 function ignoreReset(): undefined {
   return undefined;
+}
+
+/**
+ * A closed stream survives the collections of V8's young generation, even in a server that does nothing. Its listeners would keep the
+ * whole call alive, and the collector would copy it twice. The other listeners of the current event still run.
+ */
+function releaseCall(stream: ServerHttp2Stream): void {
+  // Node listens for removed listeners, which would make it remove them one by one.
+  stream.removeAllListeners('removeListener').removeAllListeners().on('error', ignoreReset);
 }
 
 /** Removes gRPC's handler from the listener, so that a call reaches it only when it is admitted. */
