@@ -170,7 +170,7 @@ export class GrpcConnections {
     this.#handshakes.closeAll();
   }
 
-  /** From now on, each call is the last one on its connection, so that a load balancer chooses again. */
+  /** From now on, each call of an application is the last one on its connection, so that a load balancer chooses again. */
   keepNoConnections(): void {
     this.#keepsConnections = false;
   }
@@ -219,7 +219,7 @@ export class GrpcConnections {
       ) => {
         stream.on('error', ignoreReset);
         if (session.destroyed || isClosing || this.#expelled.has(session)) return;
-        if (!this.#keepsConnections) session.close();
+        if (!this.#keepsConnections && isFromApplication(headers)) session.close();
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
         if (isMembers && !hasMemberSettings) {
           hasMemberSettings = true;
@@ -399,6 +399,11 @@ function callerOf({ socket }: ServerHttp2Session): ConnectedCall {
 /** A call between members, or a client's call that another member forwards. Anybody can send these headers. */
 function claimsMembership(headers: IncomingHttpHeaders): boolean {
   return isRaft(headers) || headers[FORWARDED_KEY] !== undefined;
+}
+
+/** gRPC itself starts other calls on each new connection, such as a health `Watch`. It would reconnect without a pause if they ended it. */
+function isFromApplication({ ':path': path = '' }: IncomingHttpHeaders): boolean {
+  return path.startsWith('/sexton.') || path === '/grpc.health.v1.Health/Check';
 }
 
 function isRaft({ ':path': path }: IncomingHttpHeaders): boolean {

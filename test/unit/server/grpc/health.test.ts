@@ -11,9 +11,11 @@ import {
 } from '@grpc/grpc-js';
 import { protoPath, service as healthService } from 'grpc-health-check';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:http2';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { packagePath } from '../../../../src/shared/package-path.js';
 import { checkoutFiles } from '../../../support/checkout-files.js';
@@ -80,6 +82,26 @@ describe('health', () => {
     for (const service of ['', 'sexton.v1.StreamService', 'leader'])
       expect(await check(service)).toBe('SERVING');
     await expect(check('nonsense')).rejects.toMatchObject({ code: status.NOT_FOUND });
+  });
+
+  it.each([
+    ['/grpc.health.v1.Health/Watch', false],
+    ['/xds.service.orca.v3.OpenRcaService/StreamCoreMetrics', false],
+    ['/grpc.health.v1.Health/Check', true],
+    ['/sexton.v1.StreamService/GetStream', true],
+  ])('of a removed member: %s ends its connection: %s', async (path, isEnded) => {
+    vi.spyOn(node.cluster, 'isRemoved').mockReturnValue(true);
+    for (const listener of node.leaderListeners) listener();
+    const session = connect(`http://${grpc.address}`);
+    const goaway = once(session, 'goaway').then(() => true);
+    const call = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
+    // The frame of an empty message.
+    await once(call.end(Buffer.alloc(5)), 'response');
+    // A GOAWAY may follow the response, but precedes the answer to a later ping.
+    const pong = new Promise((resolve) => session.ping(() => resolve(false)));
+    const hasEnded = await Promise.race([goaway, pong]);
+    session.destroy();
+    expect(hasEnded).toBe(isEnded);
   });
 
   it('is not ready while reads hang, although everything else looks healthy', async () => {
