@@ -11,7 +11,9 @@
  * The packages are the 2.x line of the SDK and its exporters: 3.x needs Node 22.
  *
  * A wrong variable does not stop the node. Such variables are often set for a whole machine, and no purge or write depends on them.
+ * A warning never has the value of a variable, because headers and endpoints can contain credentials.
  */
+import { unescape } from 'node:querystring';
 import type { SpanExporter } from '@opentelemetry/sdk-trace-base';
 import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -52,6 +54,18 @@ export async function startTracing(
   options: TracingOptions,
 ): Promise<Tracing | undefined> {
   if (!isWanted(env)) return undefined;
+  try {
+    return await startSdk(env, options);
+  } catch (error) {
+    options.logger.warn(
+      { event: 'tracing.failed', cause: withoutValues(error, env) },
+      'nothing is traced: OpenTelemetry cannot start with these OTEL_* variables',
+    );
+    return undefined;
+  }
+}
+
+async function startSdk(env: NodeJS.ProcessEnv, options: TracingOptions): Promise<Tracing | undefined> {
   const { logger } = options;
   const api = await import('@opentelemetry/api');
   // Without an SDK, spans have no id. This one is never ended, and therefore never exported.
@@ -60,19 +74,22 @@ export async function startTracing(
     logger.info({}, 'tracing with the OpenTelemetry SDK that this process has loaded');
     return { tracer: new Tracer(api), stop: () => Promise.resolve() };
   }
-  const protocol =
-    env['OTEL_EXPORTER_OTLP_TRACES_PROTOCOL'] || env['OTEL_EXPORTER_OTLP_PROTOCOL'] || 'http/protobuf';
-  const exporter = EXPORTERS[protocol];
+  const protocolVariable = `OTEL_EXPORTER_OTLP_${env['OTEL_EXPORTER_OTLP_TRACES_PROTOCOL'] ? 'TRACES_' : ''}PROTOCOL`;
+  const protocol = env[protocolVariable] || 'http/protobuf';
+  const exporter = Object.hasOwn(EXPORTERS, protocol) ? EXPORTERS[protocol] : undefined;
   const kind = env['OTEL_TRACES_EXPORTER'] || 'otlp';
   if (kind !== 'otlp' || exporter === undefined) {
     const wrong =
       kind === 'otlp'
-        ? `OTEL_EXPORTER_OTLP_PROTOCOL is ${protocol}; it must be ${Object.keys(EXPORTERS).join(' or ')}`
-        : `OTEL_TRACES_EXPORTER is ${kind}; it must be otlp or none`;
+        ? `${protocolVariable} must be ${Object.keys(EXPORTERS).join(' or ')}`
+        : 'OTEL_TRACES_EXPORTER must be otlp or none';
     logger.warn({ event: 'tracing.failed' }, `nothing is traced: ${wrong}`);
     return undefined;
   }
-  const warn = (message: string): void => logger.warn({}, `OpenTelemetry: ${message}`);
+  // The SDK accepts such a size, and then sends empty batches without end.
+  for (const name of ['OTEL_BSP_MAX_EXPORT_BATCH_SIZE', 'OTEL_BSP_MAX_QUEUE_SIZE'])
+    if (env[name]?.trim() && Number(env[name]) < 1) throw new Error(`${name} must be at least one`);
+  const warn = (message: string): void => logger.warn({}, `OpenTelemetry: ${withoutValues(message, env)}`);
   api.diag.setLogger(
     { error: warn, warn, info: ignore, debug: ignore, verbose: ignore },
     { logLevel: api.DiagLogLevel.WARN, suppressOverrideMessage: true },
@@ -80,14 +97,14 @@ export async function startTracing(
   const { BasicTracerProvider, BatchSpanProcessor } = await import('@opentelemetry/sdk-trace-base');
   const provider = new BasicTracerProvider({
     resource: await resourceOf(options),
-    spanProcessors: [new BatchSpanProcessor(reporting(await exporter(), logger))],
+    spanProcessors: [new BatchSpanProcessor(reporting(await exporter(), logger, env))],
   });
   api.trace.setGlobalTracerProvider(provider);
   logger.info({ protocol }, 'tracing');
   const stop = async (): Promise<void> => {
     const error = (): Error => new Error(`not sent within ${STOP_MS} ms`);
     await withTimeLimit({ clock: systemClock, limitMs: STOP_MS, error }, () => provider.shutdown()).catch(
-      (cause: unknown) => logger.warn({ cause: errorText(cause) }, 'the last spans may be lost'),
+      (cause: unknown) => logger.warn({ cause: withoutValues(cause, env) }, 'the last spans may be lost'),
     );
     api.trace.disable();
     api.diag.disable();
@@ -118,7 +135,7 @@ async function resourceOf({ clusterId, memberId, version }: TracingOptions) {
 }
 
 /** Reports that spans cannot be sent when that begins and when it ends, and not for each batch. */
-function reporting(exporter: SpanExporter, logger: Logger): SpanExporter {
+function reporting(exporter: SpanExporter, logger: Logger, env: NodeJS.ProcessEnv): SpanExporter {
   let isFailing = false;
   return {
     export: (spans, done) => {
@@ -127,7 +144,7 @@ function reporting(exporter: SpanExporter, logger: Logger): SpanExporter {
         const failed = code !== 0;
         if (failed && !isFailing)
           logger.warn(
-            { event: 'tracing.failed', cause: errorText(result.error) },
+            { event: 'tracing.failed', cause: withoutValues(result.error, env) },
             'spans cannot be sent, and are lost until that changes',
           );
         if (!failed && isFailing) logger.info({}, 'spans can be sent again');
@@ -138,6 +155,24 @@ function reporting(exporter: SpanExporter, logger: Logger): SpanExporter {
     forceFlush: () => exporter.forceFlush?.() ?? Promise.resolve(),
     shutdown: () => exporter.shutdown(),
   };
+}
+
+/** The text of a problem. The SDK also quotes parts of values, so a text with any word of a value gives way to the variable's name. */
+function withoutValues(problem: unknown, env: NodeJS.ProcessEnv): string {
+  const text = errorText(problem);
+  const words = new Set(wordsOf(text));
+  // The protocol is known to be valid, and many texts name it.
+  const quoted = Object.entries(env).flatMap(([name, value = '']) =>
+    /^OTEL_(?!.*_PROTOCOL$)/.test(name) && wordsOf(value).some((word) => words.has(word)) ? name : [],
+  );
+  if (quoted.length === 0) return text;
+  const code = problem instanceof Error && 'code' in problem ? ` (code ${String(problem.code)})` : '';
+  return `check ${quoted.join(', ')}${code}; the details are left out, because they may quote a value`;
+}
+
+/** The SDK decodes percent signs, and gRPC writes the names of headers in lower case. */
+function wordsOf(text: string): readonly string[] {
+  return `${text} ${unescape(text)}`.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
 function ignore(): void {

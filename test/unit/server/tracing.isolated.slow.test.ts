@@ -3,7 +3,7 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import '../../../src/server/serve.js';
 import { startTracing } from '../../../src/server/process/tracing.js';
 import { silentLogger, type Logger } from '../../../src/shared/logger.js';
@@ -18,6 +18,7 @@ function loadedPackages(): readonly string[] {
 }
 
 afterEach(() => {
+  vi.unstubAllEnvs();
   delete process.env['OTEL_EXPORTER_OTLP_ENDPOINT'];
   delete process.env['OTEL_EXPORTER_OTLP_PROTOCOL'];
 });
@@ -34,16 +35,39 @@ it.each([
 });
 
 it.each([
-  [{ OTEL_TRACES_EXPORTER: 'zipkin' }, 'OTEL_TRACES_EXPORTER is zipkin; it must be otlp or none'],
+  [{ OTEL_TRACES_EXPORTER: 'zipkin' }, 'OTEL_TRACES_EXPORTER must be otlp or none'],
   [
     { OTEL_TRACES_EXPORTER: 'otlp', OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' },
-    'OTEL_EXPORTER_OTLP_PROTOCOL is http/json; it must be http/protobuf or grpc',
+    'OTEL_EXPORTER_OTLP_PROTOCOL must be http/protobuf or grpc',
+  ],
+  [
+    { OTEL_TRACES_EXPORTER: 'otlp', OTEL_BSP_MAX_EXPORT_BATCH_SIZE: '0' },
+    'OpenTelemetry cannot start with these OTEL_* variables',
   ],
 ])('a wrong variable is reported and does not stop the node: %j', async (env, problem) => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) };
   expect(await startTracing(env, { ...OPTIONS, logger })).toBeUndefined();
   expect(warnings).toEqual([`nothing is traced: ${problem}`]);
+});
+
+it.each([
+  ['grpc', 'OTEL_EXPORTER_OTLP_HEADERS', 'authorization=Secret%0A'],
+  ['grpc', 'OTEL_EXPORTER_OTLP_HEADERS', 'Secret%20name=x'],
+  ['grpc', 'OTEL_EXPORTER_OTLP_ENDPOINT', 'http://user:Secret@127.0.0.1:port'],
+  ['http/protobuf', 'OTEL_EXPORTER_OTLP_HEADERS', 'Secret%20name=x'],
+  ['http/protobuf', 'OTEL_EXPORTER_OTLP_COMPRESSION', 'Secret'],
+])('with %s, a wrong %s gets a warning without its value', async (protocol, name, value) => {
+  vi.stubEnv('OTEL_EXPORTER_OTLP_PROTOCOL', protocol);
+  vi.stubEnv('OTEL_EXPORTER_OTLP_ENDPOINT', 'http://127.0.0.1:1');
+  vi.stubEnv('OTEL_EXPORTER_OTLP_TIMEOUT', '100');
+  vi.stubEnv(name, value);
+  const warn = vi.fn<Logger['warn']>();
+  const tracing = await startTracing(process.env, { ...OPTIONS, logger: { ...silentLogger, warn } });
+  tracing?.tracer.start('sexton.sweep', {}).end();
+  await tracing?.stop();
+  expect(warn).toHaveBeenCalled();
+  expect(JSON.stringify(warn.mock.calls)).not.toMatch(/secret/i);
 });
 
 it('sends spans to the endpoint, also those that are left at the stop', async () => {
