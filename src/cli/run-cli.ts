@@ -120,8 +120,7 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
     .configureOutput({
       writeOut: io.stdout,
       writeErr: io.stderr,
-      // Commander quotes a refused value as it is. A carriage return in it would be invisible.
-      outputError: (text, write) => write(printableJson(text).split('\n').map(printable).join('\n')),
+      outputError: outputGroupError,
     })
     .addHelpText(
       'after',
@@ -130,6 +129,17 @@ export function createProgram(io: CliIo, exit: (status: number) => void): Comman
   for (const add of COMMANDS) add(program, io, exit);
   inherit(program);
   return program;
+}
+
+/** Commander quotes a refused value as it is. A carriage return in it would be invisible. */
+function outputError(text: string, write: (text: string) => void): void {
+  write(printableJson(text).split('\n').map(printable).join('\n'));
+}
+
+/** The program and its groups of commands take no flags. Users of etcdctl and kubectl put them there. */
+function outputGroupError(text: string, write: (text: string) => void): void {
+  const order = "; flags follow the command, as in 'sexton member list --endpoints HOST:PORT'";
+  outputError(text.replace(/^error: unknown option .*/, `$&${order}`), write);
 }
 
 /** Adds the name of the environment variable to commander's description of an option. */
@@ -145,6 +155,7 @@ function optionDescription(option: Option): string {
 function inherit(command: Command): void {
   for (const child of command.commands) {
     child.copyInheritedSettings(command).showHelpAfterError(seeHelp({ command: child }));
+    child.configureOutput({ outputError: child.commands.length > 0 ? outputGroupError : outputError });
     inherit(child);
   }
 }

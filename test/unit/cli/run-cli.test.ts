@@ -10,6 +10,9 @@ describe('the command line', () => {
 
   it.each([
     [['nonsense'], /unknown command 'nonsense'/],
+    [['--endpoints', 'a:1', 'member', 'list'], /'--endpoints'; flags follow the command/],
+    [['member', '-o', 'json', 'list'], /'-o'; flags follow the command/],
+    [['member', 'list', '--nonsense'], /unknown option '--nonsense'\n/],
     [['stream', 'create'], /missing required argument 'stream'/],
     [['stream', 'delete', 'web', '--grace-period', '-1s'], /--grace-period/],
     [['stream', 'create', 'web', '--label', 'novalue'], /--label.*key=value/],
