@@ -100,7 +100,9 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     return reportError(io, error, output === 'json' ? 'json' : 'table');
   } finally {
     // Most hints come from a node, which does not know the caller's flags. A service that was stopped gets no such line.
-    const isRead = io.command?.getOptionValue('output') !== 'json' && !io.interrupt.aborted;
+    // An interrupt is the normal end of a watch, which has shown the line already if it had a terminal.
+    const isStopped = io.interrupt.aborted && (io.isTerminal || io.command?.getOptionValue('watch') !== true);
+    const isRead = io.command?.getOptionValue('output') !== 'json' && !isStopped;
     const line = hasBareCommand && isRead ? flagsLine(io) : undefined;
     if (line !== undefined) io.stderr(`${printable(line)}\n`);
   }

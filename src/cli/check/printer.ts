@@ -6,6 +6,7 @@ import type { CheckHeader, CheckItem, PurgedStreamCheck, StreamCheck } from '../
 import { printable } from '../../shared/text.js';
 import { isDamage } from '../../shared/verdict.js';
 import type { OutputFormat } from '../client-command.js';
+import { forAdmin } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
 import { jsonLine, tableLook } from '../terminal/print.js';
@@ -66,13 +67,15 @@ export class CheckPrinter {
       this.#writeKeys(item.files.map(({ key }) => `${printable(key)}\n`).join(''));
     } else if (item.kind === 'summary') {
       this.flush();
+      // A healthy check names this command too. Without its flags it would cause a line on stderr, which cron mails.
+      const adopt = forAdmin(this.#io, 'sexton adopt --all');
       if (item.streamCount === 0)
         this.#write(
           this.hasNames
             ? 'None of the named streams has data to check.\n'
-            : "No stream is ACTIVE or DELETED. 'sexton adopt --all' finds the streams in the bucket.\n",
+            : `No stream is ACTIVE or DELETED. '${adopt}' finds the streams in the bucket.\n`,
         );
-      this.#write(checkSummaryText(item, this.#header, this.#counts, this.hasNames));
+      this.#write(checkSummaryText(item, this.#header, this.#counts, this.hasNames ? undefined : adopt));
     } else {
       this.#add(item);
     }

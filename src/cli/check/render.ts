@@ -118,11 +118,12 @@ export interface StreamCounts {
   damaged: number;
 }
 
+/** `adoptCommand` finds the streams that the catalog lacks. It is undefined if the caller has named the streams. */
 export function checkSummaryText(
   summary: CheckSummary,
   header: CheckHeader | undefined,
   { onlyCounted, acknowledged, damaged }: StreamCounts,
-  hasNames: boolean,
+  adoptCommand: string | undefined,
 ): string {
   const { damageCount, damagedStreams, leftOut } = summary;
   const young = `${counted(leftOut.youngFiles, 'file')} younger than ${formatDuration(header?.settleTimeMs ?? 0)}`;
@@ -132,7 +133,7 @@ export function checkSummaryText(
     leftOut.days > 0 ? `${counted(leftOut.days, 'day')} that retention may be deleting` : '',
     onlyCounted > 0 ? `${counted(onlyCounted, 'stream')} without a snapshot to compare with` : '',
     damaged > damagedStreams ? `the damage in ${counted(damaged - damagedStreams, 'deleted stream')}` : '',
-    hasNames ? '' : "any stream that is not in the catalog yet; see 'sexton adopt --all'",
+    adoptCommand === undefined ? '' : `any stream that is not in the catalog yet; see '${adoptCommand}'`,
   ].filter((part) => part !== '');
   return `\n${renderFields([
     ['complete', summary.complete ? 'yes' : `NO: ${summary.incompleteReasons.join('; ')}`],

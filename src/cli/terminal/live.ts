@@ -3,6 +3,8 @@
  * flicker, because each line is overwritten before the rest of it is cleared. If the output is not a terminal, the caller
  * prints changes line by line instead.
  */
+import { printable } from '../../shared/text.js';
+import { flagsLine, namesBareCommand } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { displayWidth } from './table.js';
 
@@ -15,10 +17,10 @@ const CLEAR_BELOW = '\u001b[J';
 const COLOR = /\u001b\[\d+m/g;
 
 export class LiveView {
-  readonly #io: Pick<CliIo, 'stdout' | 'columns' | 'rows'>;
+  readonly #io: Pick<CliIo, 'stdout' | 'columns' | 'rows' | 'command'>;
   #begun = false;
 
-  constructor(io: Pick<CliIo, 'stdout' | 'columns' | 'rows'>) {
+  constructor(io: Pick<CliIo, 'stdout' | 'columns' | 'rows' | 'command'>) {
     this.#io = io;
   }
 
@@ -27,9 +29,11 @@ export class LiveView {
     // Some terminals do not report their size: 0.
     const columns = this.#io.columns || Infinity;
     const rows = this.#io.rows || Infinity;
+    // A watch does not end by itself, so the line that ends other output belongs on the screen.
+    const flags = namesBareCommand(text) ? printable(flagsLine(this.#io) ?? '') : '';
     let drawn = '';
     // The cursor stands below the last line: one row more would scroll the first line away.
-    let rowsLeft = rows - 1;
+    let rowsLeft = rows - 1 - Math.ceil(displayWidth(flags) / columns);
     for (const line of text.trimEnd().split('\n')) {
       const width = displayWidth(line.replace(COLOR, ''));
       rowsLeft -= Math.max(1, Math.ceil(width / columns));
@@ -37,6 +41,7 @@ export class LiveView {
       // After a full row the cursor still stands on its last character, which must not be cleared.
       drawn += `${line}${width > 0 && width % columns === 0 ? '' : CLEAR_REST_OF_LINE}\n`;
     }
+    if (flags !== '') drawn += `${CLEAR_REST_OF_LINE}${flags}\n`;
     this.#io.stdout(`${this.#begun ? '' : ENTER}${HOME}${drawn}${CLEAR_BELOW}`);
     this.#begun = true;
   }

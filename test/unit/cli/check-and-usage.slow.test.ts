@@ -51,9 +51,10 @@ describe('sexton check', () => {
 
   it('ends with 0 if nothing is wrong, and says what it cannot find without a scan', async () => {
     const { create, sexton, scans } = await served();
+    expect(await sexton('check')).toMatchObject({ status: 0, stderr: '' });
     create('web');
     const first = await sexton('check');
-    expect(first.status).toBe(0);
+    expect(first).toMatchObject({ status: 0, stderr: '' });
     expect(first.stdout).toMatch(/^web +COUNTED.*no earlier scan/ms);
     await scans.scanNow();
     expect((await sexton('check')).stdout).not.toContain('no earlier scan');

@@ -360,16 +360,19 @@ describe('status', () => {
         polls += 1;
         if (polls === 6) setImmediate(() => interrupt.abort());
         if (polls === 3) refuse('PERMISSION_DENIED');
-        const alarm = { ...LEADER_STATUS.alarms[0], message: `silent for ${polls} s` };
+        const alarm = { ...LEADER_STATUS.alarms[0], message: `silent for ${polls} s; see 'sexton doctor'` };
         return { ...LEADER_STATUS, alarms: polls < 3 ? [] : [alarm] };
       });
-      const { status, stdout } = await ask([node], ['status', '--watch', '--interval=100ms'], {
+      const { status, stdout, stderr } = await ask([node], ['status', '--watch', '--interval=100ms'], {
         isTerminal,
         env: { NO_COLOR: '1' },
         interrupt: interrupt.signal,
       });
       expect(status).toBe(5);
+      const flagsLine = `Add to each command that calls the cluster: --endpoints ${node.address}\n`;
+      expect(stderr).toBe(isTerminal ? '' : flagsLine);
       if (isTerminal) {
+        expect(stdout).toContain(flagsLine);
         expect(stdout.split('\u001b[?1049h')).toHaveLength(2);
         expect(stdout.split('\u001b[H').length).toBeGreaterThan(4);
         expect(stdout.endsWith('\u001b[?25h\u001b[?1049l')).toBe(true);
