@@ -72,10 +72,8 @@ export function inspectionText(inspection: Inspection, steps: readonly NextStep[
     ...lines('not known', unknowns),
     ['verdict', verdictText(inspection)],
   ]);
-  const width = Math.max(...steps.map(({ command }) => command.length));
-  const next = steps.map(
-    ({ command, purpose }) => `  ${printable(`${command.padEnd(width)}   # ${purpose}`)}\n`,
-  );
+  // The purpose has its own line, because zsh would take a pasted comment for arguments.
+  const next = steps.map(({ command, purpose }) => `  ${printable(command)}\n      ${printable(purpose)}\n`);
   return [
     `${printable(description + owner)}\n\n`,
     renderTable(COLUMNS, prefixes.map(cellsOf), look),

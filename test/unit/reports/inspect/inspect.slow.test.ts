@@ -308,7 +308,7 @@ describe('the command', () => {
     const root = directoryWith(DEPLOYMENT);
     const file = join(directoryWith({ env: `P_FS_DIR=${root}` }), 'env');
     const next = async (...args: string[]) =>
-      /^Next:\n +(.*?) +#/m.exec((await run(['inspect', ...args])).stdout)?.[1];
+      /^Next:\n +(.*)/m.exec((await run(['inspect', ...args])).stdout)?.[1];
     expect(await next('--parseable-env', file)).toBe(
       `sexton parseable run --parseable-env '${file}' --data-dir /var/lib/sexton-parseable`,
     );
