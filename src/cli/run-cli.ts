@@ -140,7 +140,7 @@ function outputError(text: string, write: (text: string) => void): void {
 
 /** The program and its groups of commands take no flags. Users of etcdctl and kubectl put them there. */
 function outputGroupError(text: string, write: (text: string) => void): void {
-  const order = "; flags follow the command, as in 'sexton member list --endpoints HOST:PORT'";
+  const order = "; flags follow the command, as in 'sexton member list --endpoints sexton-1:7401'";
   outputError(text.replace(/^error: unknown option .*/, `$&${order}`), write);
 }
 
