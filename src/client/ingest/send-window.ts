@@ -2,8 +2,8 @@
  * Keeps the writes of a backlog from sharing a thin link, timing out together, and starting again together.
  *
  * Until something times out, a full link looks like a slow connection or a hung request, so writes wait only for `maxUploads`. After a
- * timeout, that stream's writes of at least half the size are *paced*: they begin in order, while their bytes fit the *window*. All
- * streams share the window, as they share the link. A timeout shrinks it to its minimum, and successes widen it again.
+ * timeout, that stream's writes of at least half the size are *paced*: they begin, smaller ones first, while their load fits the *window*.
+ * All streams share the window, as they share the link. It follows the bytes that the store acknowledges.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -14,32 +14,36 @@ import { SextonError } from '../../shared/errors.js';
 export const WAITING_WRITES_MAX = 100_000;
 /** Each request counts this much besides its body, because it takes a socket and some of the store's time. */
 const REQUEST_BYTES = 16 * 1024;
-const WINDOW_MIN_BYTES = 8 * REQUEST_BYTES;
-const GROWTH_MAX = 4;
+const GROWTH_MAX = 3;
 /** Trouble is forgotten after this many times the length of the timeout. */
 const MEMORY_TIMEOUTS = 10;
 
 interface Write {
   readonly incarnation: number;
-  readonly sizeBytes: number;
-  /** `loadBytes` is what the link must carry until this write ends. Only a paced write has it. */
+  readonly bytes: number;
+  /** Only a paced write has a load. */
   readonly begin: (loadBytes: number | undefined) => void;
   readonly refuse: (error: unknown) => void;
+  /** The part of the load that has been acknowledged while this write ran. Its own speed says little, because a connection can be lucky. */
+  carriedBytes: number;
 }
 
 export class SendWindow {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   readonly #runningMax: number;
-  readonly #unpaced = { waiting: new Set<Write>(), running: new Set<Write>() };
-  readonly #paced = { waiting: new Set<Write>(), running: new Set<Write>() };
+  readonly #arrivals = new Set<Write>();
+  /** The paced writes that wait, by the logarithm of their size. */
+  readonly #queues: Record<number, Set<Write>> = {};
+  readonly #unpaced = new Set<Write>();
+  readonly #paced = new Set<Write>();
   /** The size of the smallest write that has timed out, by incarnation. */
   readonly #timedOutBytes = new Map<number, number>();
-  /** When a write last timed out, or arrived while others waited for the window. */
+  /** When a write last timed out, or arrived while others waited. */
   #troubleMs = -Infinity;
-  /** The paced writes that last timed out together. */
+  /** The last load of several writes that the link did not carry in time. */
   #overload = { atMs: -Infinity, bytes: Infinity };
-  #windowBytes = WINDOW_MIN_BYTES;
+  #windowBytes = 0;
 
   constructor(clock: Clock, timeoutMs: number, runningMax: number) {
     this.#clock = clock;
@@ -54,89 +58,94 @@ export class SendWindow {
     signal: AbortSignal,
     send: () => Promise<T>,
   ): Promise<T> {
-    if (this.#unpaced.waiting.size + this.#paced.waiting.size >= WAITING_WRITES_MAX)
-      throw new SextonError(
-        'TOO_MANY_REQUESTS',
-        `${WAITING_WRITES_MAX} writes wait already; wait for one to end`,
-      );
-    if (this.#paced.waiting.size > 0) this.#troubleMs = this.#clock.monotonicMs();
+    const count = this.#waiting().reduce((sum, { size }) => sum + size, 0);
+    if (count >= WAITING_WRITES_MAX)
+      throw new SextonError('TOO_MANY_REQUESTS', `${count} writes wait already; wait for one to end`);
+    if (count > 0) this.#troubleMs = this.#clock.monotonicMs();
     else if (this.#isForgotten(this.#troubleMs)) this.#timedOutBytes.clear();
     const { promise, resolve: begin, reject: refuse } = deferred<number | undefined>();
-    const write: Write = { incarnation, sizeBytes: REQUEST_BYTES + bodyBytes, begin, refuse };
-    this.#unpaced.waiting.add(write);
+    const write: Write = { incarnation, bytes: REQUEST_BYTES + bodyBytes, begin, refuse, carriedBytes: 0 };
+    this.#arrivals.add(write);
     this.#admit();
     let startMs = Infinity;
     try {
       const loadBytes = await abortable(promise, signal);
       startMs = this.#clock.monotonicMs();
       const answer = await send();
-      if (loadBytes !== undefined) this.#widen(write, loadBytes, startMs);
+      for (const other of loadBytes === undefined ? this.#unpaced : this.#paced)
+        other.carriedBytes += Math.min(write.bytes, other.bytes);
+      if (loadBytes !== undefined) this.#onSuccess(write, loadBytes, startMs);
       return answer;
     } catch (error) {
       // The timer of the timeout can fire slightly early.
-      if (this.#clock.monotonicMs() - startMs >= 0.99 * this.#timeoutMs) this.#shrink(write, startMs);
+      if (this.#clock.monotonicMs() - startMs >= 0.99 * this.#timeoutMs) this.#onTimeout(write, startMs);
       throw error;
     } finally {
-      for (const { waiting, running } of [this.#unpaced, this.#paced])
-        if (!running.delete(write)) waiting.delete(write);
+      for (const writes of [...this.#waiting(), this.#unpaced, this.#paced]) writes.delete(write);
       this.#admit();
     }
   }
 
   /** Takes the waiting writes of one stream, or of all, out of the queue. The caller must refuse each of them. */
   withdraw(incarnation?: number): readonly Pick<Write, 'refuse'>[] {
-    const isMeant = (write: Write): boolean => write.incarnation === (incarnation ?? write.incarnation);
-    const writes = [this.#unpaced, this.#paced].flatMap(({ waiting }) =>
-      [...waiting].filter((write) => isMeant(write) && waiting.delete(write)),
+    const writes = this.#waiting().flatMap((queue) =>
+      [...queue].filter(
+        (write) => write.incarnation === (incarnation ?? write.incarnation) && queue.delete(write),
+      ),
     );
     this.#admit();
     return writes;
   }
 
+  #waiting(): Set<Write>[] {
+    return [this.#arrivals, ...Object.values(this.#queues)];
+  }
+
   #admit(): void {
-    const [unpaced, paced] = [this.#unpaced, this.#paced];
-    const isFull = (): boolean => unpaced.running.size + paced.running.size >= this.#runningMax;
-    for (const write of unpaced.waiting) {
+    const isFull = (): boolean => this.#unpaced.size + this.#paced.size >= this.#runningMax;
+    for (const write of this.#arrivals) {
       if (isFull()) return;
-      const isPaced = 2 * write.sizeBytes >= (this.#timedOutBytes.get(write.incarnation) ?? Infinity);
-      unpaced.waiting.delete(write);
-      (isPaced ? paced.waiting : unpaced.running).add(write);
+      this.#arrivals.delete(write);
+      const isPaced = 2 * write.bytes >= (this.#timedOutBytes.get(write.incarnation) ?? Infinity);
+      (isPaced ? (this.#queues[Math.floor(Math.log2(write.bytes))] ??= new Set()) : this.#unpaced).add(write);
       if (!isPaced) write.begin(undefined);
     }
-    for (const write of paced.waiting) {
-      if (isFull()) return;
-      if (paced.running.size > 0 && this.#pacedBytes() + write.sizeBytes > this.#windowBytes) return;
-      paced.waiting.delete(write);
-      paced.running.add(write);
-      // Connections get equal shares of a link, so a larger write sends no more than this one meanwhile.
-      write.begin(this.#pacedBytes(write.sizeBytes));
-    }
+    for (const queue of Object.values(this.#queues))
+      for (const write of queue) {
+        const loadBytes = write.bytes + this.#loadFor(write);
+        // One write of about each size may always run, so small writes neither wait for large ones nor starve them.
+        const mustFit = [...this.#paced].some(({ bytes }) => Math.abs(Math.log2(bytes / write.bytes)) <= 1);
+        if (isFull() || (mustFit && loadBytes > this.#windowBytes)) return;
+        queue.delete(write);
+        this.#paced.add(write);
+        write.begin(loadBytes);
+      }
   }
 
-  /** The window follows what the link carries in half the timeout. */
-  #widen({ sizeBytes }: Write, loadBytes: number, startMs: number): void {
+  /** The window grows to what the link carries in half the timeout. */
+  #onSuccess({ bytes, carriedBytes }: Write, loadBytes: number, startMs: number): void {
     const growth = Math.min(GROWTH_MAX, this.#timeoutMs / 2 / (this.#clock.monotonicMs() - startMs));
     // A slow write may have been limited only by its connection. One more shows that, unless a similar load has just failed.
-    const { atMs, bytes } = this.#overload;
-    const trialBytes = Math.min(loadBytes + sizeBytes, this.#isForgotten(atMs) ? Infinity : bytes / 2);
-    this.#windowBytes = Math.max(this.#windowBytes, growth * loadBytes, trialBytes);
+    const isFree = this.#isForgotten(this.#overload.atMs) || bytes >= this.#overload.bytes;
+    const trialBytes = Math.min(loadBytes + bytes, isFree ? Infinity : this.#overload.bytes / 2);
+    this.#windowBytes = Math.max(this.#windowBytes, growth * carriedBytes, trialBytes);
   }
 
-  #shrink({ incarnation, sizeBytes }: Write, startMs: number): void {
+  /** The window becomes most of what the link has carried meanwhile. A request that hung among healthy ones therefore costs little. */
+  #onTimeout(write: Write, startMs: number): void {
+    const { incarnation, bytes, carriedBytes } = write;
     this.#troubleMs = this.#clock.monotonicMs();
-    const smallestBytes = Math.min(sizeBytes, this.#timedOutBytes.get(incarnation) ?? Infinity);
-    this.#timedOutBytes.set(incarnation, smallestBytes);
-    this.#windowBytes = WINDOW_MIN_BYTES;
+    this.#timedOutBytes.set(incarnation, Math.min(bytes, this.#timedOutBytes.get(incarnation) ?? Infinity));
+    this.#windowBytes = (2 / 3) * carriedBytes;
     // Of the writes that time out together, only the first sees the whole load.
-    if (this.#paced.running.size > 1 && startMs >= this.#overload.atMs)
-      this.#overload = { atMs: this.#troubleMs, bytes: this.#pacedBytes() };
+    const loadBytes = this.#loadFor(write);
+    if (loadBytes > Math.max(1.5 * bytes, carriedBytes) && startMs >= this.#overload.atMs)
+      this.#overload = { atMs: this.#troubleMs, bytes: loadBytes };
   }
 
-  #pacedBytes(eachMaxBytes = Infinity): number {
-    return [...this.#paced.running].reduce(
-      (sum, { sizeBytes }) => sum + Math.min(sizeBytes, eachMaxBytes),
-      0,
-    );
+  /** What the running paced writes send until `write` ends. Connections get about equal shares, so none sends more than `write` does. */
+  #loadFor(write: Write): number {
+    return [...this.#paced].reduce((sum, { bytes }) => sum + Math.min(bytes, write.bytes), 0);
   }
 
   #isForgotten(atMs: number): boolean {

@@ -45,8 +45,8 @@ interface Scene extends Link {
   readonly partBytes?: number;
   /** When the link changes, in seconds, and to which rate. */
   readonly changes?: readonly (readonly [number, number])[];
-  /** The store never answers the request with this number. */
-  readonly lostRequest?: number;
+  /** Chooses the requests that the store never answers, by their number or their path. */
+  readonly isLost?: (nth: number, path: string) => boolean;
   readonly maxAttempts?: number;
   readonly maxUploads?: number;
 }
@@ -123,7 +123,7 @@ async function send(kind: 'plain' | 'web', scene: Scene) {
   const startMs = clock.monotonicMs();
   for (const [seconds, mbits] of changes) clock.setTimer(seconds * 1_000, () => store.setRate(mbits));
   let receivedCount = 0;
-  store.ignores = () => ++receivedCount === scene.lostRequest;
+  store.ignores = (path) => scene.isLost?.(++receivedCount, path) ?? false;
   const upload = (name: string, sizeBytes: number) =>
     new Upload({
       client,
@@ -208,8 +208,9 @@ describe('a backlog that the plain client stores is stored', () => {
   it.each<[string, Scene, number]>([
     ['large files', { files: times(10, 20 * MIB), mbits: 20 }, 1.8],
     ['small files', { files: times(1_000, 200 * KIB), mbits: 20 }, 1.1],
-    ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.3],
-    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 5],
+    ['a slow store', { files: times(700, 1), answerMs: 5_000 }, 1.1],
+    ['a very slow store', { files: times(400, 1), answerMs: 20_000 }, 1.1],
+    ['an unfair link', { files: times(200, 3 * MB), mbits: 8, isUnfair: true }, 1.5],
     ['one file on a thin link', { files: [20 * MIB], mbits: 2 }, 1.8],
     ['more files than maxUploads', { files: times(30, 1), maxUploads: 10 }, 3.1],
     ['more files than maxUploads on a thin link', { files: times(100, MIB), maxUploads: 20, mbits: 2 }, 1.4],
@@ -308,7 +309,7 @@ describe('after a timeout', () => {
         ],
       },
     ],
-    ['a hung request', { lostRequest: 5 }],
+    ['a hung request', { isLost: (nth) => nth === 5 }],
     [
       'a slow half hour',
       {
@@ -324,6 +325,59 @@ describe('after a timeout', () => {
     expect(errors).toEqual([]);
     expect(store.abortCount).toBeGreaterThan(0);
     expect(waits[0]?.at(-1)).toBeLessThan(36);
+  });
+
+  it.each<[string, Scene, number]>([
+    [
+      'on an unfair link that it nearly fills',
+      {
+        writers: [{ sizeBytes: 350_000, everySeconds: 2, count: 600 }],
+        mbits: 0.1,
+        changes: [[90, 2]],
+        isUnfair: true,
+      },
+      10,
+    ],
+    [
+      'although one in forty of its slow requests hangs',
+      {
+        writers: [{ sizeBytes: 200_000, everySeconds: 2, count: 900 }],
+        answerMs: 26_000,
+        isLost: (nth) => nth % 40 === 5,
+      },
+      60,
+    ],
+    [
+      'with large files beside small ones that never pause',
+      {
+        writers: [
+          { sizeBytes: 4 * MB, everySeconds: 10, count: 30 },
+          { sizeBytes: KIB, everySeconds: 0.7, count: 600 },
+        ],
+        answerMs: 2_000,
+        changes: [
+          [10, 0],
+          [80, 1_000],
+        ],
+      },
+      10,
+    ],
+  ])('a steady writer catches up %s', async (_, scene, waitMaxSeconds) => {
+    const { errors, store, waits } = await send('web', { ...scene, maxAttempts: 3 });
+    expect(errors).toEqual([]);
+    expect(store.abortCount).toBeGreaterThan(0);
+    expect(waits[0]?.at(-1)).toBeLessThan(waitMaxSeconds);
+  });
+
+  it('small writes do not wait for large ones that hang, even if a small one has timed out too', async () => {
+    const { waits } = await send('web', {
+      writers: [
+        { sizeBytes: 2 * KIB, everySeconds: 1, count: 300 },
+        { sizeBytes: MB, everySeconds: 20, count: 15 },
+      ],
+      isLost: (nth, path) => nth === 3 || path.includes('/1-'),
+    });
+    expect(waits[0]?.filter((seconds) => seconds < 1)).toHaveLength(299);
   });
 
   it.each([
