@@ -2,8 +2,8 @@
  * Keeps the writes of a backlog from sharing a thin link, timing out together, and starting again together.
  *
  * Until something times out, a full link looks like a slow connection or a hung request, so writes wait only for `maxUploads`. After a
- * timeout, that stream's writes of at least half the size are *paced*: they begin, smaller ones first, while their load fits the *window*.
- * All streams share the window, as they share the link. It follows the bytes that the store acknowledges.
+ * timeout, that stream's writes of at least half the size are *paced*: they begin in order, while their load fits the *window*. All
+ * streams share the window, as they share the link. It follows the bytes that the store acknowledges.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -21,6 +21,7 @@ const MEMORY_TIMEOUTS = 10;
 interface Write {
   readonly incarnation: number;
   readonly bytes: number;
+  readonly arrivedMs: number;
   /** Only a paced write has a load. */
   readonly begin: (loadBytes: number | undefined) => void;
   readonly refuse: (error: unknown) => void;
@@ -58,13 +59,15 @@ export class SendWindow {
     signal: AbortSignal,
     send: () => Promise<T>,
   ): Promise<T> {
+    const arrivedMs = this.#clock.monotonicMs();
     const count = this.#waiting().reduce((sum, { size }) => sum + size, 0);
     if (count >= WAITING_WRITES_MAX)
       throw new SextonError('TOO_MANY_REQUESTS', `${count} writes wait already; wait for one to end`);
-    if (count > 0) this.#troubleMs = this.#clock.monotonicMs();
+    if (count > 0) this.#troubleMs = arrivedMs;
     else if (this.#isForgotten(this.#troubleMs)) this.#timedOutBytes.clear();
     const { promise, resolve: begin, reject: refuse } = deferred<number | undefined>();
-    const write: Write = { incarnation, bytes: REQUEST_BYTES + bodyBytes, begin, refuse, carriedBytes: 0 };
+    const bytes = REQUEST_BYTES + bodyBytes;
+    const write: Write = { incarnation, bytes, arrivedMs, begin, refuse, carriedBytes: 0 };
     this.#arrivals.add(write);
     this.#admit();
     let startMs = Infinity;
@@ -110,21 +113,26 @@ export class SendWindow {
       (isPaced ? (this.#queues[Math.floor(Math.log2(write.bytes))] ??= new Set()) : this.#unpaced).add(write);
       if (!isPaced) write.begin(undefined);
     }
-    for (const queue of Object.values(this.#queues))
-      for (const write of queue) {
-        const loadBytes = write.bytes + this.#loadFor(write);
-        // One write of about each size may always run, so small writes neither wait for large ones nor starve them.
-        const mustFit = [...this.#paced].some(({ bytes }) => Math.abs(Math.log2(bytes / write.bytes)) <= 1);
-        if (isFull() || (mustFit && loadBytes > this.#windowBytes)) return;
-        queue.delete(write);
-        this.#paced.add(write);
-        write.begin(loadBytes);
-      }
+    for (let write; !isFull() && (write = this.#nextPaced()) !== undefined;) {
+      for (const queue of this.#waiting()) queue.delete(write);
+      this.#paced.add(write);
+      write.begin(this.#loadFor(write));
+    }
   }
 
-  /** The window grows to what the link carries in half the timeout. */
+  /** The oldest write, or else a smaller one. One write of about each size may run even if it does not fit, so none is starved. */
+  #nextPaced(): Write | undefined {
+    const heads = Object.values(this.#queues).flatMap(([head]) => head ?? []);
+    const oldestMs = Math.min(...heads.map(({ arrivedMs }) => arrivedMs));
+    const mayBegin = (write: Write): boolean =>
+      write.bytes + this.#loadFor(write) <= this.#windowBytes ||
+      [...this.#paced].every(({ bytes }) => Math.abs(Math.log2(bytes / write.bytes)) > 1);
+    return heads.slice(0, heads.findIndex(({ arrivedMs }) => arrivedMs === oldestMs) + 1).findLast(mayBegin);
+  }
+
+  /** The window grows to what the link carries in a third of the timeout, which leaves room for unlucky connections. */
   #onSuccess({ bytes, carriedBytes }: Write, loadBytes: number, startMs: number): void {
-    const growth = Math.min(GROWTH_MAX, this.#timeoutMs / 2 / (this.#clock.monotonicMs() - startMs));
+    const growth = Math.min(GROWTH_MAX, this.#timeoutMs / 3 / (this.#clock.monotonicMs() - startMs));
     // A slow write may have been limited only by its connection. One more shows that, unless a similar load has just failed.
     const isFree = this.#isForgotten(this.#overload.atMs) || bytes >= this.#overload.bytes;
     const trialBytes = Math.min(loadBytes + bytes, isFree ? Infinity : this.#overload.bytes / 2);
@@ -137,6 +145,9 @@ export class SendWindow {
     this.#troubleMs = this.#clock.monotonicMs();
     this.#timedOutBytes.set(incarnation, Math.min(bytes, this.#timedOutBytes.get(incarnation) ?? Infinity));
     this.#windowBytes = (2 / 3) * carriedBytes;
+    // If many fail while a few lucky ones fill the link, each failure must narrow the window further.
+    if (this.#paced.has(write))
+      for (const other of this.#paced) other.carriedBytes -= Math.min(bytes, other.bytes);
     // Of the writes that time out together, only the first sees the whole load.
     const loadBytes = this.#loadFor(write);
     if (loadBytes > Math.max(1.5 * bytes, carriedBytes) && startMs >= this.#overload.atMs)

@@ -380,6 +380,22 @@ describe('after a timeout', () => {
     expect(waits[0]?.filter((seconds) => seconds < 1)).toHaveLength(299);
   });
 
+  it('large writes do not wait for small ones that keep the window full', async () => {
+    const { clock, store, web } = await setUp({ mbits: 0, answerMs: 20_000 });
+    const put = (name: string, sizeBytes: number) =>
+      web.putObject({ Bucket, Key: `web/7/${name}`, Body: ZEROS.subarray(0, sizeBytes) });
+    let isWorking = true;
+    const work = async () => {
+      while (isWorking) await put('small', 200 * KIB);
+    };
+    const workers = Promise.all(times(40, 0).map(work));
+    await clock.advance(TIMEOUT_MS + 1);
+    store.setRate(1_000);
+    await expect(clock.run(put('large', 20 * MIB), 300_000)).resolves.toBeDefined();
+    isWorking = false;
+    await clock.run(workers);
+  });
+
   it.each([
     ['is paced within', 9, 2],
     ['is no longer paced after', 11, 20],
