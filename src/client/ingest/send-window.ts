@@ -75,8 +75,9 @@ export class SendWindow {
       const loadBytes = await abortable(promise, signal);
       startMs = this.#clock.monotonicMs();
       const answer = await send();
+      // Much smaller writes do not count, because new ones take their share of the link when they end.
       for (const other of loadBytes === undefined ? this.#unpaced : this.#paced)
-        other.carriedBytes += Math.min(write.bytes, other.bytes);
+        if (2 * bytes >= other.bytes) other.carriedBytes += Math.min(bytes, other.bytes);
       if (loadBytes !== undefined) this.#onSuccess(write, loadBytes, startMs);
       return answer;
     } catch (error) {
@@ -120,14 +121,15 @@ export class SendWindow {
     }
   }
 
-  /** The oldest write, or else a smaller one. One write of about each size may run even if it does not fit, so none is starved. */
+  /** The oldest write, or else a much smaller one. One write of about each size may run even if it does not fit, so none is starved. */
   #nextPaced(): Write | undefined {
     const heads = Object.values(this.#queues).flatMap(([head]) => head ?? []);
-    const oldestMs = Math.min(...heads.map(({ arrivedMs }) => arrivedMs));
+    const [oldest] = heads.toSorted((a, b) => a.arrivedMs - b.arrivedMs);
+    if (oldest === undefined) return undefined;
     const mayBegin = (write: Write): boolean =>
       write.bytes + this.#loadFor(write) <= this.#windowBytes ||
       [...this.#paced].every(({ bytes }) => Math.abs(Math.log2(bytes / write.bytes)) > 1);
-    return heads.slice(0, heads.findIndex(({ arrivedMs }) => arrivedMs === oldestMs) + 1).findLast(mayBegin);
+    return heads.filter((write) => write === oldest || 2 * write.bytes < oldest.bytes).findLast(mayBegin);
   }
 
   /** The window grows to what the link carries in a third of the timeout, which leaves room for unlucky connections. */

@@ -380,18 +380,26 @@ describe('after a timeout', () => {
     expect(waits[0]?.filter((seconds) => seconds < 1)).toHaveLength(299);
   });
 
-  it('large writes do not wait for small ones that keep the window full', async () => {
-    const { clock, store, web } = await setUp({ mbits: 0, answerMs: 20_000 });
-    const put = (name: string, sizeBytes: number) =>
-      web.putObject({ Bucket, Key: `web/7/${name}`, Body: ZEROS.subarray(0, sizeBytes) });
+  // The workers write in a loop, and have all timed out once. One large write at a time fits beside them.
+  it.each<[string, Scene, number[], number[]]>([
+    ['small ones that keep the window full', { answerMs: 20_000 }, times(40, 200 * KIB), [20 * MIB]],
+    ['slightly smaller ones', { mbits: 8 }, times(10, 3 * MB), times(2, 5 * MIB)],
+    ['small ones that fill a thin link', { mbits: 6.4 }, times(5, 500_000), times(8, 5 * MIB)],
+  ])('large writes get through beside %s', async (_, { mbits = 1_000, ...link }, workerSizes, sizes) => {
+    const { clock, store, web } = await setUp({ ...link, mbits: 0, maxAttempts: 3 });
+    const put = (sizeBytes: number) =>
+      web.putObject({ Bucket, Key: `web/7/${sizeBytes}`, Body: ZEROS.subarray(0, sizeBytes) });
     let isWorking = true;
-    const work = async () => {
-      while (isWorking) await put('small', 200 * KIB);
+    const work = async (sizeBytes: number, at: number) => {
+      await new Promise<void>((due) => clock.setTimer(at * 370, due));
+      while (isWorking) await put(sizeBytes);
     };
-    const workers = Promise.all(times(40, 0).map(work));
-    await clock.advance(TIMEOUT_MS + 1);
-    store.setRate(1_000);
-    await expect(clock.run(put('large', 20 * MIB), 300_000)).resolves.toBeDefined();
+    const workers = Promise.all(workerSizes.map(work));
+    await clock.advance(TIMEOUT_MS + 5_000);
+    store.setRate(mbits);
+    await clock.advance(TIMEOUT_MS);
+    const limitMs = (sizes.length + 3) * TIMEOUT_MS;
+    await expect(clock.run(Promise.all(sizes.map(put)), limitMs)).resolves.toHaveLength(sizes.length);
     isWorking = false;
     await clock.run(workers);
   });
