@@ -137,7 +137,9 @@ export class SendWindow {
     const growth = Math.min(GROWTH_MAX, this.#timeoutMs / 3 / (this.#clock.monotonicMs() - startMs));
     // A slow write may have been limited only by its connection. One more shows that, unless a similar load has just failed.
     const isFree = this.#isForgotten(this.#overload.atMs) || bytes >= this.#overload.bytes;
-    const trialBytes = Math.min(loadBytes + bytes, isFree ? Infinity : this.#overload.bytes / 2);
+    // After a fast write, one more than the link has carried is safe in any case.
+    const safeBytes = Math.max(this.#overload.bytes / 2, growth >= 1 ? carriedBytes + bytes : 0);
+    const trialBytes = Math.min(loadBytes + bytes, isFree ? Infinity : safeBytes);
     this.#windowBytes = Math.max(this.#windowBytes, growth * carriedBytes, trialBytes);
   }
 

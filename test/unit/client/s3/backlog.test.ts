@@ -348,6 +348,20 @@ describe('after a timeout', () => {
       60,
     ],
     [
+      'although its writes have timed out beside a larger one',
+      {
+        files: [9 * MB],
+        writers: [{ sizeBytes: 2_800_000, everySeconds: 1.1, count: 360 }],
+        partBytes: 9 * MB,
+        connectionMbits: 2,
+        changes: [
+          [10, 0],
+          [110, 1_000],
+        ],
+      },
+      12,
+    ],
+    [
       'with large files beside small ones that never pause',
       {
         writers: [
