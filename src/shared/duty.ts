@@ -34,13 +34,18 @@ export class Duty {
     this.progressed();
     try {
       const result = await work();
-      this.#idleSinceMs = Infinity;
-      this.#failure = undefined;
+      this.reset();
       return result;
     } catch (error) {
       this.#failure = errorText(error);
       throw error;
     }
+  }
+
+  /** Nothing is due any more. */
+  reset(): void {
+    this.#idleSinceMs = Infinity;
+    this.#failure = undefined;
   }
 
   /** Call it during a long attempt. After a failure only success counts, because a retry repeats the same steps. */

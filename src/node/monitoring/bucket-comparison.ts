@@ -143,6 +143,8 @@ export class BucketComparison {
       void this.#step(() => this.#look(peer, token));
       return;
     }
+    // A failed look for the token of a member that has since gone silent is not repeated, and must not become an alarm.
+    if (peers.length > 0) this.#duty.reset();
   }
 
   #heardPeers(): readonly Peer[] {
