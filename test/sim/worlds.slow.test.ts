@@ -36,6 +36,10 @@ it('takes no overtaken report from a member whose clock has just been set', asyn
   expect(await failuresIn(simulator, [105_000_141], 'relay')).toBeUndefined();
 });
 
+it('accepts two deletions of one null version, of which only the second was confirmed', async () => {
+  expect(await failuresIn(simulator, [116_962_785])).toBeUndefined();
+});
+
 /** Returns one trace for each seed, in the order in which the runs end. */
 async function tracesOf(seeds: Iterable<number>, world?: WorldKind): Promise<readonly string[]> {
   const traces: string[] = [];

@@ -13,6 +13,8 @@ export const honestCounts: Invariant = {
     const confirmed: string[] = [];
     /** Targets of sent deletes that no answer has confirmed yet. */
     const open = new Map<string, DeleteTarget>();
+    /** Open targets that were gone at a count. An unversioned key, or the version `null`, can come back and be deleted again. */
+    const seenGone = new Set<string>();
     const uploaded = new Set<string>();
     const isThere = ({ key, versionId }: DeleteTarget): boolean =>
       bucket
@@ -22,13 +24,20 @@ export const honestCounts: Invariant = {
         );
     return {
       deleteSent: ({ targets }) => {
-        for (const target of targets) open.set(idOf(target), target);
+        for (const target of targets) {
+          if (seenGone.has(idOf(target)) && isThere(target)) {
+            confirmed.push(target.key);
+            seenGone.delete(idOf(target));
+          }
+          open.set(idOf(target), target);
+        }
       },
       deleteAnswered: (targets, outcomes) => {
         for (const [at, target] of targets.entries()) {
           if (outcomes[at]?.kind !== 'deleted') continue;
           confirmed.push(target.key);
           open.delete(idOf(target));
+          seenGone.delete(idOf(target));
         }
       },
       uploadApplied: (key) => {
@@ -42,8 +51,9 @@ export const honestCounts: Invariant = {
         const { prefix, purge } = after;
         const known = confirmed.filter((key) => key.startsWith(prefix)).length;
         const vanished = [...open.values()].filter(
-          (target) => target.key.startsWith(prefix) && !isThere(target),
+          (target) => target.key.startsWith(prefix) && (seenGone.has(idOf(target)) || !isThere(target)),
         );
+        for (const target of vanished) seenGone.add(idOf(target));
         const isHelpersCount = purge.objectsDeleted === before?.amendment?.deletedByNode?.objects;
         const byNode = isHelpersCount ? [...uploaded].filter((key) => key.startsWith(prefix)).length : 0;
         if (purge.objectsDeleted > known + vanished.length + byNode) {
