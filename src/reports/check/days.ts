@@ -134,12 +134,14 @@ export class Days {
     if (listing.isTooLarge) this.#giveUp(day);
     else if (read === 'absent' || listing.settledFiles < suspect.settledFiles)
       this.#leaveOutShrinking(day, policies);
-    else if (await this.#hasLostStrayManifest(listing)) this.#leaveOutShrinking(day, policies);
+    else if (await this.#hasLostManifest(suspect, listing)) this.#leaveOutShrinking(day, policies);
     else await this.#report(listing, read, policies);
   }
 
-  /** The manifests of other days were read only in the first round. One may have been deleted since, with its files. */
-  async #hasLostStrayManifest({ day, data }: DayListing): Promise<boolean> {
+  async #hasLostManifest(suspect: Suspect, { day, data, manifests }: DayListing): Promise<boolean> {
+    // A day can be deleted between two pages of its listing, which then has the files but not their manifest.
+    if ([...suspect.manifests.keys()].some((id) => !manifests.has(id))) return true;
+    // The manifests of other days were read only in the first round. One may have been deleted since, with its files.
     const missing = (this.#strays.get(day) ?? []).filter(({ id }) => !data.has(id));
     for (const key of new Set(missing.map(({ manifest }) => manifest.object.key)))
       if ((await currentObject(this.#context.lister, key)) === undefined) return true;
