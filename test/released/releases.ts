@@ -25,4 +25,5 @@ export const RELEASES: readonly Release[] = [
   { name: 'ddb10c32', commit: 'ddb10c32a2843bbc47430960b19a908db0118310', featureLevel: 44 },
   { name: '709d1b94', commit: '709d1b94245191dd623a89ac1c774c2440372834', featureLevel: 44 },
   { name: 'eddb8449', commit: 'eddb8449a814525c35827e9317ca9b852fc4268f', featureLevel: 44 },
+  { name: '460e767b', commit: '460e767bc15bf625091902795d28adbd3e2e302f', featureLevel: 44 },
 ];
