@@ -4,13 +4,16 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import type { LargeObjects } from '../objectstore/large-objects.js';
-import { PAGE_KEYS_MAX } from '../objectstore/limits.js';
+import { type ListedPage, listPages } from '../objectstore/lister.js';
+import type { ObjectInfo, ObjectReader } from '../objectstore/object-store.js';
 import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
-import { openLargeObjects } from '../objectstore/open-object-store.js';
+import { openLargeObjects, openReadOnlyStore } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
+import { systemClock } from '../shared/clock.js';
 import type { Clearance } from '../shared/destruction-gate.js';
 import { invalidArgument } from '../shared/errors.js';
 import { fileCalls } from '../shared/file-calls.js';
+import { silentLogger } from '../shared/logger.js';
 import { makeOwnDirectory } from '../shared/own-directory.js';
 import { threadShares } from '../shared/thread-share.js';
 import { ignoreMissing } from '../shared/volume.js';
@@ -27,6 +30,8 @@ const { open, readdir, rename, rm, stat } = fileCalls(threads);
 export interface BackupPlace {
   /** For messages. It never contains credentials. */
   readonly description: string;
+  /** The store has refused to destroy the versions of removed backups, as under Object Lock. */
+  readonly retainsRemoved?: boolean | undefined;
   /** Replaces an existing backup. If `content` throws, that one stays as it is. */
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
   /** `onSize` gets the size of the backup before its first bytes. */
@@ -92,10 +97,11 @@ export function localPath(location: string): string {
 }
 
 async function openPrefix({ bucket, config }: BucketPath, prefix: string): Promise<BackupPlace> {
-  return new BackupPrefix(await openLargeObjects(config), bucket, prefix);
+  const reader = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
+  return new BackupPrefix(await openLargeObjects(config), reader, bucket, prefix);
 }
 
-class BackupDirectory implements BackupPlace {
+export class BackupDirectory implements BackupPlace {
   readonly description: string;
 
   constructor(directory: string) {
@@ -144,10 +150,12 @@ class BackupDirectory implements BackupPlace {
 class BackupPrefix implements BackupPlace {
   readonly description: string;
   readonly #objects: LargeObjects;
+  readonly #reader: ObjectReader;
   readonly #prefix: string;
 
-  constructor(objects: LargeObjects, bucket: string, prefix: string) {
+  constructor(objects: LargeObjects, reader: ObjectReader, bucket: string, prefix: string) {
     this.#objects = objects;
+    this.#reader = reader;
     this.#prefix = prefix;
     this.description = `${bucket}/${prefix}`;
   }
@@ -160,25 +168,8 @@ class BackupPrefix implements BackupPlace {
     return this.#objects.read(this.#prefix + name, onSize);
   }
 
-  /** One request is enough unless the folder is crowded. The cluster's files are then asked for by name. */
-  async list(clusterId?: string): Promise<readonly string[]> {
-    let names = await this.#entries('', clusterId === undefined ? Infinity : PAGE_KEYS_MAX);
-    if (clusterId !== undefined && names.length === PAGE_KEYS_MAX) {
-      names = [];
-      // A backup is saved before its generation file. This order therefore finds the backup of each listed generation file.
-      for (const start of namePrefixesOf(clusterId))
-        names = names.concat(await this.#entries(start, Infinity));
-    }
-    return names.filter((name) => !name.includes('/'));
-  }
-
-  async #entries(start: string, countMax: number): Promise<string[]> {
-    const names: string[] = [];
-    for await (const key of this.#objects.list(this.#prefix + start)) {
-      names.push(key.slice(this.#prefix.length));
-      if (names.length === countMax) break;
-    }
-    return names;
+  list(clusterId?: string): Promise<readonly string[]> {
+    return listBackups(this.#reader, this.#prefix, clusterId);
   }
 
   remove({ scope: name }: Clearance<'prune'>): Promise<void> {
@@ -187,7 +178,35 @@ class BackupPrefix implements BackupPlace {
 
   close(): void {
     this.#objects.close();
+    void this.#reader.close();
   }
+}
+
+/**
+ * {@link BackupPlace.list} for a prefix of a bucket. One request is enough unless the folder is crowded. The cluster's files are then
+ * asked for by name.
+ */
+export async function listBackups(
+  reader: Pick<ObjectReader, 'listObjects'>,
+  prefix: string,
+  clusterId: string | undefined,
+): Promise<readonly string[]> {
+  // Each request has its own time limit.
+  const call = { signal: new AbortController().signal };
+  const pagesOf = (start: string) =>
+    listPages({ prefix: prefix + start, delimiter: '/' }, (page) => reader.listObjects(page, call));
+  const namesOf = ({ items }: ListedPage<ObjectInfo>): string[] =>
+    items.map(({ key }) => key.slice(prefix.length));
+  if (clusterId !== undefined)
+    for await (const page of pagesOf('')) {
+      if (page.isLast) return namesOf(page);
+      break;
+    }
+  const names: string[] = [];
+  // A backup is saved before its generation file. This order therefore finds the backup of each listed generation file.
+  for (const start of clusterId === undefined ? [''] : namePrefixesOf(clusterId))
+    for await (const page of pagesOf(start)) names.push(...namesOf(page));
+  return names;
 }
 
 /**

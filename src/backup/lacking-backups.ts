@@ -24,6 +24,8 @@ export interface BackupFacts {
   /** A rollback check has found it ahead of its cluster, and has marked it with `.keep`. */
   readonly isMarked: boolean;
   readonly protections: LostProtections;
+  /** Compared by names, it has a stream, a delete, a protection or a policy that the catalog lacks. */
+  readonly hasLostWork: boolean;
 }
 
 export interface Lacking {
@@ -101,8 +103,13 @@ function wasRolledBack({ isMarked }: BackupFacts): boolean {
 }
 
 /** One recovery may have several restores, and each may have lost changes. */
-function isBeyondRestore({ revision }: BackupFacts, { lost, restoredRevision }: Context): boolean {
-  if (restoredRevision === undefined || revision > restoredRevision) return true;
+function isBeyondRestore(
+  { revision, hasLostWork }: BackupFacts,
+  { lost, restoredRevision }: Context,
+): boolean {
+  // The catalog has begun empty. Whoever starts afresh, and adopts all streams again, may have lost nothing.
+  if (restoredRevision === undefined) return hasLostWork;
+  if (revision > restoredRevision) return true;
   return lost.some(({ after, upTo }) => after < revision && revision < upTo);
 }
 

@@ -33,12 +33,15 @@ export function withLostProtections(
   if (ours === undefined || ours.state === 'PURGED') return found;
   if (theirs.state === 'ACTIVE' && theirs.revision > (ours.tombstoneRevision ?? Infinity))
     return { ...found, hasUndelete: true };
-  const reasons = new Set(holdsOf(ours).map(({ reason }) => reason));
   const isPauseLost = ours.state !== 'ACTIVE' && !ours.purge.paused && !isPausedInRecovery(theirs);
   let latestMs = laterOf(found.latestMs, isPauseLost ? theirs.purge.pause?.timeMs : undefined);
-  for (const { reason, timeMs } of holdsOf(theirs))
-    if (!reasons.has(reason)) latestMs = laterOf(latestMs, timeMs);
+  for (const { timeMs } of lostHolds(theirs, ours)) latestMs = laterOf(latestMs, timeMs);
   return { ...found, latestMs };
+}
+
+export function lostHolds(theirs: StreamRecord, ours: StreamRecord): readonly Hold[] {
+  const reasons = new Set(holdsOf(ours).map(({ reason }) => reason));
+  return holdsOf(theirs).filter(({ reason }) => !reasons.has(reason));
 }
 
 function holdsOf({ hold, laterHolds = [] }: StreamRecord): readonly Hold[] {

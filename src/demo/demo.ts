@@ -48,6 +48,7 @@ export async function runDemo(options: DemoOptions, hooks: Hooks): Promise<numbe
     basePort: options.basePort,
     objectStore: `local:${bucket}`,
     serveArguments: [
+      '--backup-to=off',
       '--default-grace-period=0s',
       `--purge-requests-per-second=${REQUESTS_PER_SECOND}`,
       '--purge-request-concurrency=2',

@@ -32,7 +32,7 @@ export async function runDev(options: DevOptions, hooks: Hooks): Promise<number>
     members: options.nodes,
     basePort: options.basePort,
     objectStore,
-    serveArguments: [],
+    serveArguments: ['--backup-to=off'],
   });
   cluster.start();
   const nodes = new NodeWatch(cluster, say);

@@ -90,7 +90,7 @@ export interface EngineDeps {
   readonly accessDigest?: () => string;
   /** Shows whether the members have the same bucket; absent where there is no store. */
   readonly bucketTokens?: BucketTokens;
-  /** Shows whether the members have the same backup location; absent without scheduled backups. */
+  /** Shows whether the members have the same backup location; absent unless `--backup-to` names one. */
   readonly backupLocation?: BackupLocation | undefined;
   readonly processAlarms?: () => readonly ProcessAlarm[];
   readonly startService: LeadershipDeps['startService'];

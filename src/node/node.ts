@@ -73,7 +73,7 @@ export interface NodeDeps {
   readonly accessDigest?: () => string;
   /** Shows whether the members have the same bucket; absent where there is no store. */
   readonly bucketTokens?: BucketTokens;
-  /** Shows whether the members have the same backup location; absent without scheduled backups. */
+  /** Shows whether the members have the same backup location; absent unless `--backup-to` names one. */
   readonly backupLocation?: BackupLocation | undefined;
   /** Path of the data directory, for messages. */
   readonly directory: string;

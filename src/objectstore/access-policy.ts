@@ -2,7 +2,7 @@
 import { partition } from '@aws-sdk/core/client';
 import { invalidArgument } from '../shared/errors.js';
 import { parseObjectStoreUrl, resolveObjectStoreConfig } from './object-store-url.js';
-import { ACKNOWLEDGED_PREFIX, OWNERSHIP_MARKER_KEY, SCAN_PREFIX } from './reserved-keys.js';
+import { ACKNOWLEDGED_PREFIX, BACKUP_PREFIX, OWNERSHIP_MARKER_KEY, SCAN_PREFIX } from './reserved-keys.js';
 import type { S3Config } from './s3/config.js';
 import { configError, type Environment } from './settings.js';
 
@@ -84,7 +84,11 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
       ['s3:DeleteObject', ...(setup.versioning ? ['s3:DeleteObjectVersion'] : []), 's3:AbortMultipartUpload'],
       below(['*']),
     ),
-    allow('Read', ['s3:GetObject'], below(setup.isMetadataOnly ? METADATA_KEYS : ['*'])),
+    allow(
+      'Read',
+      ['s3:GetObject'],
+      below(setup.isMetadataOnly ? [...METADATA_KEYS, `${BACKUP_PREFIX}*`] : ['*']),
+    ),
     allow('WriteOwnObjects', ['s3:PutObject'], below(['.sexton/*'])),
   ];
   if (setup.allowsRepair) statements.push(allow('Repair', ['s3:PutObject'], below(REPAIR_KEYS)));

@@ -1,4 +1,7 @@
-/** The port to objects of any size, as streams: backups. Every failure of the store is an ObjectStoreError. */
+/**
+ * The port to objects of any size, as streams: backups. Every failure of the store is an ObjectStoreError.
+ * It has no listing, because the vendors' SDKs take an empty answer for an empty folder. Use that of `ObjectReader`.
+ */
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import type { ObjectStoreError } from './object-store.js';
@@ -11,8 +14,6 @@ export interface LargeObjects {
    * Its command lists the objects beside the missing one.
    */
   read(key: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
-  /** Lists one level: the keys, and the folders, which end with a slash. A page is requested only when the caller reaches it. */
-  list(prefix: string): AsyncIterable<string>;
   /** Succeeds if the object is already gone. */
   delete(key: string): Promise<void>;
   close(): void;

@@ -23,11 +23,15 @@ export interface ObjectStoreDeps {
   readonly isUpgradeFinal?: () => boolean;
 }
 
+/** A store with its way to keep backups, which are too large for `putObject`. */
+export type OpenedStore = ObjectStore &
+  (Pick<LocalStore, 'folderOf'> | { openLargeObjects(): Promise<LargeObjects> });
+
 /** Accesses neither disk nor network; `probe` does. */
 export async function openObjectStore(
   config: ObjectStoreConfig,
   deps: ObjectStoreDeps,
-): Promise<ObjectStore> {
+): Promise<OpenedStore> {
   if (config.kind === 'local') return new LocalStore({ directory: config.directory, ...deps });
   if (config.kind === 'azure') {
     const { AzureStore } = await import('./azure/store.js');

@@ -8,6 +8,9 @@ export const OWNERSHIP_MARKER_KEY = '.sexton/owner.json';
 export const SCAN_PREFIX = '.sexton/scan/';
 export const ACKNOWLEDGED_PREFIX = '.sexton/acknowledged/';
 
+/** Below it are the scheduled backups, unless `--backup-to` names another location. */
+export const BACKUP_PREFIX = '.sexton/backups/';
+
 /** Below it are objects that exist only for a moment, to find out what the store supports or allows. */
 export const SCRATCH_PREFIX = '.sexton/probe/';
 /** A probe leaves it where the store retains scratch objects. Later probes then store nothing, so that the objects do not pile up. */

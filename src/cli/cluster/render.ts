@@ -107,7 +107,7 @@ function statusFields(
   add('object store', storeText(status, isVerbose));
   for (const limit of limits) add('store limit', limit, isVerbose);
   if (nodes.length > 0 && nodes.every(({ backupTo }) => backupTo === 'off'))
-    add('backups', 'none are scheduled, because --backup-to is not set');
+    add('backups', 'none are scheduled, because --backup-to is off');
   if (nodes.some(({ backupsShareDisk }) => backupsShareDisk === true))
     add('backups', "on a member's own disk, and lost with it; see 'sexton doctor'");
   add('feature level', featureLevelText(status), status.featureLevel > 0);

@@ -20,14 +20,14 @@ export function judgeBackups(
     return [
       notice(
         'no scheduled backups are saved: the list of streams is lost if most disks are lost, and a return of all disks to an older snapshot goes unnoticed',
-        advice,
+        `remove --backup-to off, or ${advice}`,
         CHECK_AGAIN,
       ),
     ];
   const exposed = nodes.find(({ backupsShareDisk }) => backupsShareDisk === true);
   if (exposed !== undefined) {
     const message = `the backups in ${exposed.backupTo} are on the disk of member ${exposed.memberId}: they are lost with it, and cannot reveal its rollback`;
-    return [notice(message, `${advice}; or copy them to a shared volume, and mount it there`, CHECK_AGAIN)];
+    return [notice(message, advice, CHECK_AGAIN)];
   }
   // The alarm, or the missing leader, has its own finding.
   if (

@@ -46,7 +46,8 @@ export async function checkParts(
   const flags = serveFlags(parsed(parent, SERVE_FLAGS, member));
   const serve = serveSettings(flags);
   const warnings = checkServeSettings(serve, member).map(({ message }) => message);
-  if (flags.backupTo !== undefined) (await openBackupPlace(flags.backupTo, member, '--backup-to')).close();
+  const backupTo = serve.backups?.location;
+  if (backupTo !== undefined) (await openBackupPlace(backupTo, member, '--backup-to')).close();
 
   await checkDirectory({
     directory: serve.dataDirectory,

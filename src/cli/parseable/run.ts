@@ -56,7 +56,7 @@ function fixedPort(text: string): string {
 
 const RUN_FLAGS = [
   PARSEABLE_ENV,
-  flag('--data-dir <path>', 'directory for the catalog and its backups', { default: './sexton-data' }),
+  flag('--data-dir <path>', 'directory for the catalog', { default: './sexton-data' }),
   flag('--gateway-listen <host:port>', "address for Parseable's clients and its console", {
     parse: fixedPort,
     default: '127.0.0.1:8080',
@@ -68,7 +68,7 @@ const RUN_FLAGS = [
   SAME_STORE,
   CA_FILE,
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
-  flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: backups in --data-dir"),
+  flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: Parseable's store"),
   flag(
     '--members <list>',
     'all members as ID=host:port, separated by commas; default: this one, at --listen',
@@ -108,11 +108,13 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     { runBesideParseable },
     { deploymentOf, findObjectStore, oidcWarning, onThisMachine },
     { localPath },
+    { BACKUP_PREFIX },
   ] = await Promise.all([
     import('../../client/index.js'),
     import('../../parseable/run/run.js'),
     import('../../parseable/run/settings.js'),
     import('../../backup/backup-place.js'),
+    import('../../objectstore/reserved-keys.js'),
   ]);
   const { memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
@@ -121,14 +123,14 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     throw invalidArgument('--members', `must include member ${memberId}, which runs here`);
   const endpoints = members.map(({ address }) => address).join(',');
   const directory = resolve(flags.dataDir);
-  const backups = flags.backupTo ?? resolve(directory, 'backups');
+  const { backupTo } = flags;
   const env = {
     ...io.env,
     ...onlyGiven({ SEXTON_CA_FILE: flags.caFile, SEXTON_DISCOVER: flags.discover }),
     SEXTON_SAME_STORE: flags.sameStore.join(','),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
-    SEXTON_BACKUP_TO: backups,
+    ...onlyGiven({ SEXTON_BACKUP_TO: backupTo }),
     // Never those of the environment: they may name another cluster.
     SEXTON_ENDPOINTS: endpoints,
   };
@@ -154,7 +156,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
           ? `${directory} (from another working directory, give it as --data-dir)`
           : directory,
       ],
-      ['backups', flags.backupTo?.replace(/\?.*/s, '') ?? `${backups} (on the same disk: see --backup-to)`],
+      ['backups', backupTo?.replace(/\?.*/s, '') ?? `${homeIn(store)}/${BACKUP_PREFIX}`],
     ]) +
     `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
     `  ${sexton('stream list')}\n  ${sexton('audit')}\n`;
@@ -166,7 +168,10 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     deployment,
     store,
     directory,
-    backupDirectory: backups === 'off' || backups.includes('://') ? undefined : localPath(backups),
+    backupDirectory:
+      backupTo === undefined || backupTo === 'off' || backupTo.includes('://')
+        ? undefined
+        : localPath(backupTo),
     isDirectoryDefault,
     clusterId: flags.clusterId,
     member: { id: memberId, address: own },
@@ -195,6 +200,11 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
       io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
     stop: io.interrupt,
   });
+}
+
+/** In a directory, Sexton keeps its own folder inside Parseable's. */
+function homeIn({ directory, description }: Store): string {
+  return directory === undefined ? description : `${directory}/.parseable`;
 }
 
 function configuredGraceMs({ SEXTON_DEFAULT_GRACE_PERIOD: text }: NodeJS.ProcessEnv): number | undefined {

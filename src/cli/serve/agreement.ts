@@ -18,7 +18,15 @@ type Row =
       readonly agree: 'in the handshake' | 'by bucket tokens' | 'by access digest';
       readonly forNewMember?: Text;
     }
-  | { readonly agree: 'by value'; readonly value: Text; readonly forNewMember: Text };
+  | ByValue;
+
+interface ByValue {
+  readonly agree: 'by value';
+  /** Under which the members compare it. Default: the flag. */
+  readonly name?: string;
+  readonly value: Text;
+  readonly forNewMember: Text;
+}
 
 const OWN = { agree: false } as const;
 
@@ -66,14 +74,13 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
   accessFile: { agree: 'by access digest', forNewMember: file('accessFile') },
   accessLog: byValue((flags) => (flags.accessLog === undefined ? 'off' : 'on'), file('accessLog')),
   insecure: OWN,
-  // The location is compared by the leader's newest backup (`node/monitoring/backup-comparison.ts`).
-  backupTo: byValue(
-    (flags) => (flags.backupTo === undefined ? 'off' : 'on'),
-    (flags) =>
-      /:\/\/.*\?/.test(flags.backupTo ?? '') ? `${backupLocation(flags)}?PARAMETERS` : backupLocation(flags),
-  ),
-  backupEvery: byValue((flags) => flags.backupTo && exactDuration(flags.backupEvery)),
-  backupKeep: byValue((flags) => flags.backupTo && String(flags.backupKeep)),
+  // A location that is set is compared by the leader's newest backup (`node/monitoring/backup-comparison.ts`).
+  backupTo: {
+    ...byValue(kindOfBackups, (flags) => flags.backupTo && backupLocation(flags.backupTo)),
+    name: 'backups',
+  },
+  backupEvery: byValue((flags) => (flags.backupTo === 'off' ? undefined : exactDuration(flags.backupEvery))),
+  backupKeep: byValue((flags) => (flags.backupTo === 'off' ? undefined : String(flags.backupKeep))),
   logLevel: OWN,
   logFormat: OWN,
 };
@@ -83,8 +90,9 @@ export function sharedSettings(
   flags: ServeFlags,
 ): readonly { readonly name: string; readonly value: string }[] {
   return Object.entries(AGREEMENT).flatMap(([name, row]) => {
-    const value = row.agree === 'by value' ? row.value(flags) : undefined;
-    return value === undefined ? [] : { name: flagOf(name), value };
+    if (row.agree !== 'by value') return [];
+    const value = row.value(flags);
+    return value === undefined ? [] : { name: row.name ?? flagOf(name), value };
   });
 }
 
@@ -102,7 +110,7 @@ export function flagOf(name: string): string {
   return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-function byValue(value: Text, forNewMember: Text = value): Row {
+function byValue(value: Text, forNewMember: Text = value): ByValue {
   return { agree: 'by value', value, forNewMember };
 }
 
@@ -110,11 +118,15 @@ function file(name: Name): Text {
   return (flags) => (flags[name] === undefined ? undefined : 'FILE');
 }
 
+function kindOfBackups({ backupTo }: ServeFlags): string {
+  if (backupTo === undefined) return 'in the bucket of the logs';
+  return backupTo === 'off' ? 'turned off by --backup-to' : 'in the location of --backup-to';
+}
+
 /** The parameters of a URL are left out: each member may have its own endpoint, and a proxy may have a password. */
-function backupLocation({ backupTo }: ServeFlags): string {
-  if (backupTo === undefined) return 'off';
+function backupLocation(backupTo: string): string {
+  if (backupTo === 'off') return backupTo;
   const [, scheme, path] = /^(\w+):\/\/(?:[^/?#]*@)?([^?#]*)/.exec(backupTo) ?? [];
-  return path === undefined
-    ? resolve(backupTo.replace(/^local:/, ''))
-    : `${scheme}://${path.replace(/\/$/, '')}/`;
+  if (path === undefined) return resolve(backupTo.replace(/^local:/, ''));
+  return `${scheme}://${path.replace(/\/$/, '')}/${backupTo.includes('?') ? '?PARAMETERS' : ''}`;
 }

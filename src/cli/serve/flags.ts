@@ -280,9 +280,10 @@ export const SERVE_FLAGS = [
     'false',
     (value) => value === 'true',
   ),
-  offRow(
+  rowWithoutDefault(
     '--backup-to <location>',
-    'directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX for regular backups by the leader; with the parameters of --object-store',
+    "directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX for regular backups by the leader, or 'off'; with the parameters of --object-store",
+    '.sexton/backups/ in the bucket',
     path,
   ),
   row('--backup-every <duration>', 'time between two backups', '6h', duration(MINUTE_MS, 31 * DAY_MS)),

@@ -110,6 +110,10 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
     takeOverBucketFrom: flags.takeOverBucketFrom,
     bucketReplaces: flags.bucketReplaces,
     scan: { everyMs: flags.scanEvery, requestsPerSecondMax: flags.scanRequestsPerSecond },
+    backups:
+      flags.backupTo === 'off'
+        ? undefined
+        : { location: flags.backupTo, everyMs: flags.backupEvery, keepCount: flags.backupKeep },
     security: securitySettings(flags),
     accessLog: flags.accessLog,
     logLevel: flags.logLevel,

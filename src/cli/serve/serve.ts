@@ -1,9 +1,7 @@
 /** `sexton serve`: runs one node of a cluster in this process. Its flags are in `flags.ts`. */
-import type { ServeHooks } from '../../server/serve.js';
 import { localCommand } from '../command.js';
 import { nextForNode } from '../error-advice.js';
-import type { CliIo } from '../io.js';
-import { SERVE_FLAGS, type ServeFlags } from './flags.js';
+import { SERVE_FLAGS } from './flags.js';
 import { serveFlags, serveSettings } from './options.js';
 
 const HELP = `
@@ -48,21 +46,9 @@ export const serveCommand = localCommand({
     const settings = serveSettings(flags);
     // Loaded here, so that client commands load neither the database nor the object store SDK.
     const { runServe } = await import('../../server/serve.js');
-    const backups = await scheduledBackups(flags, settings.dataDirectory, io.env);
-    const status = await runServe(settings, { stop: io.interrupt, env: io.env, backups });
+    const status = await runServe(settings, { stop: io.interrupt, env: io.env });
     const next = nextForNode(status, settings.dataDirectory, flags.objectStore);
     if (next !== undefined) io.stderr(`Next: ${next}\n`);
     return status;
   },
 });
-
-/** Returns undefined if `--backup-to` is not set. */
-async function scheduledBackups(
-  { backupTo: location, backupEvery: everyMs, backupKeep: keepCount }: ServeFlags,
-  dataDirectory: string,
-  env: CliIo['env'],
-): Promise<ServeHooks['backups']> {
-  if (location === undefined) return undefined;
-  const { openScheduledBackups } = await import('../../backup/leader-backups.js');
-  return openScheduledBackups({ location, dataDirectory, everyMs, keepCount }, env);
-}

@@ -27,7 +27,7 @@ export interface MemberAgreementDeps extends Omit<BucketComparisonDeps, 'tokens'
   readonly accessDigest?: () => string;
   /** Undefined: this node has no store. */
   readonly tokens: BucketTokens | undefined;
-  /** Undefined: this member saves no backups. */
+  /** Undefined: `--backup-to` names no location. */
   readonly backupLocation?: BackupLocation | undefined;
 }
 

@@ -4,7 +4,6 @@ import { abortable, onAbort } from '../../shared/abort.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { quoted } from '../../shared/text.js';
 import { uploadContent, type LargeObjects } from '../large-objects.js';
-import { PAGE_KEYS_MAX } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import { blobOf, describe } from './account.js';
 import type { AzureConfig } from './config.js';
@@ -76,17 +75,6 @@ export class AzureLargeObjects implements LargeObjects {
       throw new ObjectStoreError('INVALID', 'NoSuchKey', error.problem, { command });
     } finally {
       watch.abort();
-    }
-  }
-
-  async *list(prefix: string): AsyncGenerator<string, void, undefined> {
-    try {
-      const abortSignal = AbortSignal.timeout(SILENCE_MS_MAX);
-      const listing = this.#connection.container.listBlobsByHierarchy('/', { prefix, abortSignal });
-      for await (const { segment } of listing.byPage({ maxPageSize: PAGE_KEYS_MAX }))
-        for (const { name } of [...segment.blobItems, ...(segment.blobPrefixes ?? [])]) yield name;
-    } catch (error) {
-      throw this.#failure(error, `listing ${prefix} in ${this.#where}`);
     }
   }
 

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
 import { Semaphore } from '../../shared/semaphore.js';
+import type { LargeObjects } from '../large-objects.js';
 import { checkObjectSize, deleteExpiryMs, OBJECT_BYTES_MAX } from '../limits.js';
 import {
   ObjectStoreError,
@@ -32,6 +33,7 @@ import type { AzureConfig } from './config.js';
 import { AzureConnection } from './connection.js';
 import { prepareDelete } from './delete.js';
 import { isBlobAbsent } from './errors.js';
+import { AzureLargeObjects } from './large-objects.js';
 import { listBlobs } from './listing.js';
 import { probe, probeReading } from './probe.js';
 import { Signer } from './signer.js';
@@ -88,6 +90,10 @@ export class AzureStore implements ObjectStore {
       getObject: (key, call) => store.getObject(key, call),
       close: () => store.close(),
     };
+  }
+
+  openLargeObjects(): Promise<LargeObjects> {
+    return AzureLargeObjects.open(this.#account.config);
   }
 
   async probe(call: CallOptions): Promise<Capabilities> {

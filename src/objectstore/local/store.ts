@@ -153,6 +153,13 @@ export class LocalStore implements ObjectStore {
     }
   }
 
+  /** The path of the folder that has the keys below `prefix`. It need not exist. */
+  folderOf(prefix: string, call: CallOptions): Promise<string> {
+    return this.#run(`looking for ${JSON.stringify(prefix)}`, call, async (files) =>
+      pathOf(await files.baseOf(prefix), directoryToNames(prefix)),
+    );
+  }
+
   expectMarker(marker: Uint8Array): void {
     this.#root.expectedMarker = marker;
   }

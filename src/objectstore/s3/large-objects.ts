@@ -5,7 +5,7 @@
  * Every failure is an ObjectStoreError with the server's error code.
  */
 import type { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
+import { DeleteObjectCommand, GetObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import type { S3ServiceException } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { onAbort } from '../../shared/abort.js';
@@ -13,7 +13,7 @@ import { type Clock, systemClock } from '../../shared/clock.js';
 import { uploadContent, type LargeObjects } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { addressOf, openS3Account, type S3Account } from './account.js';
-import type { S3Config } from './config.js';
+import type { Encryption, S3Config } from './config.js';
 import { networkError, s3Error } from './errors.js';
 import { commandToList } from './vendor-commands.js';
 import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
@@ -35,8 +35,14 @@ export class S3LargeObjects implements LargeObjects {
   readonly #where: string;
   /** The host to which connections are opened. */
   readonly #firstHost: string;
+  readonly #encryption: () => Encryption | undefined;
 
-  constructor(config: S3Config, clock: Clock = systemClock) {
+  constructor(
+    config: S3Config,
+    clock: Clock = systemClock,
+    encryption: () => Encryption | undefined = () => config.sse,
+  ) {
+    this.#encryption = encryption;
     const { bucket, endpoint } = config;
     this.#account = openS3Account(config, clock);
     const { credentials, connections, bucketUrl } = this.#account;
@@ -64,7 +70,7 @@ export class S3LargeObjects implements LargeObjects {
   }
 
   put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    const encryption = encryptionInput(this.#config, this.#config.sse);
+    const encryption = encryptionInput(this.#config, this.#encryption());
     return uploadContent(content, signal, {
       send: async (body) => {
         const upload = new Upload({
@@ -82,7 +88,7 @@ export class S3LargeObjects implements LargeObjects {
 
   async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
     const doing = `reading ${key}`;
-    const customerKey = this.#config.sse === 'customer' ? customerKeyInput(this.#config) : {};
+    const customerKey = this.#encryption() === 'customer' ? customerKeyInput(this.#config) : {};
     try {
       const { Body, ContentLength } = await this.#client.send(
         new GetObjectCommand({ Bucket: this.#bucket, Key: key, ...customerKey }),
@@ -95,21 +101,6 @@ export class S3LargeObjects implements LargeObjects {
       if (error.code !== 'NoSuchKey') throw error;
       const command = commandToList(this.#config, key.slice(0, key.lastIndexOf('/') + 1));
       throw new ObjectStoreError(error.kind, error.code, error.problem, { command });
-    }
-  }
-
-  async *list(prefix: string): AsyncGenerator<string, void, undefined> {
-    try {
-      const pages = paginateListObjectsV2(
-        { client: this.#client },
-        { Bucket: this.#bucket, Prefix: prefix, Delimiter: '/' },
-      );
-      for await (const { Contents = [], CommonPrefixes = [] } of pages) {
-        for (const { Key } of Contents) if (Key !== undefined) yield Key;
-        for (const { Prefix } of CommonPrefixes) if (Prefix !== undefined) yield Prefix;
-      }
-    } catch (error) {
-      throw this.#failure(error, `listing ${prefix}`, 's3:ListBucket');
     }
   }
 

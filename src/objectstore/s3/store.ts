@@ -5,6 +5,7 @@
  */
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
+import type { LargeObjects } from '../large-objects.js';
 import { checkKey, checkObjectSize, deleteExpiryMs } from '../limits.js';
 import {
   isStoreError,
@@ -31,6 +32,7 @@ import { S3Calls } from './client.js';
 import { describe, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
 import { HiddenPrefixes } from './hidden-prefix.js';
+import { S3LargeObjects } from './large-objects.js';
 import {
   listObjects,
   listUploads,
@@ -204,6 +206,11 @@ export class S3Store implements ObjectStore {
   async deleteObject(key: string, call: CallOptions): Promise<void> {
     checkKey(key);
     return this.#calls.delete(key, undefined, { doing: `deleting ${JSON.stringify(key)}`, call });
+  }
+
+  /** They are written with the encryption that the probe has found. */
+  openLargeObjects(): Promise<LargeObjects> {
+    return Promise.resolve(new S3LargeObjects(this.#config, this.#deps.clock, () => this.#calls.sse));
   }
 
   expiryRules(call: CallOptions): Promise<readonly ExpiryRule[]> {

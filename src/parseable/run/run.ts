@@ -45,7 +45,7 @@ export interface RunSettings {
   readonly store: Store;
   /** An absolute path. */
   readonly directory: string;
-  /** An absolute path. Undefined: backups are off, or go to a bucket. */
+  /** An absolute path. Undefined: backups are off, or go to a bucket or to Parseable's store. */
   readonly backupDirectory: string | undefined;
   /** Nobody has named the directory, so it depends on the working directory. */
   readonly isDirectoryDefault: boolean;

@@ -42,6 +42,7 @@ interface Term {
   /** The purger's listeners for a change of the pause. */
   readonly listeners: Set<(stream: undefined) => void>;
   isLookWanted?: boolean;
+  ownsBucket?: boolean;
   /** The latest check that succeeded. `aheadMs`: the wall clock minus the monotonic one when it began. */
   success?: { readonly endMs: number; readonly aheadMs: number };
   /** The checks since then. `forMs`: from the beginning of the first to the end of the latest. */
@@ -127,6 +128,14 @@ export class HistoryCheck {
     return settled ?? this.knowledge;
   }
 
+  /** Resolves when the leader has found its cluster's marker in this term, or when the signal fires. */
+  ownedBucket(leading: AbortSignal): Promise<void> {
+    return this.#changed.until(() => this.#term?.ownsBucket === true, {
+      clock: this.#deps.clock,
+      signal: leading,
+    });
+  }
+
   /** Returns what the purger of this term needs. `done` resolves soon after the signal, and its rejection ends the process. */
   lead(
     cluster: PurgeCluster,
@@ -142,11 +151,12 @@ export class HistoryCheck {
     const marker = { ...this.#deps, cluster };
     const look: Look = (signal) =>
       Promise.all([
-        lookAtBackups && this.#within(signal, lookAtBackups, 'the backup location in --backup-to'),
+        lookAtBackups && this.#within(signal, lookAtBackups, 'the backup location'),
         this.#within(signal, (limited) => lookAtMarker(marker, limited)),
       ]);
     const ownsBucket = (): void => {
       this.#isEstablished = true;
+      term.ownsBucket = true;
       this.#changed.notify();
     };
     return {

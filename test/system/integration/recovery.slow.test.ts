@@ -99,3 +99,32 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await session.close();
   await expect.poll(() => existsSync(join(directory, 'bucket', dead))).toBe(false);
 });
+
+it('notices a rollback with default settings, and is quiet after a plain restart', async () => {
+  const running = await testCluster({ members: 1 });
+  onTestFinished(() => running.close());
+  const { cluster, client, directory } = running;
+  const { dataDirectory } = cluster.member(1).options;
+  const restart = async (meanwhile: () => Promise<void>) => {
+    await cluster.stop();
+    await meanwhile();
+    cluster.start();
+  };
+  const untilHealthy = () =>
+    expect.poll(() => client.leaderStatus()).toMatchObject({ alarms: [], purges: { stopMessage: '' } });
+  cluster.start();
+  await untilHealthy();
+  await client.createStream({ name: 'web' });
+  await client.deleteStream({ name: 'web' });
+  await restart(() => cp(dataDirectory, join(directory, 'snapshot'), { recursive: true }));
+  await untilHealthy();
+  await client.undeleteStream({ name: 'web' });
+  await restart(async () => {
+    await rm(dataDirectory, { recursive: true });
+    await rename(join(directory, 'snapshot'), dataDirectory);
+  });
+  await expect.poll(() => client.leaderStatus()).toMatchObject({ purges: { pauseReason: 'RESTORED' } });
+  expect(await readdir(join(directory, 'bucket/.sexton/backups'))).toContainEqual(
+    expect.stringMatching(/\.keep$/),
+  );
+});

@@ -37,7 +37,8 @@ async function faultsOf({ id, machine }: Member, cluster: Cluster): Promise<Faul
   const storeAlarms = [alarm('SETTINGS_DIFFER|MEMBER_WITHOUT_STORE'), '^ALARM  STORAGE_NOT_READY'];
   if (!has(`SEXTON_OBJECT_STORE=s3://${cluster.bucket.name}?`)) add('has the old bucket', ...storeAlarms);
   if (!has(`AWS_ACCESS_KEY_ID=${site.store.credentials.accessKeyId}`)) add('has the old key', ...storeAlarms);
-  if (!has('SEXTON_BACKUP_TO=')) add('saves no backups', `${alarm('SETTINGS_DIFFER')}.*--backup-to`);
+  if (!has('SEXTON_BACKUP_TO='))
+    add('has another backup location', `${alarm('SETTINGS_DIFFER')}.*--backup-to`);
   if (!readlinkSync(`/proc/${pid}/cwd`).endsWith(site.programs[cluster.version]))
     add('runs the old program', `different versions.*member ${id} has \\S+previous`);
 

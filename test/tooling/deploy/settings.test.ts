@@ -39,7 +39,10 @@ describe('deploy/sexton.env.example', () => {
     const defaults = SERVE_FLAGS.filter((flag) => shown.some((setting) => setting.name === flag.env));
     expect(shown.length).toBeGreaterThan(5);
     expect(Object.fromEntries(shown.map((setting) => [setting.name, setting.value]))).toEqual(
-      Object.fromEntries(defaults.map((flag) => [flag.env, flag.defaultText])),
+      // A default that the manual describes in words has no value that one could type.
+      Object.fromEntries(
+        defaults.map(({ env, defaultText }) => [env, defaultText?.includes(' ') ? '' : defaultText]),
+      ),
     );
   });
 

@@ -92,6 +92,31 @@ it.each<[string, Command]>([
   },
 );
 
+const POLICY = {
+  defaultGracePeriodMs: undefined,
+  purgesPerHourMax: undefined,
+  receiptRetentionMs: 86_400_000,
+};
+const policy = (minGracePeriodMs: number) =>
+  ({ kind: 'setPolicy', policy: { ...POLICY, minGracePeriodMs } }) as Command;
+const WEB = create('web', { prefix: 'web/' });
+it.each<[string, Command[], Command[], boolean]>([
+  ['a stream', [WEB], [], true],
+  ['nothing', [WEB, policy(5)], [policy(5), WEB], false],
+  ['a hold', [WEB, hold('case')], [WEB], true],
+  ['no hold', [WEB, hold('case')], [WEB, hold('case')], false],
+  ['a delete', [WEB, markDeleted('web')], [WEB], true],
+  ['a pause', [pause(undefined, true)], [], true],
+  ['a policy', [policy(5)], [policy(1)], true],
+])('objects to a new catalog only if it lacks something: %s', async (_, earlier, repeated, objects) => {
+  await save([...OLD, ...earlier]);
+  const [level, , bucket] = OLD;
+  const afresh = [level!, beginning('b')[1]!, bucket!, markOutdated('new'), ...repeated];
+  expect((await compare(afresh, { isRestored: false }))?.name).toBe(
+    objects ? `${nameAt(0)}.backup` : undefined,
+  );
+});
+
 it('does not object to a hold that an outdated catalog has only inherited', async () => {
   const released: Command[] = [
     ...DELETED,

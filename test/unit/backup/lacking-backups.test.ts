@@ -21,6 +21,7 @@ const backup = (facts: Partial<BackupFacts>): BackupFacts => ({
   isForeign: false,
   isMarked: false,
   protections: NO_LOST_PROTECTIONS,
+  hasLostWork: true,
   ...facts,
 });
 const resumedAt = (inheritedUpTo: number) => ({ recovery: { phase: 'unfinished', inheritedUpTo } }) as const;

@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { backupName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import {
+  type BackupMember,
   openScheduledBackups,
   type ScheduledBackups,
   scheduledBackups,
@@ -13,6 +14,7 @@ import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
 import { readOwnerMarker } from '../../../src/objectstore/owner-marker.js';
 import { StoreWatch } from '../../../src/purge/store/store-watch.js';
 import { IDLE_PURGES } from '../../../src/purge/purge-status.js';
+import { deferred } from '../../../src/shared/deferred.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
@@ -186,10 +188,10 @@ it('a stream that cannot be listed does not hide the new events of the next one'
 
 it('backups are overdue while their place cannot be written', async () => {
   const location = join(nodes.directory, 'backups');
-  backups = await openScheduledBackups(
-    { location, dataDirectory: nodes.directory, everyMs: HOUR_MS, keepCount: 2 },
-    {},
-  );
+  backups = await openScheduledBackups({ location, everyMs: HOUR_MS, keepCount: 2 }, {
+    dataDirectory: nodes.directory,
+    env: {},
+  } as BackupMember);
   await writeFile(location, 'not a directory');
   const backupMetrics = { saved: () => undefined, failed: () => undefined };
   const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };
@@ -203,6 +205,33 @@ it('backups are overdue while their place cannot be written', async () => {
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
   await rm(location);
   await until(/^$/);
+  ending.abort(new Error('leadership is over'));
+  await done;
+});
+
+it("backups in the logs' bucket wait for its marker, and raise no alarm for a short outage", async () => {
+  const { cluster } = nodes.node(1);
+  await nodes.until(() => cluster.clusterUid());
+  let listings = 0;
+  const down = () => Promise.reject(new Error(`listing ${++listings} failed`));
+  const place = { description: 'the bucket', list: down } as unknown as BackupPlace;
+  const owned = deferred<void>();
+  backups = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom, () => owned.promise);
+  const backupMetrics = { saved: () => undefined, failed: () => undefined };
+  const leader = Object.assign(world.lead().leader, {
+    reader: () => ({ get: () => undefined }),
+    store: world.store.as('leader'),
+  });
+  const node = { cluster, clock: world.clock, logger: silentLogger, backupMetrics };
+  const { done } = backups.whileLeading(node, leader, ending.signal);
+  await world.clock.advance(10 * MINUTE_MS);
+  await backups.saveBeforeStop();
+  expect([listings, backups.alarms()]).toEqual([0, []]);
+  owned.resolve();
+  await world.clock.advance(4 * MINUTE_MS);
+  expect([listings > 0, backups.alarms()]).toEqual([true, []]);
+  await world.clock.advance(2 * MINUTE_MS);
+  expect(backups.alarms()).toMatchObject([{ kind: 'BACKUP_OVERDUE' }]);
   ending.abort(new Error('leadership is over'));
   await done;
 });

@@ -24,7 +24,7 @@ it("with --metadata-only, allows reading Sexton's own objects, except those of t
     each.includes('/.sexton'),
   );
   expect(own).toEqual(
-    ['owner.json', 'acknowledged/*', 'scan/*'].map((key) => `arn:aws:s3:::logs/.sexton/${key}`),
+    ['owner.json', 'acknowledged/*', 'scan/*', 'backups/*'].map((key) => `arn:aws:s3:::logs/.sexton/${key}`),
   );
 });
 

@@ -58,6 +58,17 @@ describe('settings on which members must agree', () => {
     expect(node().joinArguments).toEqual([]);
   });
 
+  it('distinguish default backups from none and from a location', () => {
+    const nodes = [node(), node('--backup-to=off'), node('--backup-to=/b')];
+    const kinds = nodes.map(
+      ({ sharedSettings }) => sharedSettings?.find(({ name }) => name === 'backups')?.value,
+    );
+    expect(new Set(kinds).size).toBe(3);
+    expect(nodes[1]!.joinArguments).toEqual(['--backup-to', 'off']);
+    expect(settings(...REQUIRED).backups).toMatchObject({ location: undefined });
+    expect(settings(...REQUIRED, '--backup-to=off').backups).toBeUndefined();
+  });
+
   it('are those that the manual lists', () => {
     const page = readFileSync(new URL('../../../../docs/operating/members.md', import.meta.url), 'utf8');
     const listed = page

@@ -61,8 +61,7 @@ if (endpoint === '') {
     }
     for (const key of ['backups/a', 'backups/b'])
       await expect(objects.put(key, broken())).rejects.toBe(failure);
-    await objects.put('backups/other/c', Readable.from([]));
-    expect(await Readable.from(objects.list('backups/')).toArray()).toEqual(['backups/a', 'backups/other/']);
+    await expect(buffer(objects.read('backups/b'))).rejects.toMatchObject({ code: 'NoSuchKey' });
     expect((await buffer(objects.read('backups/a'))).equals(bytes)).toBe(true);
     for (let time = 0; time < 2; time++) await objects.delete('backups/a');
     await expect(buffer(objects.read('backups/a'))).rejects.toMatchObject({

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { S3LargeObjects } from '../../../../src/objectstore/s3/large-objects.js';
 import { S3Store } from '../../../../src/objectstore/s3/store.js';
@@ -83,7 +84,7 @@ describe('credentials that are replaced', () => {
     const [clock, config] = [new VirtualClock(), s3Config(endpoint.storeUrl('logs'), {})];
     store = new S3Store(config, { clock, logger: silentLogger });
     const backups = new S3LargeObjects(config, clock);
-    const list = use === 'bucket' ? keys : () => Readable.from(backups.list('')).toArray();
+    const list = use === 'bucket' ? keys : () => buffer(backups.read('a')).then(() => ['a']);
     const deny = (accepted: string): void => {
       endpoint.onRequest = () => {
         endpoint.onRequest = () => undefined;
@@ -187,7 +188,7 @@ describe('credentials that are replaced', () => {
     vi.stubEnv('AWS_ROLE_ARN', 'arn:aws:iam::123456789012:role/sexton');
     store = open();
     const backups = new S3LargeObjects(s3Config(endpoint.storeUrl('logs'), {}));
-    const list = use === 'bucket' ? keys : () => Readable.from(backups.list('')).toArray();
+    const list = use === 'bucket' ? keys : () => buffer(backups.read('a')).then(() => ['a']);
     expect(await list()).toEqual(['a']);
     answer = undefined;
     // Only the store decides whether they have expired, because this machine's clock may be wrong.

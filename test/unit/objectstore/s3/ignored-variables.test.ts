@@ -75,7 +75,7 @@ describe('a real request', () => {
     const url = `s3://logs?endpoint=http://${await resetting()}`;
     const backups = new S3LargeObjects(s3Config(url, { ...KEY, HTTP_PROXY: PROXY }));
     onTestFinished(() => backups.close());
-    await expect(Readable.from(backups.list('')).toArray()).rejects.toThrow(PROXY_HINT);
+    await expect(Readable.from(backups.read('a')).toArray()).rejects.toThrow(PROXY_HINT);
   });
 
   it('to STS names the proxy', async () => {
