@@ -16,6 +16,8 @@ import { matchesToken, tokenId } from './tokens.js';
 export interface Credentials {
   /** The names in a certificate that was verified. Empty if the caller has no such certificate. */
   readonly certificateNames: readonly string[];
+  /** Why TLS did not accept the certificate that the caller sent. */
+  readonly certificateRefusal?: string | undefined;
   /** The header `authorization`. Undefined if the caller did not send it. */
   readonly authorization: string | undefined;
 }
@@ -79,12 +81,18 @@ export class Authenticator {
    * A bearer token counts before a certificate: it is what the caller chose for this call. Synchronous unless a JWT is new.
    * Throws or rejects with UNAUTHENTICATED.
    */
-  authenticate({ certificateNames, authorization }: Credentials): Principal | Promise<Principal> {
+  authenticate({
+    certificateNames,
+    certificateRefusal,
+    authorization,
+  }: Credentials): Principal | Promise<Principal> {
     if (authorization !== undefined) return this.#byToken(authorization);
     for (const name of certificateNames) {
       const principal = this.#rules.certificates.get(name.toLowerCase());
       if (principal !== undefined) return principal;
     }
+    if (certificateRefusal !== undefined)
+      throw new SextonError('UNAUTHENTICATED', `the client certificate was refused: ${certificateRefusal}`);
     throw new SextonError(
       'UNAUTHENTICATED',
       certificateNames.length === 0

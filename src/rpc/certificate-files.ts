@@ -1,6 +1,6 @@
 /**
  * The TLS certificate of this process, its key, and the authorities that it trusts, from files that may be replaced at any time.
- * New connections use the new files; open ones stay. It serves gRPC and HTTP servers, clients, and connections between members.
+ * New connections use the new files. It serves gRPC and HTTP servers, clients, and connections between members.
  *
  * A replacement is refused if it has a kind of problem that the certificate in use does not have.
  */
@@ -28,6 +28,7 @@ import {
   problemsOf,
   weakSignatureOf,
 } from './certificate-checks.js';
+import { ListenerCredentials } from './listener-credentials.js';
 import { MemberCredentials } from './member-credentials.js';
 
 /** Files in PEM or DER format. They may be replaced at any time. */
@@ -139,10 +140,8 @@ export class CertificateFiles implements experimental.CertificateProvider {
     listener(this.#context);
   }
 
-  /** A client may show a certificate and need not. One that no authority has signed counts as none. */
   serverCredentials(): ServerCredentials {
-    const authorities = this.#context.ca === undefined ? null : this;
-    return experimental.createCertificateProviderServerCredentials(this, authorities, false);
+    return new ListenerCredentials(this);
   }
 
   /** For connections to servers whose certificates the authorities have signed. */

@@ -58,6 +58,8 @@ export class MemberAuthenticator {
   readonly #options: MemberAuthenticatorOptions;
   /** The names in each caller's certificate, by the caller's address and port. They are kept until the connection closes. */
   readonly #certificateNames = new Map<string, readonly string[]>();
+  /** Why TLS did not accept a caller's certificate, in the same way. */
+  readonly #certificateRefusals = new Map<string, string>();
   readonly #proven = new Set<string>();
 
   constructor(options: MemberAuthenticatorOptions) {
@@ -86,9 +88,20 @@ export class MemberAuthenticator {
     return names;
   }
 
+  /** Why TLS did not accept the caller's certificate. Undefined: it sent none, or a good one. */
+  certificateRefusal(call: ConnectedCall): string | undefined {
+    return this.#certificateRefusals.get(call.getPeer());
+  }
+
+  /** grpc-js does not tell the handlers of calls about a certificate that was refused. */
+  connectionOpened(peer: string, certificateRefusal: string | undefined): void {
+    if (certificateRefusal !== undefined) this.#certificateRefusals.set(peer, certificateRefusal);
+  }
+
   /** Another connection may now have the same address and port. */
   connectionClosed(peer: string): void {
     this.#certificateNames.delete(peer);
+    this.#certificateRefusals.delete(peer);
     this.#proven.delete(peer);
   }
 

@@ -121,6 +121,11 @@ export class Calls {
     }
   }
 
+  /** Ends the streaming calls of one connection. */
+  endStreamsOf(peer: string, reason: SextonError): void {
+    for (const [ending, { scope }] of this.#streams) if (scope.peer === peer) ending.abort(reason);
+  }
+
   /** New streaming calls end at once from now on. */
   refuseStreams(reason: unknown): void {
     this.#streamRefusal = reason;

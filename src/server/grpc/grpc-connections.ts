@@ -20,6 +20,7 @@ import type { Logger } from '../../shared/logger.js';
 import type { ConnectedCall, MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { AcceptedSockets } from '../process/accepted-sockets.js';
 import { FORWARDED_KEY } from '../security/call-access.js';
+import { certificateRefusalOf, type ClientCertificates } from '../security/client-certificates.js';
 import type { CallAdmission } from '../admission/call-admission.js';
 import { CallMemory } from '../admission/call-memory.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
@@ -61,6 +62,10 @@ const FLOOD_COLLECT_EVERY_MS = 1_000;
 const MEMORY_COLLECT_EVERY_MS = 250;
 /** A member forwards the calls of all its clients over one connection. */
 const MEMBER_SETTINGS = { maxConcurrentStreams: 2 ** 31 - 1 };
+/** The open calls of a connection that is retired get this long to finish. */
+const RETIRE_MS_MAX = 10_000;
+/** A removed member keeps each connection this long. A client that checks health reconnects without a pause, and would otherwise spin. */
+const REMOVED_CONNECTION_MS = 2_000;
 const PROTOCOL_VIOLATIONS: ReadonlySet<unknown> = new Set([
   'ERR_HTTP2_ERROR',
   'ERR_HTTP2_TOO_MANY_INVALID_FRAMES',
@@ -73,6 +78,12 @@ const PIPELINES: ReadonlySet<unknown> = new Set(
     .map(({ path }) => path),
 );
 
+export interface ConnectionCertificates {
+  readonly watcher: ClientCertificates;
+  /** The certificate of this connection no longer counts, and the connection takes no more calls. */
+  readonly onInvalid: (peer: string, cause: string) => void;
+}
+
 export class GrpcConnections {
   /** For the options of the server. */
   readonly interceptor: ServerInterceptor;
@@ -83,8 +94,9 @@ export class GrpcConnections {
   readonly #memory: CallMemory<ServerHttp2Session>;
   readonly #admission: CallAdmission;
   readonly #listeners: Http2Server[] = [];
-  /** The address and port of each connection's other end. */
-  readonly #peers = new Set<string>();
+  /** The open connections, by the address and port of the other end. */
+  readonly #peers = new Map<string, ServerHttp2Session>();
+  readonly #certificates: ConnectionCertificates;
   readonly #budget: LoopBudget;
   readonly #flood: FloodControl<ServerHttp2Session>;
   /** The calls of this turn that are refused, and not answered yet. */
@@ -107,7 +119,9 @@ export class GrpcConnections {
     { openCallBytesMax, requestBytesMax }: ServerLimits,
     admission: CallAdmission,
     budget: LoopBudget,
+    certificates: ConnectionCertificates,
   ) {
+    this.#certificates = certificates;
     this.#budget = budget;
     this.#admission = admission;
     this.#inflater = new Inflater(clock, requestBytesMax);
@@ -170,14 +184,17 @@ export class GrpcConnections {
     this.#handshakes.closeAll();
   }
 
-  /** From now on, each call of an application is the last one on its connection, so that a load balancer chooses again. */
+  /** Ends the open connections, and each later one after a short time, so that a load balancer chooses again. */
   keepNoConnections(): void {
+    if (!this.#keepsConnections) return;
     this.#keepsConnections = false;
+    for (const session of this.#peers.values()) this.#retire(session);
   }
 
   stop(): void {
     this.#limit.stop();
     this.#inflater.stop();
+    this.#certificates.watcher.stop();
   }
 
   #opened(session: ServerHttp2Session, reads: DirectReadDeps, library: CallHandler): void {
@@ -191,7 +208,9 @@ export class GrpcConnections {
       session.on('stream', (stream) => stream.on('error', ignoreReset)).destroy();
       return;
     }
-    this.#peers.add(caller.getPeer());
+    this.#peers.set(caller.getPeer(), session);
+    this.#watchCertificate(session, caller.getPeer());
+    if (!this.#keepsConnections) this.#whileOpen(session, REMOVED_CONNECTION_MS, () => this.#retire(session));
     this.#limit.opened(session);
     this.#memory.opened(session);
     this.#flood.opened(session);
@@ -219,7 +238,6 @@ export class GrpcConnections {
       ) => {
         stream.on('error', ignoreReset);
         if (session.destroyed || isClosing || this.#expelled.has(session)) return;
-        if (!this.#keepsConnections && isFromApplication(headers)) session.close();
         const isMembers = claimsMembership(headers) && this.#memberAuthenticator.isMember(caller);
         if (isMembers && !hasMemberSettings) {
           hasMemberSettings = true;
@@ -259,6 +277,28 @@ export class GrpcConnections {
         });
       },
     );
+  }
+
+  #watchCertificate(session: ServerHttp2Session, peer: string): void {
+    const { socket } = session;
+    const { watcher, onInvalid } = this.#certificates;
+    this.#memberAuthenticator.connectionOpened(peer, certificateRefusalOf(socket));
+    watcher.watch(socket, (cause) => {
+      this.#retire(session);
+      onInvalid(peer, cause);
+    });
+    session.once('close', () => watcher.forget(socket));
+  }
+
+  /** No further call begins. GOAWAY makes the client send its next calls over a new connection. */
+  #retire(session: ServerHttp2Session): void {
+    session.close();
+    this.#whileOpen(session, RETIRE_MS_MAX, () => session.destroy());
+  }
+
+  #whileOpen(session: ServerHttp2Session, delayMs: number, act: () => void): void {
+    const timer = this.#clock.setTimer(delayMs, act);
+    session.once('close', () => timer.cancel());
   }
 
   #countCall(session: ServerHttp2Session, stream: ServerHttp2Stream, isMembers: boolean): void {
@@ -399,11 +439,6 @@ function callerOf({ socket }: ServerHttp2Session): ConnectedCall {
 /** A call between members, or a client's call that another member forwards. Anybody can send these headers. */
 function claimsMembership(headers: IncomingHttpHeaders): boolean {
   return isRaft(headers) || headers[FORWARDED_KEY] !== undefined;
-}
-
-/** gRPC itself starts other calls on each new connection, such as a health `Watch`. It would reconnect without a pause if they ended it. */
-function isFromApplication({ ':path': path = '' }: IncomingHttpHeaders): boolean {
-  return path.startsWith('/sexton.') || path === '/grpc.health.v1.Health/Check';
 }
 
 function isRaft({ ':path': path }: IncomingHttpHeaders): boolean {

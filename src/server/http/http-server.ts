@@ -17,6 +17,7 @@ import type { Credentials } from '../../access/authenticator.js';
 import { ANYONE, type Principal } from '../../access/roles.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { certificateNames } from '../../rpc/certificate-names.js';
+import { withoutResumption } from '../../rpc/listener-credentials.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { type Reason, SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
@@ -25,6 +26,7 @@ import { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { AcceptedSockets } from '../process/accepted-sockets.js';
 import { type AccessLog, isRefusal } from '../security/access-log.js';
 import { CallAccess } from '../security/call-access.js';
+import { certificateRefusalOf, ClientCertificates } from '../security/client-certificates.js';
 import { closedForOthers, ConnectionLimit } from '../admission/connection-limit.js';
 import { LoopBudget } from '../admission/loop-budget.js';
 import type { Security } from '../security/security.js';
@@ -71,7 +73,7 @@ interface Answer {
 const TEXT = { 'content-type': 'text/plain; charset=utf-8' };
 const JSON_TEXT = { 'content-type': 'application/json', 'cache-control': 'no-store' };
 
-/** Requests in flight may take this long after the stop. */
+/** Requests in flight may take this long after the stop, or after their certificate has ceased to count. */
 const STOP_MS_MAX = 3_000;
 
 export function createHttpServer(options: HttpServerOptions): HttpServer {
@@ -179,10 +181,23 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     }
   };
 
+  const clientCertificates = new ClientCertificates(certificate, clock);
+  const retired = new WeakSet<Socket>();
+  /** Closes a connection after the request that it is serving. The events of the status page never end by themselves. */
+  const retire = (socket: Socket): void => {
+    retired.add(socket);
+    if (limit.callsOf(socket) === 0) socket.destroySoon();
+    const timer = clock.setTimer(STOP_MS_MAX, () => socket.destroy());
+    socket.once('close', () => timer.cancel());
+  };
+
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
     const { socket } = request;
     limit.callBegan(socket, false);
-    response.once('close', () => limit.callEnded(socket, false));
+    response.once('close', () => {
+      limit.callEnded(socket, false);
+      if (retired.has(socket)) socket.destroySoon();
+    });
     void handle(request, response);
   };
   const bounds = { requestTimeout: 10_000, headersTimeout: 10_000, maxHeaderSize: METADATA_BYTES_MAX };
@@ -206,12 +221,16 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
       rejectUnauthorized: false,
     };
     const secure = createSecureServer(options, listener);
-    certificate?.onContext((context) => secure.setSecureContext(context));
+    certificate?.onContext((context) => secure.setSecureContext(withoutResumption(context)));
     return secure;
   }
   server.on(certificate === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
     limit.opened(socket);
-    socket.once('close', () => limit.closed(socket));
+    clientCertificates.watch(socket, () => retire(socket));
+    socket.once('close', () => {
+      limit.closed(socket);
+      clientCertificates.forget(socket);
+    });
   });
   return {
     listen: (address) =>
@@ -223,6 +242,7 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
     stop: () => {
       isStopping = true;
       limit.stop();
+      clientCertificates.stop();
       page.stop();
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       // Idle keep-alive connections would keep the process running.
@@ -265,7 +285,11 @@ const REFUSAL_STATUS: Readonly<Partial<Record<Reason, number>>> = {
 function credentialsOf({ headers, socket }: IncomingMessage): Credentials {
   const certificate =
     socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate() : undefined;
-  return { certificateNames: certificateNames(certificate), authorization: headers.authorization };
+  return {
+    certificateNames: certificateNames(certificate),
+    certificateRefusal: certificateRefusalOf(socket),
+    authorization: headers.authorization,
+  };
 }
 
 function parseAddress(address: string): { host?: string; port: number } {

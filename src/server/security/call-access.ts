@@ -78,6 +78,7 @@ export class CallAccess {
     if (this.#authenticator === undefined) return ANYONE;
     const credentials = {
       certificateNames: this.#memberAuthenticator.certificateNames(call),
+      certificateRefusal: this.#memberAuthenticator.certificateRefusal(call),
       authorization: call.metadata.get('authorization')[0]?.toString(),
     };
     return this.check(credentials, method.permission, method.name);

@@ -15,7 +15,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { packagePath } from '../../../../src/shared/package-path.js';
 import { checkoutFiles } from '../../../support/checkout-files.js';
@@ -84,24 +84,34 @@ describe('health', () => {
     await expect(check('nonsense')).rejects.toMatchObject({ code: status.NOT_FOUND });
   });
 
-  it.each([
-    ['/grpc.health.v1.Health/Watch', false],
-    ['/xds.service.orca.v3.OpenRcaService/StreamCoreMetrics', false],
-    ['/grpc.health.v1.Health/Check', true],
-    ['/sexton.v1.StreamService/GetStream', true],
-  ])('of a removed member: %s ends its connection: %s', async (path, isEnded) => {
+  it('of a removed member: each connection ends, but a new one only after a pause', async () => {
+    const watching = async () => {
+      const session = connect(`http://${grpc.address}`);
+      onTestFinished(() => session.destroy());
+      const goaway = once(session, 'goaway');
+      const headers = {
+        ':method': 'POST',
+        ':path': '/grpc.health.v1.Health/Watch',
+        'content-type': 'application/grpc',
+      };
+      // The frame of an empty message.
+      await once(session.request(headers).end(Buffer.alloc(5)), 'response');
+      // A GOAWAY precedes the answer to a later ping.
+      const isOpen = () =>
+        Promise.race([goaway.then(() => false), new Promise((resolve) => session.ping(() => resolve(true)))]);
+      return { goaway, isOpen };
+    };
+    const before = await watching();
+    clock.advanceSync(3_000);
+    expect(await before.isOpen()).toBe(true);
     vi.spyOn(node.cluster, 'isRemoved').mockReturnValue(true);
     for (const listener of node.leaderListeners) listener();
-    const session = connect(`http://${grpc.address}`);
-    const goaway = once(session, 'goaway').then(() => true);
-    const call = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
-    // The frame of an empty message.
-    await once(call.end(Buffer.alloc(5)), 'response');
-    // A GOAWAY may follow the response, but precedes the answer to a later ping.
-    const pong = new Promise((resolve) => session.ping(() => resolve(false)));
-    const hasEnded = await Promise.race([goaway, pong]);
-    session.destroy();
-    expect(hasEnded).toBe(isEnded);
+    await before.goaway;
+    const after = await watching();
+    clock.advanceSync(1_000);
+    expect(await after.isOpen()).toBe(true);
+    clock.advanceSync(1_000);
+    await after.goaway;
   });
 
   it('is not ready while reads hang, although everything else looks healthy', async () => {
