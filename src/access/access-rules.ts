@@ -82,7 +82,14 @@ export function parseAccessRules(text: string): AccessRules {
     throw error instanceof FileProblem ? invalidArgument('access file', error.message) : error;
   }
   const file = new Fields(json, 'access file');
-  const issuers = file.list('issuers', ISSUERS_MAX).map(readIssuer);
+  const issuers: Issuer[] = [];
+  for (const entry of file.list('issuers', ISSUERS_MAX)) {
+    const read = readIssuer(entry);
+    // A token names only its issuer, so one entry would hide the other.
+    if (issuers.some(({ issuer }) => issuer === read.issuer))
+      throw entry.wrong('issuer', `'${read.issuer}' is there twice; keep one entry`);
+    issuers.push(read);
+  }
   const tokens = new Map<string, { hash: TokenHash; principal: NamedPrincipal }>();
   const certificates = new Map<string, NamedPrincipal>();
   const subjects = new Map<string, NamedPrincipal>();

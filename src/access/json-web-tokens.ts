@@ -10,6 +10,8 @@ import {
   type JSONWebKeySet,
   jwtVerify,
   type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+  type JWTVerifyResult,
 } from 'jose';
 import { assertDefined } from '../shared/assert.js';
 import { keepNewest } from '../shared/bounded-map.js';
@@ -24,9 +26,23 @@ import type { Issuer } from './access-rules.js';
 import { RemoteKeySet } from './remote-key-set.js';
 
 /** Only signatures with a public key: a shared key would let every reader of the access file sign. */
-const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
+const ALGORITHMS = [
+  'RS256',
+  'RS384',
+  'RS512',
+  'PS256',
+  'PS384',
+  'PS512',
+  'ES256',
+  'ES384',
+  'ES512',
+  'EdDSA',
+  'Ed25519',
+];
 const KEY_TYPES = ['RSA', 'EC', 'OKP'];
 const CLOCK_TOLERANCE_S = 30;
+/** Of the keys that fit a token's header. Anybody can send a token, and each key costs a check of its signature. */
+const KEYS_TRIED_MAX = 16;
 const REMEMBERED_MAX = 10_000;
 /** As large as the metadata of a call may be. */
 const TOKEN_LENGTH_MAX = 64 * 1024;
@@ -143,7 +159,7 @@ export class JsonWebTokens {
     // If the keys are replaced in the meantime, the result is remembered in a map that is no longer used.
     const remembered = this.#verified;
     try {
-      const { payload } = await jwtVerify(token, keys, {
+      const { payload } = await verifyWithAnyKey(token, keys, {
         issuer: issuer.issuer,
         audience: issuer.audience,
         algorithms: ALGORITHMS,
@@ -180,7 +196,7 @@ export class JsonWebTokens {
     } catch {
       throw refused('is neither a token of Sexton nor a JWT');
     }
-    const trusted = this.#trusted.findLast((each) => each.issuer.issuer === issuer);
+    const trusted = this.#trusted.find((each) => each.issuer.issuer === issuer);
     if (trusted === undefined) throw refused('is a JWT of an issuer that the access file does not name');
     return trusted;
   }
@@ -219,6 +235,31 @@ export class JsonWebTokens {
           .jwks()
           .keys.map(({ kid, n, x, y }) => JSON.stringify([kid, n, x, y])),
     };
+  }
+}
+
+/** Several keys fit if the issuer lists one twice, or if the token names none. `jose` then leaves the choice to its caller. */
+async function verifyWithAnyKey(
+  token: string,
+  keys: JWTVerifyGetKey,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  try {
+    return await jwtVerify(token, keys, options);
+  } catch (candidates) {
+    if (!(candidates instanceof errors.JWKSMultipleMatchingKeys)) throw candidates;
+    let tried = 0;
+    for await (const key of candidates) {
+      if (++tried > KEYS_TRIED_MAX) throw candidates;
+      try {
+        return await jwtVerify(token, key, options);
+      } catch (error) {
+        // `jose` throws TypeError for a key that is too short. Such a key must not hide the others.
+        if (!(error instanceof errors.JWSSignatureVerificationFailed || error instanceof TypeError))
+          throw error;
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed();
   }
 }
 

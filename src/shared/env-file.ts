@@ -2,11 +2,13 @@
  * Reads a file of `NAME=value` lines by the rules of systemd's EnvironmentFile=, which Parseable's own units use. No variable is
  * expanded. A line may also begin with `export`. No message quotes a value.
  */
-import { FileProblem, requireUnicode } from './user-file.js';
+import { FILE_BYTES_MAX, FileProblem, requireUnicode } from './user-file.js';
 
 /** A value in quotes may have several lines. So may any other, with a backslash at the end of a line. */
 const ASSIGNMENT =
-  /^[^\S\n]*(?:export[^\S\n]+)?(\w+)[^\S\n]*=([^\S\n]*)(?:'((?:[^']|'\\'')*)'|"((?:[^"\\]|\\[^])*)")?((?:[^\n\\]|\\[^]?)*)/gm;
+  /(?<![^\n])[^\S\n]*(?:export[^\S\n]+)?(\w+)[^\S\n]*=([^\S\n]*)(?:'((?:[^']|'\\'')*)'|"((?:[^"\\]|\\[^])*)")?((?:[^\n\\]|\\[^]?)*)/g;
+/** The lines after an open quote are read again. Without a limit, that could take quadratic time. */
+const CHARACTERS_READ_MAX = 4 * FILE_BYTES_MAX;
 
 /**
  * Returns the variables that the caller uses. Throws FileProblem, but never for the line of another variable.
@@ -23,7 +25,11 @@ export function parseVariables(
   const assignments = new RegExp(ASSIGNMENT);
   let line = 1;
   let countedTo = 0;
+  let charactersRead = 0;
   for (let match = assignments.exec(text); match !== null; match = assignments.exec(text)) {
+    charactersRead += match[0].length;
+    if (charactersRead > CHARACTERS_READ_MAX)
+      throw new FileProblem('has too many values that continue in the next line');
     const [, name = '', space = '', single, double, rest = ''] = match;
     // Parseable writes an apostrophe into its own file as a shell needs it.
     const quoted = single?.replaceAll("'\\''", "'") ?? double?.replace(/\\(["\\`$])|\\\n/g, '$1');

@@ -5,6 +5,8 @@
 import { FileProblem, requireUnicode } from './user-file.js';
 
 const DEPTH_MAX = 64;
+/** Each costs up to 300 bytes of memory. This leaves 30 for each principal of the largest access file. */
+const VALUES_MAX = 300_000;
 const LITERAL = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 /** For each parsed object, the line of each field. The key `undefined` has the line of the opening brace. */
@@ -28,6 +30,7 @@ class Parser {
   #at = 0;
   #line = 1;
   #lineStart = 0;
+  #values = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -41,6 +44,8 @@ class Parser {
 
   #value(depth: number): unknown {
     if (depth > DEPTH_MAX) throw this.#problem(`it is nested more than ${DEPTH_MAX} levels deep`);
+    if (++this.#values > VALUES_MAX)
+      throw new FileProblem(`is too large: it has more than ${VALUES_MAX} values`);
     const next = this.#next();
     if (next === '{') return this.#object(depth);
     if (next === '"') return this.#string();

@@ -3,12 +3,12 @@
  * written whole and renamed after everything up to its token has been printed. It is removed when the audit is
  * complete.
  */
-import { access, constants, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { access, constants, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { tryDecode } from '../../shared/try-decode.js';
-import { requireReplaceable } from '../../shared/user-file.js';
+import { FILE_BYTES_MAX, requireReplaceable } from '../../shared/user-file.js';
 
 /** The settings that the token belongs to. Resuming with other settings would mix two audits. */
 export interface AuditSettings {
@@ -37,7 +37,8 @@ export class AuditState {
     requireReplaceable('--resume', this.#file, 'name a regular file');
     let text: string;
     try {
-      text = await readFile(this.#file, 'utf8');
+      // A large file was named by mistake, and is not read.
+      text = (await stat(this.#file)).size > FILE_BYTES_MAX ? '' : await readFile(this.#file, 'utf8');
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
         throw invalidArgument(

@@ -120,6 +120,12 @@ describe('the access file', () => {
       { principals: [{ name: 'a', role: 'reader', requestsPerSecond: '5' }] },
       /requestsPerSecond: must be a number from 0.1/,
     ],
+    [
+      'an issuer twice',
+      { issuers: [issuer, { ...issuer, audience: 'other' }] },
+      /issuers\[1\]: issuer: .* is there twice/,
+    ],
+    ['a flood of values', `{"principals":[${'0,'.repeat(300_000)}{}]}`, /more than 300000 values/],
     ['two sources of keys', { issuers: [{ ...issuer, jwksFile: '/keys' }] }, /not both/],
   ])('refuses %s', (_what, file, message) => {
     const text = typeof file === 'string' ? file : JSON.stringify(file);

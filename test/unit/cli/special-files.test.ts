@@ -1,6 +1,6 @@
 /** The commands that rename a new file to a path leave everything but a regular file alone. */
 import { execFileSync } from 'node:child_process';
-import { lstatSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -27,6 +27,19 @@ describe.each<[string, (path: string) => unknown]>([
 
     expect([status, stderr]).toEqual([3, expect.stringContaining('name a regular file')]);
     expect(lstatSync(path).isFile()).toBe(false);
+  });
+});
+
+it('audit --resume does not read a large file', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'sexton-special-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'large');
+  writeFileSync(path, '');
+  // Sparse, and too large for `readFile`, whose error would show.
+  truncateSync(path, 2 ** 31);
+  expect(await run(['audit', '--resume', path])).toMatchObject({
+    status: 3,
+    stderr: expect.stringMatching(/does not hold the\s+state/),
   });
 });
 
