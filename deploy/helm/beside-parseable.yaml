@@ -9,7 +9,8 @@ settings:
   SEXTON_CLUSTER_ID: logs-eu-1
   # From s3.bucket, s3.url and s3.region in Parseable's Secret.
   SEXTON_OBJECT_STORE: s3://logs?endpoint=https://s3.example.com&region=eu-central-1
-  SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.com&region=eu-central-1
+  # Backups are kept below .sexton/backups/ in that bucket. A separate bucket is better, because it survives the loss of the first.
+  # SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.com&region=eu-central-1
 
 tls:
   secret: sexton-tls

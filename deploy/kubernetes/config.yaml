@@ -1,5 +1,5 @@
 # The settings that all members share. Settings that differ between pods are in statefulset.yaml, and the
-# credentials are in a Secret. A change here takes effect when the pods restart: see "Restart the members" in
+# credentials are in Secrets. A change here takes effect when the pods restart: see "Restart the members" in
 # docs/operating/kubernetes.md.
 apiVersion: v1
 kind: ConfigMap
@@ -8,11 +8,8 @@ metadata:
 data:
   SEXTON_CLUSTER_ID: logs-eu-1
   SEXTON_OBJECT_STORE: s3://parseable-logs?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
-  # Another bucket. Without backups, holds and undeletes are lost with the volumes.
-  SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
-  # Plain text: network-policy.yaml decides who reaches the port. To remove this, mount certificates and set the
-  # SEXTON_TLS_* settings (docs/operating/security.md).
-  SEXTON_INSECURE: 'true'
+  # Backups are kept below .sexton/backups/ in that bucket. A separate bucket is better, because it survives the loss of the first.
+  # SEXTON_BACKUP_TO: s3://logs-backup/sexton?endpoint=https://s3.example.internal&region=eu-central-1&path-style=true
   SEXTON_LOG_LEVEL: info
   # The leader's scan of the bucket for damage, residue and storage use. 'off': only on request.
   SEXTON_SCAN_EVERY: 24h

@@ -1,4 +1,4 @@
-# "Without Helm" in docs/operating/kubernetes.md has the commands. Apply namespace.yaml first, because the Secrets need it.
+# "Without Helm" in docs/operating/kubernetes.md has the commands. Create the Secrets first: the pods do not start without them.
 # StatefulSet start ordinals need Kubernetes 1.31 or newer.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

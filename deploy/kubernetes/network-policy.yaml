@@ -1,5 +1,5 @@
-# Without TLS and an access file, any program that reaches port 7401 can delete streams. It is open to the members
-# and to pods with the label sexton.io/client=true in any namespace. Port 7411 is read-only.
+# Port 7401 is open to the members, and to pods with the label sexton.io/client=true in any namespace. Port 7411 is read-only,
+# and open to all. On both, a caller also needs a token or a certificate. Only the probes need neither.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,6 +1,6 @@
 # The helper and the gateway for a Parseable that you run. Before you add this file to kustomization.yaml:
 #
-# - Create the Secret sexton-parseable (secret.example.yaml).
+# - Create the Secrets sexton-parseable and sexton-operator: see "Beside Parseable" in docs/operating/kubernetes.md.
 # - Put the URLs of your nodes into both `args`. The helper finds each ingest pod by its P_INGESTOR_ENDPOINT, and must reach every
 #   one. For a Parseable that runs as one process, use --standalone-node=URL and --node=URL instead.
 #   Give full names, with your cluster's domain.
@@ -64,6 +64,10 @@ spec:
             - name: SEXTON_ENDPOINTS
               value: >-
                 sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
+            - name: SEXTON_TLS_CA_FILE
+              value: /etc/sexton/tls/ca.crt
+            - name: SEXTON_TOKEN_FILE
+              value: /etc/sexton/token/token
             - name: P_USERNAME
               valueFrom:
                 secretKeyRef:
@@ -80,6 +84,24 @@ spec:
             requests:
               cpu: 50m
               memory: 128Mi
+          volumeMounts:
+            - name: tls
+              mountPath: /etc/sexton/tls
+              readOnly: true
+            - name: token
+              mountPath: /etc/sexton/token
+              readOnly: true
+      volumes:
+        # Without the key in this Secret: whoever has it is a member.
+        - name: tls
+          secret:
+            secretName: sexton-tls
+            items:
+              - key: ca.crt
+                path: ca.crt
+        - name: token
+          secret:
+            secretName: sexton-operator
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -168,12 +190,34 @@ spec:
             - name: SEXTON_ENDPOINTS
               value: >-
                 sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
+            - name: SEXTON_TLS_CA_FILE
+              value: /etc/sexton/tls/ca.crt
+            - name: SEXTON_TOKEN_FILE
+              value: /etc/sexton/token/token
           resources:
             limits:
               memory: 1Gi
             requests:
               cpu: 250m
               memory: 256Mi
+          volumeMounts:
+            - name: tls
+              mountPath: /etc/sexton/tls
+              readOnly: true
+            - name: token
+              mountPath: /etc/sexton/token
+              readOnly: true
+      volumes:
+        # Without the key in this Secret: whoever has it is a member.
+        - name: tls
+          secret:
+            secretName: sexton-tls
+            items:
+              - key: ca.crt
+                path: ca.crt
+        - name: token
+          secret:
+            secretName: sexton-operator
 ---
 # The address for Parseable's clients and its console.
 apiVersion: v1

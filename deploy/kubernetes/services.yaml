@@ -16,7 +16,7 @@ spec:
     - name: grpc
       port: 7401
       targetPort: grpc
-      appProtocol: kubernetes.io/h2c
+      appProtocol: https
 ---
 # The address for clients: any ready member accepts any call. A client then follows the leader by the names
 # that the members advertise, so it must run where these names resolve, which is inside the Kubernetes cluster.
@@ -33,7 +33,7 @@ spec:
     - name: grpc
       port: 7401
       targetPort: grpc
-      appProtocol: kubernetes.io/h2c
+      appProtocol: https
     - name: http
       port: 7411
       targetPort: http

@@ -32,7 +32,9 @@ spec:
       labels:
         app.kubernetes.io/name: sexton
       annotations:
+        # Prometheus also needs the authority and a token: see "Prometheus" in docs/operating/kubernetes.md.
         prometheus.io/scrape: 'true'
+        prometheus.io/scheme: https
         prometheus.io/port: '7411'
         prometheus.io/path: /metrics
     spec:
@@ -50,6 +52,10 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      # The command line must reach this pod's member without a name server. The certificate has this name, but may lack 127.0.0.1.
+      hostAliases:
+        - ip: 127.0.0.1
+          hostnames: [sexton.sexton.svc]
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -103,9 +109,19 @@ spec:
             - name: SEXTON_MEMBERS
               value: >-
                 1=sexton-1.sexton-peers.$(POD_NAMESPACE).svc:7401,2=sexton-2.sexton-peers.$(POD_NAMESPACE).svc:7401,3=sexton-3.sexton-peers.$(POD_NAMESPACE).svc:7401
-            # For the command line in this pod. By default, it expects all three members on this machine.
+            - name: SEXTON_TLS_CERT_FILE
+              value: /etc/sexton/tls/tls.crt
+            - name: SEXTON_TLS_KEY_FILE
+              value: /etc/sexton/tls/tls.key
+            - name: SEXTON_TLS_CLIENT_CA_FILE
+              value: /etc/sexton/tls/ca.crt
+            # For the command line in this pod. The endpoint is this pod: see hostAliases.
+            - name: SEXTON_TLS_CA_FILE
+              value: /etc/sexton/tls/ca.crt
             - name: SEXTON_ENDPOINTS
-              value: 127.0.0.1:7401
+              value: sexton.sexton.svc:7401
+            - name: SEXTON_ACCESS_FILE
+              value: /etc/sexton/access/access.json
           ports:
             - name: grpc
               containerPort: 7401
@@ -119,6 +135,7 @@ spec:
             httpGet:
               path: /livez
               port: http
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
@@ -127,6 +144,7 @@ spec:
             httpGet:
               path: /livez
               port: http
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -135,6 +153,7 @@ spec:
             httpGet:
               path: /readyz?voter
               port: http
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
@@ -158,10 +177,22 @@ spec:
             - name: members
               mountPath: /etc/sexton/members
               readOnly: true
+            - name: tls
+              mountPath: /etc/sexton/tls
+              readOnly: true
+            - name: access
+              mountPath: /etc/sexton/access
+              readOnly: true
       volumes:
         - name: members
           configMap:
             name: sexton-members
+        - name: tls
+          secret:
+            secretName: sexton-tls
+        - name: access
+          secret:
+            secretName: sexton-access
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -16,6 +16,9 @@ settings:
   SEXTON_CLUSTER_ID: ''
   # Required.
   SEXTON_OBJECT_STORE: ''
+  # Backups are kept below .sexton/backups/ in that bucket. A separate bucket is better, because it survives the loss of the first.
+  # 'off', in quotes: no backups.
+  # SEXTON_BACKUP_TO: s3://logs-backup/sexton
   SEXTON_LOG_LEVEL: info
   # The leader's scan of the bucket for damage, residue and storage use. 'off': only on request.
   SEXTON_SCAN_EVERY: 24h

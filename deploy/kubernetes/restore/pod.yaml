@@ -21,6 +21,7 @@
 #
 # 2. Save a backup from each volume that has survived, here the first. After an earlier restore, give the folder of that one.
 #    Then choose among these and the scheduled backups as the guide says, and put your choice into sexton.backup.
+#    The scheduled ones are at SEXTON_BACKUP_TO, or without that setting below .sexton/backups/ in the members' bucket.
 #
 #   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /backups/last.backup &&
 #     kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup

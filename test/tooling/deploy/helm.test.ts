@@ -1,5 +1,5 @@
 /**
- * The Helm chart. With its defaults it must give the manifests in deploy/kubernetes, which other tests check: then the two
+ * The Helm chart. With the manual's Secrets it must give the manifests in deploy/kubernetes, which other tests check: then the two
  * cannot drift apart. Rendering needs `helm`, and the schemas of Kubernetes need `kubernetes-validate`.
  */
 import { spawnSync } from 'node:child_process';
@@ -53,8 +53,11 @@ const byKey = (manifests: readonly Manifest[]) =>
 
 const hasHelm = call('helm', ['version']).status === 0;
 const plain = MANIFESTS.flatMap((file) => readYaml(file)) as Manifest[];
-const settings = plain.find((manifest) => keyOf(manifest) === 'ConfigMap/sexton')?.data ?? {};
-const { SEXTON_INSECURE: _, ...secureSettings } = settings;
+const secureSettings = plain.find((manifest) => keyOf(manifest) === 'ConfigMap/sexton')?.data ?? {};
+/** The Secrets of the manifests. */
+const SECRETS = { tls: { secret: 'sexton-tls' }, accessSecret: 'sexton-access' };
+/** For the tests that are not about TLS. */
+const settings = { ...secureSettings, SEXTON_INSECURE: 'true' };
 const ofParseable = readYaml('deploy/kubernetes/parseable.yaml') as Manifest[];
 const STANDALONE = { enabled: true, standaloneNode: 'http://logs:8000' };
 const extras = (name: string) => ({
@@ -134,11 +137,13 @@ describe('helm', () => {
 
   it.each([
     ['without', {}, plain],
-    ['with', { ...distributed, discover: true }, [...plain, ...ofParseable]],
+    ['with', { ...distributed, discover: true, tokenSecret: 'sexton-operator' }, [...plain, ...ofParseable]],
   ])('renders the manifests in deploy/kubernetes, %s those for Parseable', (_, parseable, manifests) => {
     const { version } = JSON.parse(readText('package.json')) as { version: string };
     const withImage = JSON.stringify(manifests).replaceAll('"image":"sexton"', `"image":"sexton:${version}"`);
-    const found = JSON.stringify(rendered({ initialPolicy: { enabled: false }, parseable }));
+    const found = JSON.stringify(
+      rendered({ settings: secureSettings, ...SECRETS, initialPolicy: { enabled: false }, parseable }),
+    );
     // Only Helm can compute the checksum.
     expect(JSON.parse(found.replace(/"checksum\/pod":"\w+",/, ''))).toEqual(
       byKey(JSON.parse(withImage) as Manifest[]),

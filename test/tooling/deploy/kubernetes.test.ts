@@ -179,7 +179,24 @@ describe('deploy/kubernetes', () => {
   });
 
   it('lets the command line in a pod call only the member of that pod', () => {
-    expect(variable('SEXTON_ENDPOINTS')?.value).toBe('127.0.0.1:7401');
+    expect(variable('SEXTON_ENDPOINTS')?.value).toBe('sexton.sexton.svc:7401');
+    expect(pod).toMatchObject({ hostAliases: [{ ip: '127.0.0.1', hostnames: ['sexton.sexton.svc'] }] });
+  });
+
+  it('needs TLS and a login, and no second bucket', () => {
+    const names = [...Object.keys(configMap.data), ...container.env.map(({ name }) => name)];
+    expect(names).toEqual(expect.arrayContaining(['SEXTON_TLS_CERT_FILE', 'SEXTON_ACCESS_FILE']));
+    expect(names).not.toContain('SEXTON_INSECURE');
+    expect(names).not.toContain('SEXTON_BACKUP_TO');
+  });
+
+  it('shows every Secret that the pods use in the example, and the manual creates each', () => {
+    const manifests = JSON.stringify([statefulSet, read('parseable.yaml')]);
+    const namesIn = (text: string, pattern: RegExp) =>
+      new Set(Array.from(text.matchAll(pattern), ([, name]) => name));
+    const used = namesIn(manifests, /"secret(?:Name|(?:Key)?Ref":\{"name)":"(.+?)"/g);
+    expect(namesIn(readText(`${folder}/secret.example.yaml`), /^ {2}name: (.+)/gm)).toEqual(used);
+    expect(namesIn(readText('docs/operating/kubernetes.md'), /^secret (\S+)/gm)).toEqual(used);
   });
 
   it('keeps the variables that Kubernetes creates for services out of the settings', () => {
@@ -202,9 +219,13 @@ describe('deploy/kubernetes', () => {
   });
 
   it('has all three probes, and allows more time for a start than for a stall', () => {
-    expect(container.startupProbe.httpGet).toEqual({ path: '/livez', port: 'http' });
-    expect(container.livenessProbe.httpGet).toEqual({ path: '/livez', port: 'http' });
-    expect(container.readinessProbe.httpGet).toEqual({ path: '/readyz?voter', port: 'http' });
+    expect(container.startupProbe.httpGet).toEqual({ path: '/livez', port: 'http', scheme: 'HTTPS' });
+    expect(container.livenessProbe.httpGet).toEqual({ path: '/livez', port: 'http', scheme: 'HTTPS' });
+    expect(container.readinessProbe.httpGet).toEqual({
+      path: '/readyz?voter',
+      port: 'http',
+      scheme: 'HTTPS',
+    });
     const patience = (probe: Probe) => probe.periodSeconds * probe.failureThreshold;
     expect(patience(container.startupProbe)).toBeGreaterThan(patience(container.livenessProbe));
     expect(patience(container.livenessProbe)).toBeGreaterThan(patience(container.readinessProbe));

@@ -34,6 +34,9 @@ spec:
   template:
     metadata:
       {{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "7411" "prometheus.io/path" "/metrics" }}
+      {{- if .Values.tls.secret }}
+      {{- $_ := set $annotations "prometheus.io/scheme" "https" }}
+      {{- end }}
       {{- $_ := set $annotations "checksum/pod" $checksum }}
       {{- include "sexton.podMetadata" (dict "values" .Values "labels" (dict "app.kubernetes.io/name" .Release.Name) "annotations" $annotations) | nindent 6 }}
     spec:
