@@ -89,6 +89,8 @@ export class RetryPlan {
   #wasSent = false;
   /** The last refusal in the current round. */
   #refusal: SextonError | undefined;
+  /** The last refusal of any round after which the try had no effect. */
+  #definiteRefusal: SextonError | undefined;
   #roundBegins = true;
   #last: Error | undefined;
 
@@ -113,6 +115,8 @@ export class RetryPlan {
     if (failure.kind === 'refused') this.#refusal = failure.error;
     else if (this.#roundBegins && !(wasCutShort && failure.error.kind === 'timeout'))
       this.#refusal = undefined;
+    if (failure.kind === 'refused' && failure.error.advice !== 'same-request')
+      this.#definiteRefusal = failure.error;
     this.#roundBegins = false;
     const waitMs = this.#waitAfter(failure);
     if (waitMs === 'give-up') return { kind: 'give-up', error: this.#definite(failure) };
@@ -135,7 +139,10 @@ export class RetryPlan {
 
   /** Returns the error of a call that ends because its time or its tries are used up. */
   outOfTime(limit: string): SextonError {
-    const last = this.#last === undefined ? '' : `; last error: ${this.#last.message}`;
+    const refusal = this.#definiteRefusal === this.#last ? undefined : this.#definiteRefusal;
+    const last =
+      (refusal === undefined ? '' : `; last refusal: ${refusal.message}`) +
+      (this.#last === undefined ? '' : `; last error: ${this.#last.message}`);
     const metadata = { tries: String(this.#tries) };
     if (this.#uncertain) {
       const { requestId } = this.#call;

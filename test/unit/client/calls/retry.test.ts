@@ -156,6 +156,18 @@ describe('RetryPlan near the deadline', () => {
     expect(reasonOf(retries.decide(unanswered('timeout'), true, 0, wasCutShort))).toBe(told);
   });
 
+  it.each([
+    [WRITE, 'timeout', 'OUTCOME_UNKNOWN'],
+    [READ, 'timeout', 'DEADLINE_EXCEEDED'],
+    [WRITE, 'unreachable', 'UNREACHABLE'],
+  ] as const)('names the last refusal if the last try gets no answer: %j, %s', (call, failure, reason) => {
+    const retries = plan(call);
+    retries.decide({ kind: 'refused', error: new SextonError('NO_LEADER', 'nobody leads') }, true, 5_000);
+    expect(retries.decide(unanswered(failure), true, 0)).toMatchObject({
+      error: { reason, message: expect.stringMatching(/; last refusal: .*nobody leads; last error: /) },
+    });
+  });
+
   it('says that a write had no effect if the nodes refused it and then went away', () => {
     const retries = plan(WRITE);
     retries.decide(refused('NO_LEADER'), true, 5_000);
