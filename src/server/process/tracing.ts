@@ -13,7 +13,7 @@
  * A wrong variable does not stop the node. Such variables are often set for a whole machine, and no purge or write depends on them.
  * A warning never has the value of a variable, because headers and endpoints can contain credentials.
  */
-import { unescape } from 'node:querystring';
+import { getSystemErrorMap } from 'node:util';
 import type { SpanExporter } from '@opentelemetry/sdk-trace-base';
 import { systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -35,16 +35,18 @@ export interface TracingOptions {
 }
 
 const STOP_MS = 2_000;
+/** The longest timer of Node. For a much longer deadline, grpc-js throws where nothing can catch it. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** What the exporters can send. The first one is OpenTelemetry's default. */
-const EXPORTERS: Readonly<Record<string, () => Promise<SpanExporter>>> = {
-  'http/protobuf': async () => {
+const EXPORTERS: Readonly<Record<string, (config: { timeoutMillis?: number }) => Promise<SpanExporter>>> = {
+  'http/protobuf': async (config) => {
     const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-proto');
-    return new OTLPTraceExporter();
+    return new OTLPTraceExporter(config);
   },
-  grpc: async () => {
+  grpc: async (config) => {
     const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-grpc');
-    return new OTLPTraceExporter();
+    return new OTLPTraceExporter(config);
   },
 };
 
@@ -58,7 +60,7 @@ export async function startTracing(
     return await startSdk(env, options);
   } catch (error) {
     options.logger.warn(
-      { event: 'tracing.failed', cause: withoutValues(error, env) },
+      { event: 'tracing.failed', cause: withoutValues(error) },
       'nothing is traced: OpenTelemetry cannot start with these OTEL_* variables',
     );
     return undefined;
@@ -89,7 +91,12 @@ async function startSdk(env: NodeJS.ProcessEnv, options: TracingOptions): Promis
   // The SDK accepts such a size, and then sends empty batches without end.
   for (const name of ['OTEL_BSP_MAX_EXPORT_BATCH_SIZE', 'OTEL_BSP_MAX_QUEUE_SIZE'])
     if (env[name]?.trim() && Number(env[name]) < 1) throw new Error(`${name} must be at least one`);
-  const warn = (message: string): void => logger.warn({}, `OpenTelemetry: ${withoutValues(message, env)}`);
+  const timeouts = [env['OTEL_EXPORTER_OTLP_TRACES_TIMEOUT'], env['OTEL_EXPORTER_OTLP_TIMEOUT']];
+  // The SDK takes the first one that is valid.
+  const timeoutMs = timeouts.map(Number).find((each) => Number.isFinite(each) && each > 0) ?? 0;
+  const config = timeoutMs > TIMEOUT_MS_MAX ? { timeoutMillis: TIMEOUT_MS_MAX } : {};
+  const warn = (message: string): void =>
+    logger.warn({ cause: withoutValues(message) }, 'OpenTelemetry reports a problem');
   api.diag.setLogger(
     { error: warn, warn, info: ignore, debug: ignore, verbose: ignore },
     { logLevel: api.DiagLogLevel.WARN, suppressOverrideMessage: true },
@@ -97,14 +104,14 @@ async function startSdk(env: NodeJS.ProcessEnv, options: TracingOptions): Promis
   const { BasicTracerProvider, BatchSpanProcessor } = await import('@opentelemetry/sdk-trace-base');
   const provider = new BasicTracerProvider({
     resource: await resourceOf(options),
-    spanProcessors: [new BatchSpanProcessor(reporting(await exporter(), logger, env))],
+    spanProcessors: [new BatchSpanProcessor(reporting(await exporter(config), logger))],
   });
   api.trace.setGlobalTracerProvider(provider);
   logger.info({ protocol }, 'tracing');
   const stop = async (): Promise<void> => {
     const error = (): Error => new Error(`not sent within ${STOP_MS} ms`);
     await withTimeLimit({ clock: systemClock, limitMs: STOP_MS, error }, () => provider.shutdown()).catch(
-      (cause: unknown) => logger.warn({ cause: withoutValues(cause, env) }, 'the last spans may be lost'),
+      (cause: unknown) => logger.warn({ cause: withoutValues(cause) }, 'the last spans may be lost'),
     );
     api.trace.disable();
     api.diag.disable();
@@ -135,7 +142,7 @@ async function resourceOf({ clusterId, memberId, version }: TracingOptions) {
 }
 
 /** Reports that spans cannot be sent when that begins and when it ends, and not for each batch. */
-function reporting(exporter: SpanExporter, logger: Logger, env: NodeJS.ProcessEnv): SpanExporter {
+function reporting(exporter: SpanExporter, logger: Logger): SpanExporter {
   let isFailing = false;
   return {
     export: (spans, done) => {
@@ -144,7 +151,7 @@ function reporting(exporter: SpanExporter, logger: Logger, env: NodeJS.ProcessEn
         const failed = code !== 0;
         if (failed && !isFailing)
           logger.warn(
-            { event: 'tracing.failed', cause: withoutValues(result.error, env) },
+            { event: 'tracing.failed', cause: withoutValues(result.error) },
             'spans cannot be sent, and are lost until that changes',
           );
         if (!failed && isFailing) logger.info({}, 'spans can be sent again');
@@ -157,22 +164,17 @@ function reporting(exporter: SpanExporter, logger: Logger, env: NodeJS.ProcessEn
   };
 }
 
-/** The text of a problem. The SDK also quotes parts of values, so a text with any word of a value gives way to the variable's name. */
-function withoutValues(problem: unknown, env: NodeJS.ProcessEnv): string {
-  const text = errorText(problem);
-  const words = new Set(wordsOf(text));
-  // The protocol is known to be valid, and many texts name it.
-  const quoted = Object.entries(env).flatMap(([name, value = '']) =>
-    /^OTEL_(?!.*_PROTOCOL$)/.test(name) && wordsOf(value).some((word) => words.has(word)) ? name : [],
+/** Only what Node, gRPC and OpenTelemetry define, because the SDK's texts quote values and parts of values. */
+function withoutValues(problem: unknown): string {
+  const words = errorText(problem).match(/\w+/g) ?? [];
+  // gRPC has the system's code only in its text.
+  const systemCodes = new Set(['ENOTFOUND', ...Array.from(getSystemErrorMap().values(), ([name]) => name)]);
+  const known = words.filter(
+    (word) => systemCodes.has(word) || (word.startsWith('OTEL_') && word in process.env),
   );
-  if (quoted.length === 0) return text;
-  const code = problem instanceof Error && 'code' in problem ? ` (code ${String(problem.code)})` : '';
-  return `check ${quoted.join(', ')}${code}; the details are left out, because they may quote a value`;
-}
-
-/** The SDK decodes percent signs, and gRPC writes the names of headers in lower case. */
-function wordsOf(text: string): readonly string[] {
-  return `${text} ${unescape(text)}`.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  const code = problem instanceof Error && 'code' in problem ? String(problem.code) : undefined;
+  if (code !== undefined && !known.includes(code)) known.push(`code ${code}`);
+  return [...new Set(known)].join(', ') || 'the details are left out, because they may quote a value';
 }
 
 function ignore(): void {

@@ -70,6 +70,30 @@ it.each([
   expect(JSON.stringify(warn.mock.calls)).not.toMatch(/secret/i);
 });
 
+it.each([
+  ['grpc', '10000'],
+  ['grpc', '9223372036854775807'],
+  ['http/protobuf', '100'],
+])(
+  'with %s and a timeout of %s, a collector that is down is reported by its code',
+  async (protocol, timeout) => {
+    vi.stubEnv('OTEL_EXPORTER_OTLP_PROTOCOL', protocol);
+    vi.stubEnv('OTEL_EXPORTER_OTLP_ENDPOINT', 'http://127.0.0.1:1');
+    vi.stubEnv('OTEL_EXPORTER_OTLP_TIMEOUT', timeout);
+    vi.stubEnv('OTEL_TRACES_SAMPLER_ARG', '1.0');
+    vi.stubEnv('OTEL_BSP_SCHEDULE_DELAY', '1');
+    const warn = vi.fn<Logger['warn']>();
+    const tracing = await startTracing(process.env, { ...OPTIONS, logger: { ...silentLogger, warn } });
+    tracing?.tracer.start('sexton.sweep', {}).end();
+    await vi.waitUntil(() => warn.mock.calls.length > 0, 20_000);
+    await tracing?.stop();
+    expect(warn.mock.calls[0]?.[0]).toEqual({
+      event: 'tracing.failed',
+      cause: expect.stringMatching(/^ECONNREFUSED(, code \w+)?$/),
+    });
+  },
+);
+
 it('sends spans to the endpoint, also those that are left at the stop', async () => {
   const received: { path: string | undefined; headers: IncomingHttpHeaders; body: string }[] = [];
   const collector = createServer((request, response) => {
