@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { getDefaultAutoSelectFamilyAttemptTimeout, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { createInterface } from 'node:readline/promises';
 import { isatty } from 'node:tty';
+import { fromPrintable } from '../shared/text.js';
 import { HOUR_MS, SECOND_MS } from '../shared/time-units.js';
 import { isOutputOnlyLog, onClosedPipe } from './closed-pipe.js';
 import { processOutput } from './process-output.js';
@@ -26,7 +27,7 @@ const interrupt = stopSignal(hasGateway && ![0, 1, 2].some((descriptor) => isatt
 // The timers of `systemClock` keep no process alive. Without this one, a command that only waits would end with status 13.
 const keepAlive = setInterval(() => undefined, HOUR_MS);
 const isService = isOutputOnlyLog(process.argv.slice(2));
-const status = await runCli(process.argv.slice(2), {
+const status = await runCli(process.argv.slice(2).map(fromPrintable), {
   ...(isService ? serviceOutput() : processOutput(onClosedPipe(process.argv.slice(2)))),
   env: process.env,
   isTerminal: process.stdout.isTTY,

@@ -13,7 +13,7 @@ const QUOTED_COMMAND = /`[^`]+`|'sexton [^']+'/g;
  */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (char) =>
-    char <= '\xff' ? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}` : unicodeEscape(char),
+    char <= '\x9f' ? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}` : unicodeEscape(char),
   );
 }
 
@@ -21,6 +21,17 @@ export function printable(text: string): string {
 export function printableJson(json: string): string {
   if (!NOT_ASCII.test(json)) return json;
   return json.replace(UNPRINTABLE, (char) => (char < ' ' ? char : unicodeEscape(char)));
+}
+
+/**
+ * Undoes {@link printable} for a value that a person types back. Control characters stay escaped: no name, prefix, label or reason has
+ * one, and `\x86` may be a part of a Windows path.
+ */
+export function fromPrintable(text: string): string {
+  return text.replace(/\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|\\u[\da-f]{4}/g, (escape) => {
+    const char = JSON.parse(`"${escape}"`) as string;
+    return printable(char) === escape ? char : escape;
+  });
 }
 
 function unicodeEscape(char: string): string {

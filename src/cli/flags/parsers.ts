@@ -5,8 +5,9 @@ import { parseDuration } from '../duration.js';
 
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
-    const value = Number(text);
-    if (!/^\d+$/.test(text) || value < min || value > max) {
+    // Commands print a thousand as 1,000.
+    const value = Number(text.replaceAll(',', ''));
+    if (!/^(?:\d+|[1-9]\d{0,2}(?:,\d{3})+)$/.test(text) || value < min || value > max) {
       throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
     }
     return value;

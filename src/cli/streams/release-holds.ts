@@ -1,6 +1,7 @@
 /** `stream hold NAME` holds every incarnation of the name, and `stream release NAME` must be able to undo that. */
 import type { SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { fromPrintable } from '../../shared/text.js';
 import { allHolds, holdText } from '../terminal/format.js';
 import { othersWithData } from './other-incarnations.js';
 
@@ -15,10 +16,10 @@ export type ReleaseTarget = Pick<Stream, 'tenant' | 'name'> & {
  */
 export async function releaseHolds(
   client: SextonClient,
-  target: ReleaseTarget,
+  typed: ReleaseTarget,
   options: NonNullable<Parameters<SextonClient['guards']['release']>[1]>,
 ): Promise<{ readonly newest: Stream; readonly older: readonly Stream[] }> {
-  if (target.reason !== undefined) await refuseOlderNode(client, target);
+  const target = typed.reason === undefined ? typed : await withStoredReason(client, typed, typed.reason);
   try {
     return { newest: await client.guards.release(target, options), older: [] };
   } catch (error) {
@@ -60,13 +61,25 @@ async function withHolds(
   return new SextonError(error.reason, message, { metadata: error.metadata, cause: error });
 }
 
-/** A node up to version 0.5.0 ignores the reason, and would end the hold of another case. */
-async function refuseOlderNode(client: SextonClient, target: ReleaseTarget): Promise<void> {
+/** A stored reason may have the six characters `\u200b`, which the command line takes for one (`fromPrintable`). */
+async function withStoredReason(
+  client: SextonClient,
+  target: ReleaseTarget,
+  typed: string,
+): Promise<ReleaseTarget> {
   const streams = await client.listIncarnations(target);
+  const stored = streams.flatMap((stream) => allHolds(stream).map(({ reason }) => reason));
+  const reason = stored.includes(typed)
+    ? typed
+    : (stored.find((each) => fromPrintable(each) === typed) ?? typed);
+  refuseOlderNode(streams, reason);
+  return { ...target, reason };
+}
+
+/** A node up to version 0.5.0 ignores the reason, and would end the hold of another case. */
+function refuseOlderNode(streams: readonly Stream[], reason: string): void {
   if (
-    streams.some(
-      ({ hold, holds = [] }) => hold !== undefined && holds.length === 0 && hold.reason !== target.reason,
-    )
+    streams.some(({ hold, holds = [] }) => hold !== undefined && holds.length === 0 && hold.reason !== reason)
   )
     throw new SextonError(
       'FEATURE_NOT_ENABLED',

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createProgram } from '../../../src/cli/run-cli.js';
+import { fromPrintable } from '../../../src/shared/text.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans } from '../../support/fake-scans.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
@@ -123,6 +124,18 @@ it('a hold for a second case stays after the release of the first', async () => 
   });
   expect((await sexton('stream release kept --reason case-7')).stderr).toContain('stays held');
   expect((await sexton('stream delete kept')).stderr).toContain('case-8');
+});
+
+it('a hold is released by its printed reason, also if that only looks like an escape', async () => {
+  const printed = String.raw`case\u200b8`;
+  for (const reason of ['case\u200b8', printed]) {
+    await sexton(`stream hold web --reason ${reason}`);
+    expect((await sexton('stream get web')).stdout).toContain(printed);
+    // As the program reads its arguments.
+    expect(await sexton(`stream release web --reason ${fromPrintable(printed)}`)).toMatchObject({
+      status: 0,
+    });
+  }
 });
 
 it.each(['old', '--all'])('purge resume %s shows the pause that it ends', async (target) => {
