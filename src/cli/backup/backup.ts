@@ -41,7 +41,7 @@ Examples:
   sexton backup save sexton.backup
   sexton backup save s3://backups/sexton/today.backup
   sexton backup save - | ssh vault 'cat > sexton.backup'
-  sexton backup save --from-data-dir /var/lib/sexton sexton.backup   # after the loss of the other members`;
+  sexton backup save --from-data-dir /var/lib/sexton sexton.backup`;
 
 const SAVE_FLAGS = [
   ...CLIENT_FLAGS,

@@ -19,10 +19,10 @@ const HELP = `  6  'check' found damage; notices alone give 0, and an incomplete
 
 Examples:
   sexton check
-  sexton check web acme/api -o json            # one line for each stream, then a summary
+  sexton check web acme/api -o json
   sexton check web --files > hidden.txt
-  sexton check web --repair                    # shows what it would write, and asks
-  sexton check web --acknowledge               # the alarm then shows only new damage`;
+  sexton check web --repair
+  sexton check web --acknowledge`;
 
 const CHECK_FLAGS = [
   flag(

@@ -12,10 +12,10 @@ import { renderFields } from '../terminal/table.js';
 const HELP = `
 After a restore or a rollback, earlier deletes stay paused until this command. First repeat the undeletes, holds, pauses and
 changes of the policy that the catalog has lost: Sexton cannot find those. To keep a doubtful stream, hold it.
-The command audits the bucket, for up to an hour. It exits with 4 if it finds a blocker.
+The command audits the bucket, for up to an hour. It exits with 4 if it finds a blocker. Without --yes, it changes nothing.
 
 Examples:
-  sexton purge finish-recovery       # changes nothing
+  sexton purge finish-recovery
   sexton purge finish-recovery --yes --ignore photos/2024/`;
 
 export const finishRecoveryCommand = clientCommand({

@@ -36,9 +36,10 @@ OBJECTS and BYTES show what a purge has deleted. Before it begins, they show wha
 NEXT TRY shows when the purge should take its next step.
 DRAINING: the delete is final, and the purge waits for the stream's writers. NEXT TRY is the end of that wait.
 STOPPED: the purge is due, but nothing is purged at the moment. JSON calls this phase HELD.
+Name a stream to see why its purge waits.
 
 Examples:
-  sexton purge list web       # why this purge waits
+  sexton purge list web
   sexton purge list --watch
   sexton purge list -o json`;
 

@@ -55,7 +55,7 @@ const createCommand = clientCommand({
   ],
   help:
     '\nExamples:\n  sexton stream create web --label team=shop\n  sexton stream create acme/web --prefix acme/web/' +
-    '\n  sexton stream create web --prefix web/ --wait=2m    # also right after the purge of an earlier stream',
+    '\n  sexton stream create web --prefix web/ --wait=2m',
   validate: (command, { wait, requestId }) => {
     if (wait !== undefined && requestId !== undefined)
       command.error(
@@ -102,7 +102,7 @@ const listCommand = clientCommand({
   description: 'list streams, by tenant and name',
   effect: 'reads',
   flags: LIST_FLAGS,
-  help: '\nExamples:\n  sexton stream list --state deleted    # what is in its grace period, and who deleted it\n  sexton stream list --all -o json | jq .name',
+  help: '\nExamples:\n  sexton stream list --state deleted\n  sexton stream list --all -o json | jq .name',
   run: list,
 });
 
