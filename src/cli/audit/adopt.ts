@@ -54,7 +54,7 @@ export const adoptCommand = clientCommand({
     'add prefixes that exist in the bucket to the catalog; without --yes, only show what would be done',
   flags: ADOPT_FLAGS,
   help:
-    '\nExamples:\n  sexton adopt --all                      # show what would be adopted\n  sexton adopt --all --yes' +
+    '\nExamples:\n  sexton adopt --all\n  sexton adopt --all --yes' +
     '\n  sexton adopt web acme/api --yes\n  sexton adopt --all --as deleted --grace-period 7d --yes' +
     '\n  sexton adopt old-web --prefix web/1234/ --as deleted --yes',
   validate: (command, flags, names: readonly string[]) => {

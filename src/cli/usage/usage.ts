@@ -75,7 +75,7 @@ CSV has all streams, unless --limit is given.
 Examples:
   sexton usage
   sexton usage --sort growth --limit 5
-  sexton usage acme/web     # with its history and findings
+  sexton usage acme/web
   sexton usage --by tenant
   sexton usage --by label:team -o csv
   sexton usage --scan`),
