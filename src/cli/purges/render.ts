@@ -130,6 +130,7 @@ function sizeCells({ stream: { state, purge }, willFree }: Purge): readonly [obj
 export function left({ estimate }: Purge): string {
   if (estimate === undefined) return '-';
   const { basis, objectsLeft, timeLeftMs } = estimate;
+  if (basis === 'AT_LEAST' && objectsLeft === 0) return '-';
   const sign = basis === 'LISTED' ? '' : basis === 'FOLDERS' ? '~' : '>';
   const hasTime = basis !== 'AT_LEAST' && timeLeftMs !== undefined && objectsLeft > 0;
   return `${sign}${count(objectsLeft)}${hasTime ? ` in ${formatDuration(Math.ceil(timeLeftMs / 1_000) * 1_000)}` : ''}`;

@@ -1,6 +1,7 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
-import { printable, streamWord } from '../../shared/text.js';
+import { printable } from '../../shared/text.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
 import { forCaller } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
@@ -104,8 +105,7 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
   for (const hold of allHolds(stream)) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
-  const undo = `sexton stream undelete ${streamWord(stream)} --incarnation ${stream.incarnation}`;
-  if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undo)]);
+  if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undeleteCommand(stream))]);
   if (stream.purgeAfterMs !== undefined) fields.push(['purge after', time(stream.purgeAfterMs)]);
   if (stream.purgeTimeMs !== undefined) fields.push(['purged', time(stream.purgeTimeMs)]);
   if (stream.reusableAfterMs !== undefined)

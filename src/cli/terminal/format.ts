@@ -23,9 +23,10 @@ export function bytes(value: number): string {
   return `${unit === 0 ? scaled : scaled.toFixed(1)} ${units[unit] ?? ''}`;
 }
 
-/** The state for a table. A hold is not a state of the API, but it is what a reader must see. */
-export function stateText({ state, hold }: Pick<Stream, 'state' | 'hold'>): string {
-  return hold === undefined ? state : `${state} (held)`;
+/** The state for a table. A hold and a pause are not states of the API, but they are what a reader must see. */
+export function stateText({ state, hold, purge }: Pick<Stream, 'state' | 'hold' | 'purge'>): string {
+  if (hold !== undefined) return `${state} (held)`;
+  return purge?.pauseTimeMs === undefined ? state : `${state} (paused)`;
 }
 
 /** The API's phase HELD has nothing to do with a hold: all purges are stopped. */

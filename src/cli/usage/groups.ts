@@ -20,7 +20,7 @@ export interface UsageGroups {
 }
 
 export const UNLISTED_NOTE =
-  'streams that were purged since the scan, or that are not among the 10,000 streams whose sizes are recorded separately';
+  'streams that are not among the 10,000 streams whose sizes are recorded separately';
 
 export function parseGrouping(text: string): Grouping {
   if (/^tenant$/i.test(text)) return { kind: 'tenant' };

@@ -9,6 +9,7 @@ import type {
 } from '../../client/index.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { streamWord } from '../../shared/text.js';
+import { uncountedText } from '../../shared/uncounted-folders.js';
 import { findingText, noDamageText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvColumns } from '../terminal/csv.js';
@@ -91,6 +92,7 @@ export function totalsText(
   const { internal = { objectCount: 0, byteCount: 0 }, acknowledgedStreams = 0 } = totals;
   const { uncheckedStreams = 0, partlyCheckedStreams = 0, oversizedStreams = 0 } = totals;
   const unchecked = Math.max(uncheckedStreams, oversizedStreams);
+  const uncounted = uncountedText(totals);
   const isComplete = (scans.last?.incompleteReason ?? '') === '';
   const noResidue = isComplete ? 'none older than a day' : 'none found, but the scan is not complete';
   const fastest = growing.flatMap((stream) =>
@@ -109,6 +111,7 @@ export function totalsText(
     ),
     ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
     ['residue', residue.objectCount === 0 ? noResidue : `${amountText(residue)}; see 'sexton audit'`],
+    ...optional(uncounted !== '', 'not counted', uncounted),
     [
       'damage',
       damagedStreams === 0

@@ -1,15 +1,19 @@
-/** Guards on the status page: the policy, holds, purges that wait for approval, and receipts, from what this node has applied. */
+/** Guards on the status page: the policy, holds, pauses, purges that wait for approval, and receipts, from what this node has applied. */
 import type { PurgeReceipt } from '../../catalog/purges/receipts.js';
-import type { StreamRecord } from '../../catalog/types.js';
+import type { CatalogSummary, StreamRecord } from '../../catalog/types.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
+import type { PurgeListPage, PurgeListPosition } from '../../node/api/purges-api.js';
 import type { Clock } from '../../shared/clock.js';
+import { ignoreReasons } from '../../shared/errors.js';
 import { remainderText } from '../../shared/remainder-texts.js';
 import type {
   GuardsPart,
   HoldFacts,
   HoldRow,
   NamedStream,
+  PauseFacts,
+  PauseRow,
   ReceiptRow,
   UnapprovedRow,
 } from '../page/status-document.js';
@@ -18,8 +22,18 @@ import { countAwaitingApproval } from './messages.js';
 const ROWS = 20;
 /** Each page reads at most 20,000 keys. */
 const PAGES_MAX = 4;
-/** A search for streams is repeated when their number changes, and otherwise this seldom. */
-const SEARCH_EVERY_MS = 30_000;
+/** Without a change, the guards are read again this seldom, because receipts expire. So is a search that has not found enough. */
+const REPEAT_MS = 30_000;
+
+const QUEUE_START: PurgeListPosition = { list: 'queue', after: undefined };
+
+/** The catalog counts the streams with each of these guards, but has no index of them. */
+const GUARDS = {
+  hold: (record: StreamRecord) => record.hold !== undefined,
+  pause: (record: StreamRecord) => record.purge.paused,
+  approval: (record: StreamRecord) => record.awaitsApproval === true,
+};
+type Guard = keyof typeof GUARDS;
 
 interface Search {
   readonly count: number;
@@ -31,7 +45,8 @@ export class GuardReader {
   readonly #node: NodeApi;
   readonly #clock: Clock;
   readonly #context: CallContext;
-  readonly #searches = new Map<'hold' | 'awaitsApproval', Search>();
+  readonly #searches = new Map<Guard, Search>();
+  #last: { readonly part: GuardsPart; readonly atMs: number } | undefined;
 
   constructor(node: NodeApi, clock: Clock, context: CallContext) {
     this.#node = node;
@@ -40,6 +55,15 @@ export class GuardReader {
   }
 
   async read(): Promise<GuardsPart> {
+    // An empty page has only the summary.
+    const { summary } = await this.#purges(QUEUE_START, 0, () => false);
+    const atMs = this.#clock.monotonicMs();
+    if (this.#last?.part.revision !== summary.revision || atMs - this.#last.atMs >= REPEAT_MS)
+      this.#last = { part: await this.#readPart(summary), atMs };
+    return this.#last.part;
+  }
+
+  async #readPart({ revision, purgesPaused, pausedStreams }: CatalogSummary): Promise<GuardsPart> {
     const { purges } = this.#node;
     const guards = await purges.getGuards('local', this.#context);
     const { policy, heldStreams } = guards;
@@ -50,42 +74,75 @@ export class GuardReader {
       this.#context,
     );
     return {
+      revision,
       policy:
         policy === undefined
           ? null
           : { minGracePeriodMs: policy.minGracePeriodMs, purgesPerHourMax: policy.purgesPerHourMax ?? null },
       heldStreams,
       holds: (await this.#streamsWith('hold', heldStreams)).map(toHoldRow),
+      areAllPurgesPaused: purgesPaused,
+      pausedStreams,
+      pauses: (await this.#streamsWith('pause', pausedStreams)).map(toPauseRow),
       awaitingApproval,
-      unapproved: (await this.#streamsWith('awaitsApproval', awaitingApproval)).map(toUnapprovedRow),
+      unapproved: (await this.#streamsWith('approval', awaitingApproval)).map(toUnapprovedRow),
       receipts: receipts.map(toReceiptRow),
     };
   }
 
-  /** The catalog counts these streams, but has no index of them. */
-  async #streamsWith(field: 'hold' | 'awaitsApproval', count: number): Promise<readonly StreamRecord[]> {
+  /** A search is costly, so the streams that it found are remembered. Their records are always read again. */
+  async #streamsWith(guard: Guard, count: number): Promise<readonly StreamRecord[]> {
     const atMs = this.#clock.monotonicMs();
-    const last = this.#searches.get(field);
-    if (last?.count === count && atMs - last.atMs < SEARCH_EVERY_MS) return last.found;
     const wanted = Math.min(count, ROWS);
+    const last = this.#searches.get(guard);
+    const records = await Promise.all((last?.found ?? []).map((record) => this.#readAgain(record)));
+    const current = records.filter((record) => record !== undefined).filter(GUARDS[guard]);
+    const isUnchanged =
+      last?.count === count && last.found.length === current.length && atMs - last.atMs < REPEAT_MS;
+    if (current.length >= wanted || isUnchanged) return current;
+    const found = await (guard === 'hold' ? this.#searchHolds(wanted) : this.#searchPurges(guard, wanted));
+    this.#searches.set(guard, { count, atMs, found });
+    return found;
+  }
+
+  async #readAgain({ tenant, name, incarnation }: StreamRecord): Promise<StreamRecord | undefined> {
+    const answer = this.#node.streams.getStream({ tenant, name, incarnation }, 'local', this.#context);
+    return (await answer.catch(ignoreReasons('STREAM_NOT_FOUND', 'INCARNATION_MISMATCH')))?.stream;
+  }
+
+  /** Only a deleted stream can have these guards, and there are usually far fewer of those. */
+  async #searchPurges(guard: Exclude<Guard, 'hold'>, wanted: number): Promise<readonly StreamRecord[]> {
     const found: StreamRecord[] = [];
-    const select = (record: StreamRecord): boolean => record[field] !== undefined;
+    let from: PurgeListPosition | undefined = QUEUE_START;
+    for (let pages = 0; pages < PAGES_MAX && found.length < wanted && from !== undefined; pages++) {
+      const page: PurgeListPage = await this.#purges(from, wanted - found.length, GUARDS[guard]);
+      found.push(...page.streams);
+      from = page.next;
+    }
+    return found;
+  }
+
+  #purges(
+    from: PurgeListPosition,
+    pageSize: number,
+    isSelected: (record: StreamRecord) => boolean,
+  ): Promise<PurgeListPage> {
+    const query = { tenant: undefined, pageSize, from, withPurged: true, select: () => isSelected };
+    return this.#node.purges.listPurges(query, 'local', this.#context);
+  }
+
+  async #searchHolds(wanted: number): Promise<readonly StreamRecord[]> {
+    const select = GUARDS.hold;
+    const found: StreamRecord[] = [];
     let after: Uint8Array | undefined;
     for (let pages = 0; pages < PAGES_MAX && found.length < wanted; pages++) {
-      const query = {
-        tenant: undefined,
-        namePrefix: '',
-        states: [],
-        pageSize: wanted - found.length,
-        after,
-        select,
-      };
+      const pageSize = wanted - found.length;
+      const query = { tenant: undefined, namePrefix: '', states: [], pageSize, after, select };
       const page = await this.#node.streams.listStreams(query, 'local', this.#context);
       found.push(...page.streams);
       after = page.next;
       if (after === undefined) break;
     }
-    this.#searches.set(field, { count, atMs, found });
     return found;
   }
 }
@@ -107,6 +164,14 @@ function toHoldRow(record: StreamRecord): HoldRow {
     laterHolds: laterHolds.length,
     objectsDeleted: purge.objectsDeleted,
   };
+}
+
+export function toOwnPause({ purge: { pause, pauseTimeMs = 0 } }: StreamRecord): PauseFacts {
+  return { reason: pause?.reason ?? '', pausedBy: pause?.by ?? '', pauseTimeMs };
+}
+
+function toPauseRow(record: StreamRecord): PauseRow {
+  return { ...named(record), state: record.state, ...toOwnPause(record) };
 }
 
 function toUnapprovedRow(record: StreamRecord): UnapprovedRow {

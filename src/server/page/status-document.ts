@@ -27,6 +27,8 @@ export interface StatusDocument {
   readonly history: History;
   /** As this node has applied them. Null: not read yet. */
   readonly guards: GuardsPart | null;
+  /** When `guards` was read. 0 = not yet. */
+  readonly guardsTimeMs: number;
   /** The viewer has limits: the lists leave out other streams, and the totals are those of the cluster. */
   readonly isLimited: boolean;
 }
@@ -123,10 +125,16 @@ export interface PurgeRow extends NamedStream {
 
 /** The counts are complete. The lists have only the first entries. */
 export interface GuardsPart {
+  /** Of the catalog on this node. What the page asks for afterwards is at least this new. */
+  readonly revision: number;
   /** Null: no policy is set. */
   readonly policy: { readonly minGracePeriodMs: number; readonly purgesPerHourMax: number | null } | null;
   readonly heldStreams: number;
   readonly holds: readonly HoldRow[];
+  readonly areAllPurgesPaused: boolean;
+  /** Streams with a pause of their own. */
+  readonly pausedStreams: number;
+  readonly pauses: readonly PauseRow[];
   readonly awaitingApproval: number;
   readonly unapproved: readonly UnapprovedRow[];
   /** Newest first. */
@@ -160,6 +168,10 @@ export interface HoldRow extends NamedStream, HoldFacts {
   readonly state: StreamStateName;
   /** What a purge had deleted before the hold. */
   readonly objectsDeleted: number;
+}
+
+export interface PauseRow extends NamedStream, PauseFacts {
+  readonly state: StreamStateName;
 }
 
 export interface UnapprovedRow extends NamedStream {
@@ -296,6 +308,8 @@ export interface StreamRow extends NamedStream {
   readonly purgeAfterMs: number;
   readonly purgeTimeMs: number;
   readonly isHeld: boolean;
+  /** It has a pause of its own. */
+  readonly isPaused: boolean;
   readonly awaitsApproval: boolean;
 }
 
@@ -356,12 +370,14 @@ export interface TotalsPart extends Trend {
   readonly internal: Size;
   readonly residue: Size;
   readonly willFree: Size;
+  /** The folders that no size includes. '' = none. */
+  readonly uncounted: string;
   readonly damagedStreams: number;
   readonly uncheckedStreams: number;
   readonly partlyCheckedStreams: number;
 }
 
-/** A stream at the last scan. */
+/** A stream at the last scan, less what its purge has deleted since. */
 export interface RowUsage extends Size {
   readonly week: GrowthPart | null;
   readonly isDamaged: boolean;
@@ -379,6 +395,8 @@ export interface SizedList extends StreamList {
 export interface StreamDetails {
   /** Null: the catalog has forgotten it. Its receipts may remain. */
   readonly stream: StreamFacts | null;
+  /** Null: no purge is pending, or the leader does not answer. */
+  readonly purge: PurgeRow | null;
   /** Those of the name that still have data, oldest first. */
   readonly otherIncarnations: readonly StreamRow[];
   /** The list has reached its limit. */
@@ -396,8 +414,8 @@ export interface StreamFacts extends StreamRow {
   readonly labels: readonly (readonly [key: string, value: string])[];
   readonly createdBy: string;
   readonly deletedBy: string;
-  /** The oldest of `holds`. */
-  readonly hold: HoldFacts | null;
+  /** '' = it cannot be undeleted. */
+  readonly undeleteCommand: string;
   readonly holds: readonly HoldFacts[];
   readonly pause: PauseFacts | null;
 }

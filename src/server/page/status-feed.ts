@@ -174,6 +174,7 @@ function limitedDocument(document: StatusDocument, limits: StreamLimits): Status
     guards: guards && {
       ...guards,
       holds: own(guards.holds),
+      pauses: own(guards.pauses),
       unapproved: own(guards.unapproved),
       receipts: own(guards.receipts),
     },

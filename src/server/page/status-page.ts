@@ -53,7 +53,9 @@ export class StatusPage {
   }
 
   stream(query: URLSearchParams, principal: Principal): Promise<StreamDetails> {
-    return this.#answer(principal, (usage, caller) => streamDetails(this.#deps.node, usage, query, caller));
+    return this.#answer(principal, (usage, caller) =>
+      streamDetails({ node: this.#deps.node, usage, leader: this.#sources }, query, caller),
+    );
   }
 
   usage(principal: Principal): Promise<UsageOverview> {
@@ -87,7 +89,9 @@ const SCRIPTS = [
   'elements.js',
   'charts.js',
   'size-chart.js',
+  'connection.js',
   'resource.js',
+  'address.js',
   'storage.js',
   'alarms.js',
   'summary.js',
@@ -97,7 +101,6 @@ const SCRIPTS = [
   'streams.js',
   'stream-view.js',
   'store.js',
-  'connection.js',
   'main.js',
 ];
 

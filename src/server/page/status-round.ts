@@ -69,6 +69,7 @@ export class StatusRound {
       members: this.#members(own),
       history: this.#history.value ?? { hours: [], isPartial: false },
       guards: this.#guards.value ?? null,
+      guardsTimeMs: this.#guards.asOfTimeMs ?? 0,
       isLimited: false,
     };
   }

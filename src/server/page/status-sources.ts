@@ -4,6 +4,8 @@
  */
 import type { MethodDefinition } from '@grpc/proto-loader';
 import { ANYONE, type Principal } from '../../access/roles.js';
+import { purgeQueueKey } from '../../catalog/keys.js';
+import type { StreamRecord } from '../../catalog/types.js';
 import type { GetLeaderStatusResponse__Output } from '../../generated/sexton/v1/GetLeaderStatusResponse.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
 import type { ListPurgesRequest__Output } from '../../generated/sexton/v1/ListPurgesRequest.js';
@@ -11,6 +13,7 @@ import type { ListPurgesResponse__Output } from '../../generated/sexton/v1/ListP
 import type { ListSessionsRequest__Output } from '../../generated/sexton/v1/ListSessionsRequest.js';
 import type { ListUsageRequest__Output } from '../../generated/sexton/v1/ListUsageRequest.js';
 import type { ListUsageResponse__Output } from '../../generated/sexton/v1/ListUsageResponse.js';
+import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { CallContext } from '../../node/api/calls.js';
 import type { NodeApi } from '../../node/api/node-api.js';
@@ -29,7 +32,7 @@ import { leaderStatus } from '../cluster/handlers.js';
 import { toNodeStatus } from '../cluster/messages.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
 import { listPurges } from '../purges/handlers.js';
-import { fromListPurges } from '../purges/messages.js';
+import { fromListPurges, PURGE_LIST_STAGE } from '../purges/messages.js';
 import { listSessions } from '../sessions/handlers.js';
 import { fromListSessions } from '../sessions/messages.js';
 import { type CurrentScans, listUsage } from '../usage/handlers.js';
@@ -85,19 +88,33 @@ export class StatusSources {
 
   /** Rejects with NO_LEADER when this node neither leads nor knows who does. */
   async leader(): Promise<LeaderAnswer> {
-    const { node, clock, scans } = this.#deps;
-    const { purges, sessions, cluster } = node;
+    const { node, clock } = this.#deps;
     const [status, purgeList, sessionList] = await Promise.all([
       this.#askLeader(clusterServiceDefinition.GetLeaderStatus, {}, () => leaderStatus(node, clock)),
-      this.#askLeader(storageServiceDefinition.ListPurges, PURGES, (context) =>
-        listPurges({ purges, sessions, cluster, clock, scans }, fromListPurges(PURGES), {
-          ...context,
-          principal: ANYONE,
-        }),
-      ),
+      this.#purges(PURGES),
       this.#sessions().catch(ignoreReasons('NO_LEADER')),
     ]);
     return { status, purges: purgeList, sessions: sessionList };
+  }
+
+  /** The purge of a DELETED or PURGING stream, wherever it is in the queue. Undefined: the leader has no such purge any more. */
+  async purge({ purgeAfterMs = 0, incarnation }: StreamRecord): Promise<Purge__Output | undefined> {
+    // Only the list has the leader's view of a purge. This page of it begins right before the stream.
+    const after = purgeQueueKey(purgeAfterMs, incarnation - 1);
+    const pageToken = fromListPurges(PURGES).nextToken({ revision: 0, stage: PURGE_LIST_STAGE.queue, after });
+    const { purges } = await this.#purges({ ...PURGES, pageSize: 1, pageToken });
+    return purges.find(({ stream }) => stream?.incarnation === incarnation);
+  }
+
+  #purges(request: ListPurgesRequest__Output): Promise<ListPurgesResponse__Output> {
+    const { node, clock, scans } = this.#deps;
+    const { purges, sessions, cluster } = node;
+    return this.#askLeader(storageServiceDefinition.ListPurges, request, (context) =>
+      listPurges({ purges, sessions, cluster, clock, scans }, fromListPurges(request), {
+        ...context,
+        principal: ANYONE,
+      }),
+    );
   }
 
   /** Those that delay purges come first. Rejects with NO_LEADER while a new leader does not know them yet. */

@@ -92,7 +92,7 @@ const BASIS = {
   ESTIMATE_BASIS_LISTED: 'exactly',
 } as const;
 
-function toPurgeRow(purge: Purge__Output): PurgeRow {
+export function toPurgeRow(purge: Purge__Output): PurgeRow {
   const { stream, estimate, waitingNodeIds, silentNodeIds } = purge;
   const status = stream?.purge;
   const phase = withoutPrefix(status?.phase, 'PURGE_PHASE_') as PhaseName;

@@ -1,6 +1,6 @@
 /**
  * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
- * that this node has applied. Sizes come from the leader.
+ * that this node has applied. Sizes and the progress of a purge come from the leader.
  */
 import { holdsOf } from '../../catalog/guards/holds.js';
 import { decodeStreamListKey, listingKey } from '../../catalog/keys.js';
@@ -12,11 +12,13 @@ import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
 import type { StreamsApi, StreamSelector } from '../../node/api/streams-api.js';
 import { ignoreReasons, SextonError } from '../../shared/errors.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
 import { requireStream, type StreamName } from '../security/principal-limits.js';
 import { Violations } from '../convert/violations.js';
 import type { Caller } from '../grpc/call-scope.js';
-import { toHoldFacts, toReceiptRow } from '../guards/page.js';
+import { toHoldFacts, toOwnPause, toReceiptRow } from '../guards/page.js';
 import type {
+  PurgeRow,
   StreamList,
   StreamRow,
   SizedList,
@@ -24,6 +26,8 @@ import type {
   StreamDetails,
   StreamFacts,
 } from '../page/status-document.js';
+import type { StatusSources } from '../page/status-sources.js';
+import { toPurgeRow } from '../page/to-document.js';
 import { listVisibleStreams } from '../streams/visible-streams.js';
 import { toRowUsage, type UsageReader } from '../usage/page.js';
 import { WIRE_STATE } from './messages.js';
@@ -170,6 +174,7 @@ function toStreamRow(record: StreamRecord): StreamRow {
     purgeAfterMs,
     purgeTimeMs,
     isHeld: record.hold !== undefined,
+    isPaused: record.purge.paused,
     awaitsApproval: record.awaitsApproval === true,
   };
 }
@@ -181,10 +186,15 @@ const RECEIPTS_MAX = 20;
 /** Receipts have no index by name, and each page reads a limited number of them. */
 const RECEIPT_PAGES_MAX = 4;
 
+interface DetailSources {
+  readonly node: NodeApi;
+  readonly usage: UsageReader;
+  readonly leader: Pick<StatusSources, 'purge'>;
+}
+
 /** `query`: `name`, and optionally `tenant` and `incarnation`. Rejects with INVALID_ARGUMENT or PERMISSION_DENIED. */
 export async function streamDetails(
-  node: NodeApi,
-  usage: UsageReader,
+  { node, usage, leader }: DetailSources,
   query: URLSearchParams,
   caller: Caller,
 ): Promise<StreamDetails> {
@@ -214,30 +224,43 @@ export async function streamDetails(
   const record =
     (await findStream(node.streams, { tenant, name, incarnation }, caller)) ??
     (incarnation === undefined ? withData.at(-1) : undefined);
+  const [purge, sizes, receipts] = await Promise.all([
+    record?.state === 'DELETED' || record?.state === 'PURGING' ? purgeOf(leader, record) : null,
+    // No stream has the incarnation 0.
+    usage.details(record?.incarnation ?? 0),
+    receiptsOf(node.purges, { tenant, name }, caller),
+  ]);
   return {
+    purge,
     stream: record === undefined ? null : toFacts(record),
     otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
     hasMoreIncarnations: next !== undefined,
-    // No stream has the incarnation 0.
-    ...(await usage.details(record?.incarnation ?? 0)),
-    ...(await receiptsOf(node.purges, { tenant, name }, caller)),
+    ...sizes,
+    ...receipts,
   };
 }
 
+async function purgeOf(leader: DetailSources['leader'], record: StreamRecord): Promise<PurgeRow | null> {
+  try {
+    const purge = await leader.purge(record);
+    return purge === undefined ? null : toPurgeRow(purge);
+  } catch (error) {
+    // The page says that the progress is not known, and still shows what this node knows.
+    if (error instanceof SextonError) return null;
+    throw error;
+  }
+}
+
 function toFacts(record: StreamRecord): StreamFacts {
-  const { labels, createdBy = '', deletedBy = '', hold } = record;
-  const { pause, pauseTimeMs } = record.purge;
+  const { state, labels, createdBy = '', deletedBy = '', purge } = record;
   return {
     ...toStreamRow(record),
     labels,
     createdBy,
     deletedBy,
-    hold: hold === undefined ? null : toHoldFacts(hold),
+    undeleteCommand: state === 'DELETED' ? undeleteCommand(record) : '',
     holds: holdsOf(record).map(toHoldFacts),
-    pause:
-      pauseTimeMs === undefined
-        ? null
-        : { reason: pause?.reason ?? '', pausedBy: pause?.by ?? '', pauseTimeMs },
+    pause: purge.paused ? toOwnPause(record) : null,
   };
 }
 

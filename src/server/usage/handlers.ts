@@ -8,6 +8,7 @@ import type { CatalogSummary } from '../../catalog/types.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import { type Amount, sumOf } from '../../reports/scan/history.js';
+import { SCAN_LIMITS } from '../../reports/scan/options.js';
 import type { ScannedStream, Scans } from '../../reports/scan/report.js';
 import type { Clock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
@@ -18,6 +19,7 @@ import { type CallScope, storeWaitMs } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { SERVED_METHODS } from '../methods.js';
+import { currentTotals } from './current-sizes.js';
 import { fromListUsage, type ListUsageCall, toScanState, toStreamUsage, toUsageTotals } from './messages.js';
 import { viewsOf } from './report-views.js';
 
@@ -87,15 +89,20 @@ export async function listUsage(
   const afterAt = listed.findIndex(({ incarnation }) => incarnation === position?.incarnation);
   if (position !== undefined && (position.scanNumber !== report.number || afterAt < 0))
     throw invalidArgument('page_token', 'belongs to an earlier scan; start again without it');
-  const rest = listed.slice(afterAt + 1).filter((stream) => scans.stateOf(stream) !== 'PURGED');
+  // One more than a page shows whether another page follows.
+  const rest: ScannedStream[] = [];
+  for (const stream of listed.slice(afterAt + 1)) {
+    if (rest.length > pageSize) break;
+    if (scans.stateOf(stream) !== 'PURGED') rest.push(stream);
+  }
   const last = rest.length > pageSize ? rest[pageSize - 1] : undefined;
+  const part = views.within(limits);
   return {
     scans: state,
     totals:
       position === undefined
         ? toUsageTotals(
-            views.within(limits),
-            scans.waitingPurges(limits && isVisible),
+            { totals: currentTotals(scans, part), history: part.history },
             limits === undefined ? freedBy(view.summary) : undefined,
             {
               damagedStreams: damaged.size,
@@ -103,10 +110,12 @@ export async function listUsage(
               oversizedStreams: findings.filter((all) => all.some(isOversized)).length,
               uncheckedStreams: kept('INCOMPLETE').length,
               partlyCheckedStreams: kept('COUNTED', 'PARTIAL').length,
+              uncountedFolders: part.prefixFindings.filter(({ kind }) => kind === 'FOREIGN').length,
+              uncountedFoldersMayBeMore: report.prefixFindings.length >= SCAN_LIMITS.prefixFindingsMax,
             },
           )
         : null,
-    streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans.stateOf(stream), list)),
+    streams: rest.slice(0, pageSize).map((stream) => toStreamUsage(stream, scans, list)),
     nextPageToken: last ? list.nextToken({ scanNumber: report.number, incarnation: last.incarnation }) : '',
   };
 }

@@ -1,6 +1,5 @@
 /** Storage use: validates the requests of ListUsage, and converts the results of `reports/scan/` to messages. */
 import { nameViolations } from '../../catalog/names.js';
-import type { StreamState } from '../../catalog/types.js';
 import type { Amount__Output } from '../../generated/sexton/v1/Amount.js';
 import type { Growth__Output } from '../../generated/sexton/v1/Growth.js';
 import type { ListUsageRequest__Output } from '../../generated/sexton/v1/ListUsageRequest.js';
@@ -13,6 +12,7 @@ import {
   judgeEntry,
   type ScannedStream,
   type ScanReport,
+  type Scans,
   type ScanStatus,
 } from '../../reports/scan/report.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
@@ -23,6 +23,7 @@ import { decodePageToken, encodePageToken } from '../convert/page-token.js';
 import { toDuration, toOptionalDuration, toTimestamp } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
 import { WIRE_STATE } from '../streams/messages.js';
+import { currentUsage } from './current-sizes.js';
 
 export const WEEK_DAYS = 7;
 const MONTH_DAYS = 30;
@@ -144,11 +145,16 @@ export function toScanState(
   };
 }
 
+/** The fields of the totals that count streams by their findings, or folders. */
+type Counts = Pick<
+  UsageTotals__Output,
+  Extract<keyof UsageTotals__Output, `${string}Streams` | `uncountedFolders${string}`>
+>;
+
 export function toUsageTotals(
   { totals, history }: Pick<ScanReport, 'totals' | 'history'>,
-  willFree: Amount,
   freed: Amount | undefined,
-  counts: Pick<UsageTotals__Output, Extract<keyof UsageTotals__Output, `${string}Streams`>>,
+  counts: Counts,
 ): UsageTotals__Output {
   return {
     live: toStoredAmount(totals.live),
@@ -158,7 +164,7 @@ export function toUsageTotals(
     residue: toAmount(totals.residue),
     streamCount: totals.streams,
     ...counts,
-    willFree: toAmount(willFree),
+    willFree: toAmount(totals.deleted),
     freed: toAmount(freed),
     history: toPoints(history),
     growthWeek: toGrowth(history, WEEK_DAYS),
@@ -168,7 +174,7 @@ export function toUsageTotals(
 
 export function toStreamUsage(
   stream: ScannedStream,
-  state: StreamState,
+  scans: Scans,
   { includeDetails, includeCheckMemos }: Pick<ListUsageCall, 'includeDetails' | 'includeCheckMemos'>,
 ): StreamUsage__Output {
   const { tenant, name, incarnation, prefix, history, memo } = stream;
@@ -178,9 +184,9 @@ export function toStreamUsage(
     name,
     incarnation,
     prefix,
-    state: WIRE_STATE[state],
+    state: WIRE_STATE[scans.stateOf(stream)],
     scanTime: toTimestamp(stream.scannedMs),
-    stored: toStoredAmount(stream.usage),
+    stored: toStoredAmount(currentUsage(scans, stream)),
     growthWeek: toGrowth(history, WEEK_DAYS),
     growthMonth: toGrowth(history, MONTH_DAYS),
     damaged: stream.isDamaged,

@@ -5,6 +5,7 @@ import type { MetricSet } from '../../shared/metric-set.js';
 import type { ScanMetrics } from '../../reports/scan/options.js';
 import type { Scanner } from '../../reports/scan/scanner.js';
 import { VERDICTS } from '../../shared/verdict.js';
+import { currentTotals } from './current-sizes.js';
 
 const PARTS = ['live', 'deleted', 'unknown', 'internal', 'residue'] as const;
 const DAMAGE_KINDS = Object.entries(SEVERITIES).flatMap(([kind, severity]) =>
@@ -16,24 +17,25 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
   const now = metrics.sampled(() => {
     const scanner = current();
     const report = scanner?.report();
-    return { scanner, report, damaged: report && scanner?.keptStreams('DAMAGE') };
+    const totals = scanner && report && currentTotals(scanner, report);
+    return { scanner, report, totals, damaged: report && scanner?.keptStreams('DAMAGE') };
   });
   for (const unit of ['objects', 'bytes'] as const)
     now.gaugeBy(
       `sexton_bucket_${unit}`,
-      `The ${unit} that the last scan counted: in live and in deleted streams, in streams that the catalog does not know, in Parseable's own streams, and in residue.`,
+      `The ${unit} that the last scan counted, less those purged since: in live and in deleted streams, in streams that the catalog does not know, in Parseable's own streams, and in residue.`,
       'part',
-      ({ report }) => PARTS.map((part) => [part, report && (report.totals[part]?.[unit] ?? 0)]),
+      ({ totals }) => PARTS.map((part) => [part, totals && (totals[part]?.[unit] ?? 0)]),
     );
   now.gauge(
     'sexton_bucket_old_version_bytes',
     'The part of live and deleted streams that is old versions.',
-    ({ report }) => report && report.totals.live.oldVersionBytes + report.totals.deleted.oldVersionBytes,
+    ({ totals }) => totals && totals.live.oldVersionBytes + totals.deleted.oldVersionBytes,
   );
   now.gauge(
     'sexton_purge_waiting_bytes',
     'What the purges of all deleted streams have yet to free, by the last scan.',
-    ({ scanner, report }) => report && scanner?.waitingPurges().bytes,
+    ({ totals }) => totals?.deleted.bytes,
   );
   now.gauge(
     'sexton_scan_damaged_streams',

@@ -9,6 +9,7 @@ import type { StreamUsage__Output } from '../../generated/sexton/v1/StreamUsage.
 import type { UsageTotals__Output } from '../../generated/sexton/v1/UsageTotals.js';
 import { sumOf } from '../../reports/scan/history.js';
 import { SextonError } from '../../shared/errors.js';
+import { uncountedText } from '../../shared/uncounted-folders.js';
 import { fromTimestamp } from '../convert/time.js';
 import type {
   DetailedUsage,
@@ -120,6 +121,7 @@ function toTotals(totals: UsageTotals__Output): TotalsPart {
     internal: toSize(totals.internal),
     residue: toSize(totals.residue),
     willFree: toSize(totals.willFree),
+    uncounted: uncountedText(totals),
     damagedStreams: totals.damagedStreams,
     uncheckedStreams: totals.uncheckedStreams,
     partlyCheckedStreams: totals.partlyCheckedStreams,

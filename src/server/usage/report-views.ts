@@ -11,7 +11,7 @@ import { noResults, withStream } from '../../reports/scan/tally.js';
 import { includesKeys } from '../security/principal-limits.js';
 import { type UsageOrder, WEEK_DAYS } from './messages.js';
 
-type Part = Pick<ScanReport, 'totals' | 'history'>;
+type ReportPart = Pick<ScanReport, 'totals' | 'history' | 'streams' | 'prefixFindings'>;
 
 /** Beyond this number of different limits, the totals are computed again. */
 const PARTS_MAX = 1_000;
@@ -35,7 +35,7 @@ export function viewsOf(report: ScanReport): ReportViews {
 class ReportViews {
   readonly #report: ScanReport;
   readonly #sorted = new Map<UsageOrder, readonly ScannedStream[]>();
-  readonly #parts = new Map<string, Part>();
+  readonly #parts = new Map<string, ReportPart>();
 
   constructor(report: ScanReport) {
     this.#report = report;
@@ -53,7 +53,7 @@ class ReportViews {
   }
 
   /** `limits` undefined: the whole bucket. */
-  within(limits: StreamLimits | undefined): Part {
+  within(limits: StreamLimits | undefined): ReportPart {
     if (limits === undefined) return this.#report;
     const key = JSON.stringify(limits);
     if (this.#parts.size >= PARTS_MAX) this.#parts.clear();
@@ -69,7 +69,7 @@ function byName(a: ScannedStream, b: ScannedStream): number {
   return a.incarnation - b.incarnation;
 }
 
-function partOf(report: ScanReport, limits: StreamLimits): Part {
+function partOf(report: ScanReport, limits: StreamLimits): ReportPart {
   const streams = report.streams.filter((stream) => isInScope(limits, stream));
   // The folder of a tenant looks like that of a stream without a tenant.
   const tenants = new Set([...(limits.knownTenants ?? []), ...report.streams.map(({ tenant }) => tenant)]);
@@ -86,5 +86,7 @@ function partOf(report: ScanReport, limits: StreamLimits): Part {
       residuePrefixes: residue.length,
     },
     history: sumOfHistories(streams.map(({ history }) => history)),
+    streams,
+    prefixFindings: prefixes,
   };
 }

@@ -198,8 +198,11 @@ describe('sexton usage', () => {
     scans.add(create('web'), 4, 0);
     scans.add({ ...create('gone'), state: 'PURGED' }, 8, 0);
     expect((await sexton('usage --scan --by tenant')).stdout).toMatch(
-      /^\(none\) +1 +4 .*\nacme +2 +3 +3.0 MiB.*\n\(unlisted\) +1 +8 .*\n\(total\) +4 +15 +15.0 MiB/m,
+      /^\(none\) +1 +4 .*\nacme +2 +3 +3.0 MiB.*\n\(total\) +3 +7 +7.0 MiB/m,
     );
+    // A scan of very many streams keeps no entry for some of them.
+    const report = scans.report()!;
+    scans.report = () => ({ ...report, streams: report.streams.filter(({ name }) => name !== 'gone') });
     expect((await csvOf(sexton, 'usage --by label:team')).slice(1)).toEqual([
       'none,,1,4,4194304,0,0',
       "group,'=1+1,2,3,3145728,0,0",

@@ -45,13 +45,28 @@ export function alarmList(status) {
   if (alarms.length === 0) return null;
   return h(
     'section',
-    { key: 'alarms', id: 'alarms', 'aria-label': 'Alarms' },
+    { key: 'alarms', id: 'alarms', tabindex: '-1', 'aria-label': 'Alarms' },
     h(
       'ul',
       {},
       alarms.map((alarm) => banner(alarm, status.timeMs)),
     ),
     status.alarmsOmitted > 0 && h('p', { class: 'hint' }, `and ${count(status.alarmsOmitted)} more`),
+  );
+}
+
+/** For a view without the list: the worst alarm, and the way to all of them. @param {StatusDocument} status */
+export function alarmNote(status) {
+  const alarms = alarmsOf(status);
+  const [worst] = alarms;
+  if (worst === undefined) return null;
+  const total = alarms.length + status.alarmsOmitted;
+  return h(
+    'p',
+    { key: 'alarm', class: `hint ${severityOf(alarms)}` },
+    h('strong', {}, worst.title),
+    ' ',
+    h('a', { href: '#alarms' }, total === 1 ? 'See the alarm.' : `See all ${count(total)} alarms.`),
   );
 }
 

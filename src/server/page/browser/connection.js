@@ -1,6 +1,6 @@
 /**
  * The connection to the node: events by `fetch`, because an EventSource cannot send a token. The token stays in this tab. While
- * the tab is hidden there is no connection, and the node has one viewer less.
+ * the tab is hidden there is no connection, because a browser makes only six to one node, for all its tabs together.
  */
 
 /** @import { StatusDocument } from '../status-document.js' */
@@ -10,6 +10,13 @@ const TOKEN_KEY = 'sexton-token';
 const SILENCE_MS = 10_000;
 const RETRY_MS = { least: 500, most: 10_000 };
 const HIDDEN_MS = 20_000;
+
+/** Why a request has failed. For a failure of the network, `fetch` throws a TypeError with the browser's own words. @param {unknown} error */
+export function failureText(error) {
+  return error instanceof Error && !(error instanceof TypeError)
+    ? error.message
+    : 'the node cannot be reached';
+}
 
 export class Connection {
   /** Why the node refuses this viewer; '' = it does not. */
@@ -65,7 +72,7 @@ export class Connection {
     this.#open = open;
     this.#read(open).then(
       () => this.#lost(open, 'the node has closed the connection'),
-      (error) => this.#lost(open, error instanceof Error ? error.message : 'the connection is lost'),
+      (error) => this.#lost(open, failureText(error)),
     );
   }
 

@@ -29,20 +29,21 @@ export function h(tag, props = {}, ...children) {
 
 /** @param {Element} parent @param {...Child} children */
 export function update(parent, ...children) {
-  const described = flat(children);
-  /** @type {Map<unknown, Node>} */
-  const keyed = new Map();
+  /** @type {Map<string, ChildNode[]>} */
+  const unused = new Map();
   for (const node of parent.childNodes) {
-    const key = propsOf.get(node)?.['key'];
-    if (key !== undefined) keyed.set(key, node);
+    const kind = kindOf(node.nodeName.toLowerCase(), propsOf.get(node));
+    unused.set(kind, [...(unused.get(kind) ?? []), node]);
   }
-  /** @type {ChildNode | null} */
+  const pairs = flat(children).map((child) => {
+    const kind = typeof child === 'string' ? kindOf('#text') : kindOf(child.tag, child.props);
+    return { child, node: unused.get(kind)?.shift() ?? create(child, parent) };
+  });
+  for (const node of [...unused.values()].flat()) node.remove();
   let next = parent.firstChild;
-  for (const child of described) {
-    const key = typeof child === 'string' ? undefined : child.props['key'];
-    const candidate = key === undefined ? next : (keyed.get(key) ?? null);
-    const node = matches(candidate, child) ? candidate : create(child, parent);
-    if (node === next) next = next.nextSibling;
+  for (const { child, node } of pairs) {
+    // An element that is moved loses the focus, so the others move around it.
+    if (node === next || node.contains(document.activeElement)) next = node.nextSibling;
     else parent.insertBefore(node, next);
     if (typeof child === 'string') {
       if (node.nodeValue !== child) node.nodeValue = child;
@@ -52,11 +53,11 @@ export function update(parent, ...children) {
       update(element, ...child.children);
     }
   }
-  while (next !== null) {
-    const { nextSibling } = next;
-    next.remove();
-    next = nextSibling;
-  }
+}
+
+/** Nodes of one kind can stand for each other. @param {string} tag @param {Props} [props] */
+function kindOf(tag, props) {
+  return `${tag} ${String(props?.['key'])}`;
 }
 
 /** @param {readonly Child[]} children @returns {(Described | string)[]} */
@@ -66,17 +67,6 @@ function flat(children) {
     if (child === null || child === undefined || child === false || child === '') return [];
     return [typeof child === 'number' ? String(child) : child];
   });
-}
-
-/**
- * @param {Node | null} node
- * @param {Described | string} child
- * @returns {node is Node}
- */
-function matches(node, child) {
-  if (node === null) return false;
-  if (typeof child === 'string') return node.nodeType === Node.TEXT_NODE;
-  return node.nodeName.toLowerCase() === child.tag && propsOf.get(node)?.['key'] === child.props['key'];
 }
 
 /** @param {Described | string} child @param {Element} parent @returns {Node} */
@@ -95,6 +85,10 @@ function setProps(element, props) {
     if (name === 'key' || value === before[name]) continue;
     if (name.startsWith('on')) {
       Object.assign(element, { [name]: value ?? null });
+    } else if (name === 'value') {
+      // The attribute has no effect once somebody has typed.
+      const input = /** @type {HTMLInputElement} */ (element);
+      if (input.value !== value) input.value = String(value);
     } else if (name === 'style') {
       const { style } = /** @type {HTMLElement} */ (element);
       for (const [property, text] of Object.entries(value ?? {})) style.setProperty(property, String(text));
@@ -157,7 +151,7 @@ export function table(label, columns, rows) {
 export function section(id, title, aside, ...content) {
   return h(
     'section',
-    { key: id, id, 'aria-labelledby': `${id}-title` },
+    { key: id, id, tabindex: '-1', 'aria-labelledby': `${id}-title` },
     h('header', {}, h('h2', { id: `${id}-title` }, title), h('p', { class: 'aside' }, aside)),
     content,
   );

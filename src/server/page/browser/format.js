@@ -5,6 +5,9 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
+/** A part of the page that is behind by more than this says its age. */
+export const STALE_MS = 3_500;
+
 const UNITS = /** @type {const} */ ([
   [DAY_MS, 'd'],
   [HOUR_MS, 'h'],
@@ -77,7 +80,7 @@ export function clockTime(timeMs) {
   return new Date(timeMs).toLocaleTimeString('en-GB');
 }
 
-/** For tooltips: exact and without a time zone to guess. @param {number} timeMs */
+/** Exact, and without a time zone to guess. @param {number} timeMs */
 export function exactTime(timeMs) {
   return new Date(timeMs)
     .toISOString()

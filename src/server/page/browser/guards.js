@@ -2,7 +2,7 @@
 import { bytes, count, counted, duration, exactTime, sentence } from './format.js';
 import { h, prose, section, streamLink, table } from './elements.js';
 
-/** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
+/** @import { GuardsPart, ReceiptRow, StatusDocument, StreamRow } from '../status-document.js' */
 
 /** The section is absent while no purge waits for approval. @param {StatusDocument} status */
 export function approvalSection({ guards, timeMs }) {
@@ -58,6 +58,46 @@ export function holdSection({ guards, timeMs }) {
       ),
     notShown(heldStreams - holds.length),
   );
+}
+
+/** The section is absent while no purge has a pause of its own. @param {StatusDocument} status */
+export function pauseSection({ guards, timeMs }) {
+  if (guards === null || guards.pausedStreams === 0) return null;
+  const { pausedStreams, pauses } = guards;
+  return section(
+    'pauses',
+    'Paused purges',
+    counted(pausedStreams, 'stream'),
+    pauses.length > 0 &&
+      table(
+        'Streams whose purge is paused',
+        ['Stream', 'State', 'Reason', 'Paused by', { title: 'Paused', class: 'number' }],
+        pauses.map((row) => ({
+          key: row.incarnation,
+          cells: [
+            streamLink(row),
+            sentence(row.state),
+            row.reason === '' ? '-' : h('bdi', {}, row.reason),
+            row.pausedBy || '-',
+            timeAgo(row.pauseTimeMs, timeMs),
+          ],
+        })),
+      ),
+    notShown(pausedStreams - pauses.length),
+  );
+}
+
+/**
+ * What keeps a stream from being purged, whatever its deadline is. Every part that names a stream's state or deadline asks here.
+ *
+ * @param {StreamRow} row
+ * @param {StatusDocument} status
+ */
+export function obstacleOf({ state, isHeld, isPaused, awaitsApproval }, { guards }) {
+  if (isHeld) return 'held';
+  const isPending = state === 'DELETED' || state === 'PURGING';
+  if (isPaused || (isPending && guards?.areAllPurgesPaused)) return 'paused';
+  return awaitsApproval ? 'waits for approval' : undefined;
 }
 
 /** @param {StatusDocument} status */

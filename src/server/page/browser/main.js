@@ -1,23 +1,24 @@
 /** Puts the page together, and draws it again for each status, and each second while no status arrives. */
+import { streamInAddress } from './address.js';
 import { alarmList, alarmsOf } from './alarms.js';
 import { historySection } from './charts.js';
 import { Connection } from './connection.js';
 import { h, update } from './elements.js';
-import { count, duration, qualified } from './format.js';
-import { approvalSection, holdSection, receiptSection } from './guards.js';
+import { count, duration, qualified, STALE_MS } from './format.js';
+import { approvalSection, holdSection, pauseSection, receiptSection } from './guards.js';
 import { memberSection } from './members.js';
 import { purgeSection } from './purges.js';
 import { Resource } from './resource.js';
 import { storageSection } from './storage.js';
 import { sessionSection, storeSection } from './store.js';
-import { streamView } from './stream-view.js';
+import { purgeInStatus, streamView } from './stream-view.js';
 import { StreamBrowser } from './streams.js';
-import { ageNote, figures, pageHeader, plainHeader } from './summary.js';
+import { ageNote, catalogAgeNote, figures, pageHeader, plainHeader } from './summary.js';
 
 /** @import { StatusDocument, StreamDetails, UsageOverview } from '../status-document.js' */
 
-/** Without a status for this long the page says that it is old. */
-const STALE_MS = 3_500;
+/** Nothing in the status shows that a scan has ended, so sizes are also read this often. */
+const SIZES_EVERY_MS = 10_000;
 
 const root = /** @type {HTMLElement} */ (document.getElementById('page'));
 /** @type {StatusDocument | undefined} */
@@ -31,41 +32,57 @@ const connection = new Connection((received) => {
 }, draw);
 /** @param {string} path @param {AbortSignal} signal */
 const askNode = (path, signal) => connection.ask(path, signal);
-let front = frontData();
-let chosen = chosenStream();
+let data = noData();
+let chosen = streamInAddress();
 
-function frontData() {
+function noData() {
   /** @type {Resource<UsageOverview>} */
-  const usage = new Resource('status/usage', askNode, draw);
-  return { usage, streams: new StreamBrowser(askNode, draw) };
-}
-
-/** The stream that the address names: `#stream=TENANT/NAME`, optionally with `&incarnation=NUMBER`. */
-function chosenStream() {
-  const fragment = new URLSearchParams(location.hash.slice(1));
-  const text = fragment.get('stream');
-  if (text === null) return undefined;
-  const at = text.indexOf('/');
-  const named = { tenant: text.slice(0, Math.max(0, at)), name: text.slice(at + 1) };
-  const query = new URLSearchParams({ ...named, incarnation: fragment.get('incarnation') ?? '' });
+  const usage = new Resource(askNode, refresh);
   /** @type {Resource<StreamDetails>} */
-  const details = new Resource(`status/stream?${query}`, askNode, draw);
-  return { named, details };
+  const details = new Resource(askNode, refresh);
+  return { usage, details, streams: new StreamBrowser(askNode, refresh) };
 }
 
 /** Asks for what the present view needs besides the status. */
 function refresh() {
-  if (status !== undefined) {
-    void (chosen?.details ?? front.usage).refresh();
-    if (chosen === undefined) front.streams.follow(status, front.usage.value?.scan.endTimeMs ?? 0);
+  if (status !== undefined && connection.refusal === '') {
+    if (chosen === undefined) followFront(status);
+    else followStream(status, chosen);
   }
   draw();
 }
 
+/** @param {StatusDocument} shown */
+function followFront({ leader, leaderProblem, guards, timeMs }) {
+  const purges = [leader?.streams.DELETED, leader?.streams.PURGING, leader?.purges.objectsDeleted];
+  data.usage.follow('status/usage', [Math.floor(timeMs / SIZES_EVERY_MS), ...purges].join());
+  // The list comes from this node, so it follows this node's revision, and not the leader's.
+  data.streams.follow([guards?.revision, leaderProblem === '', data.usage.value?.scan.endTimeMs].join());
+}
+
+/** @param {StatusDocument} shown @param {NonNullable<typeof chosen>} stream */
+function followStream(shown, stream) {
+  const { guards, timeMs } = shown;
+  const details = data.details.value;
+  // The progress of a purge changes without a new revision.
+  const isMoving = details?.stream?.state === 'PURGING' && purgeInStatus(details, shown) === undefined;
+  const tick = isMoving ? timeMs : Math.floor(timeMs / SIZES_EVERY_MS);
+  const path = `status/stream?${new URLSearchParams(stream)}`;
+  data.details.follow(path, [guards?.revision, tick].join(), details?.hasOlderReceipts);
+}
+
 function draw() {
+  const focused = document.activeElement;
+  const around = focused?.closest('section');
+  drawParts();
+  // The focused row or button is gone. The keyboard continues from its section, and not from the top of the page.
+  if (focused?.isConnected === false)
+    (around?.isConnected ? around : document.getElementById('main'))?.focus({ preventScroll: true });
+}
+
+function drawParts() {
   // What an earlier token was allowed to see must not stay on the page.
-  if (connection.refusal !== '' && status !== undefined)
-    [status, front, chosen] = [undefined, frontData(), chosenStream()];
+  if (connection.refusal !== '' && status !== undefined) [status, data] = [undefined, noData()];
   const ageMs = performance.now() - receivedMs;
   const isLive = status !== undefined && ageMs < STALE_MS;
   document.title = titleOfPage(isLive);
@@ -78,9 +95,11 @@ function draw() {
 function frontPage(shown, isLive) {
   const { isLimited, timeMs } = shown;
   return [
-    figures(shown, front.usage.value, isLive),
+    figures(shown, data.usage.value, isLive),
     alarmList(shown),
     ageNote(shown),
+    catalogAgeNote(shown),
+    data.usage.note('Storage use'),
     isLimited &&
       h(
         'p',
@@ -90,11 +109,12 @@ function frontPage(shown, isLive) {
     h(
       'div',
       { key: 'wide', class: 'wide' },
-      storageSection(front.usage.value, isLimited, timeMs),
+      storageSection(data.usage.value, isLimited, timeMs),
       approvalSection(shown),
       purgeSection(shown),
+      pauseSection(shown),
       holdSection(shown),
-      front.streams.view(shown),
+      data.streams.view(shown),
       receiptSection(shown),
     ),
     h('div', { key: 'side', class: 'side' }, historySection(shown), sessionSection(shown)),
@@ -113,7 +133,7 @@ function content(isLive) {
       { key: 'main', id: 'main', tabindex: '-1', class: look },
       chosen === undefined
         ? frontPage(status, isLive)
-        : streamView(chosen.named, chosen.details, status.timeMs),
+        : [streamView(chosen, data.details, status, data.streams.address), catalogAgeNote(status)],
     ),
     h(
       'footer',
@@ -139,7 +159,7 @@ function titleOfPage(isLive) {
   if (status === undefined) return 'Sexton';
   const alarms = alarmsOf(status).length;
   const mark = isLive ? (alarms > 0 ? `(${count(alarms)}) ` : '') : '(old) ';
-  return `${mark}${chosen === undefined ? '' : `${qualified(chosen.named)} - `}${status.clusterId} - Sexton`;
+  return `${mark}${chosen === undefined ? '' : `${qualified(chosen)} - `}${status.clusterId} - Sexton`;
 }
 
 function tokenForm() {
@@ -181,17 +201,35 @@ document.addEventListener('keydown', (event) => {
   search.focus();
 });
 
-window.addEventListener('hashchange', () => {
-  // A link to a part of the present view stays in that view.
-  if (document.getElementById(location.hash.slice(1)) !== null) return;
-  chosen = chosenStream();
+function navigated() {
+  chosen = streamInAddress();
+  data.streams.navigated(chosen === undefined);
   refresh();
+}
+
+window.addEventListener('hashchange', () => {
+  navigated();
   document.getElementById('main')?.focus({ preventScroll: true });
   if (chosen !== undefined) window.scrollTo(0, 0);
+});
+
+// A link to a part of the page, such as `#alarms`, must not replace the address, which says what the page shows.
+document.addEventListener('click', (event) => {
+  const link = event.target instanceof Element ? event.target.closest('a') : null;
+  const [, id] = /^#(\w+)$/.exec(link?.getAttribute('href') ?? '') ?? [];
+  if (id === undefined || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  if (id !== 'main' && chosen !== undefined) {
+    history.pushState(null, '', data.streams.address);
+    navigated();
+  }
+  document.getElementById(id)?.focus({ preventScroll: true });
+  document.getElementById(id)?.scrollIntoView();
 });
 
 setInterval(() => {
   if (performance.now() - receivedMs > STALE_MS) draw();
 }, 1_000);
-connection.open();
+// A tab that was opened in the background connects when it is shown.
+if (!document.hidden) connection.open();
 draw();

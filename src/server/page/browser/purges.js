@@ -37,11 +37,7 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
         { class: 'empty' },
         isLimited ? 'None of your streams is in this list.' : 'Nothing waits to be purged.',
       ),
-    h(
-      'ul',
-      { class: 'purges' },
-      shown.map((row) => purge(row, timeMs)),
-    ),
+    purgeList(shown, timeMs),
     (hidden > 0 || hasMore) &&
       h(
         'p',
@@ -49,6 +45,15 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
         hasMore ? 'and more, with later deadlines' : `and ${count(hidden)} more in the grace period`,
       ),
     guards !== null && h('p', { class: 'hint' }, policyText(guards.policy)),
+  );
+}
+
+/** @param {readonly PurgeRow[]} rows @param {number} nowMs */
+export function purgeList(rows, nowMs) {
+  return h(
+    'ul',
+    { class: 'purges' },
+    rows.map((row) => purge(row, nowMs)),
   );
 }
 
@@ -129,7 +134,8 @@ function shareOf({ phase, left, objectsDeleted }) {
 
 /** @param {NonNullable<PurgeRow['left']>} left */
 function leftText({ basis, objects, timeMs }) {
-  const sign = { atLeast: 'more than ', about: 'about ', exactly: '' }[basis];
+  if (basis === 'atLeast' && objects === 0) return 'still listing';
+  const sign = { atLeast: 'at least ', about: 'about ', exactly: '' }[basis];
   const time =
     basis === 'atLeast' || timeMs === null || objects === 0 ? '' : `, about ${duration(timeMs)} to go`;
   return `${sign}${counted(objects, 'object')} left${time}`;

@@ -23,9 +23,9 @@ export function storageSection(overview, isLimited, nowMs) {
       sizeChart(title, totals.history),
       facts([
         ['Live streams', sizeText(totals.live)],
-        totals.oldVersions.objects > 0 && ['Old versions', sizeText(totals.oldVersions)],
-        ['Growth', trendText(totals)],
         ['To be purged', sizeText(totals.willFree)],
+        totals.oldVersions.objects > 0 && ['Old versions', `${sizeText(totals.oldVersions)}, included above`],
+        ['Growth', trendText(totals)],
         totals.unknown.objects > 0 && ['Not adopted', sizeText(totals.unknown)],
         totals.internal.objects > 0 && ["Parseable's own", sizeText(totals.internal)],
         totals.partlyCheckedStreams > 0 && [
@@ -35,6 +35,7 @@ export function storageSection(overview, isLimited, nowMs) {
         ['Residue', totals.residue.objects > 0 ? sizeText(totals.residue) : 'None older than a day'],
       ]),
     ),
+    totals.uncounted !== '' && h('p', { class: 'hint' }, uncountedNote(totals.uncounted)),
     damaged.length > 0 &&
       h(
         'p',
@@ -44,6 +45,11 @@ export function storageSection(overview, isLimited, nowMs) {
         more > 0 && ` and ${count(more)} more`,
       ),
   );
+}
+
+/** @param {string} uncounted */
+export function uncountedNote(uncounted) {
+  return prose(`Not counted: ${uncounted}`);
 }
 
 /** Why there are no sizes at all. @param {ScanPart} scan */

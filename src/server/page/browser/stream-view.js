@@ -1,32 +1,36 @@
-/** The view of one stream: its size over time, what the last scan found in it, its record, and the receipts of its name. */
+/** The view of one stream: its size over time, what the last scan found in it, its purge, its record, and the receipts of its name. */
+import { alarmNote } from './alarms.js';
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
 import { facts, h, prose, section, streamLink, table } from './elements.js';
-import { receiptTable } from './guards.js';
-import { pauseText } from './purges.js';
+import { obstacleOf, receiptTable } from './guards.js';
+import { pauseText, purgeList } from './purges.js';
 import { sizeChart } from './size-chart.js';
 import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
 import { stateCell, whenCell } from './streams.js';
 
-/** @import { FindingRow, StreamDetails, StreamFacts } from '../status-document.js' */
+/** @import { FindingRow, StatusDocument, StreamDetails, StreamFacts } from '../status-document.js' */
 /** @import { Resource } from './resource.js' */
 
-/** @param {{ tenant: string, name: string }} named @param {Resource<StreamDetails>} resource @param {number} nowMs */
-export function streamView(named, { value, problem }, nowMs) {
+/**
+ * @param {{ tenant: string, name: string }} named
+ * @param {Resource<StreamDetails>} resource
+ * @param {StatusDocument} status
+ * @param {string} frontAddress
+ */
+export function streamView(named, resource, status, frontAddress) {
+  const value = resource.isOfOtherPath ? undefined : resource.value;
   const state = value?.stream?.state;
+  const nowMs = status.timeMs;
   return [
     h(
       'div',
       { key: 'title', class: 'stream-title' },
-      h('a', { href: '#' }, '← All streams'),
+      h('a', { href: frontAddress }, '← All streams'),
       h('h2', {}, qualified(named)),
-      value?.stream && stateCell(value.stream),
+      value?.stream && stateCell(value.stream, status),
     ),
-    problem !== '' &&
-      h(
-        'p',
-        { key: 'problem', class: 'hint warning', role: 'alert' },
-        `The stream cannot be read: ${problem}`,
-      ),
+    alarmNote(status),
+    resource.note('This view'),
     value?.stream === null &&
       h('p', { key: 'gone', class: 'empty' }, 'The catalog has no such stream, or has forgotten it.'),
     ...(value?.stream?.holds ?? []).map((hold) => holdNote(hold, nowMs)),
@@ -36,7 +40,8 @@ export function streamView(named, { value, problem }, nowMs) {
       h(
         'div',
         { key: 'wide', class: 'wide' },
-        incarnationSection(value, nowMs),
+        ownPurgeSection(value, status),
+        incarnationSection(value, status),
         value.stream !== null && state !== 'PURGED' && [sizeSection(value, nowMs), findingSection(value)],
         section(
           'receipts',
@@ -52,7 +57,47 @@ export function streamView(named, { value, problem }, nowMs) {
   ];
 }
 
-/** @param {NonNullable<StreamFacts['hold']>} hold @param {number} nowMs */
+/** The status has only the first purges, but those are the most recent figures. @param {StreamDetails | undefined} details @param {StatusDocument} status */
+export function purgeInStatus(details, { leader, leaderProblem }) {
+  if (leaderProblem !== '') return undefined;
+  return leader?.purges.rows.find(({ incarnation }) => incarnation === details?.stream?.incarnation);
+}
+
+/** @param {StreamDetails} details @param {StatusDocument} status */
+function ownPurgeSection(details, status) {
+  const { stream } = details;
+  if (stream?.state !== 'DELETED' && stream?.state !== 'PURGING') return null;
+  const purge = purgeInStatus(details, status) ?? details.purge;
+  return section(
+    'purge',
+    'Purge',
+    '',
+    purge === null
+      ? h('p', { class: 'empty' }, 'The leader has not reported the progress of this purge.')
+      : purgeList([purge], status.timeMs),
+    stream.undeleteCommand !== '' &&
+      facts([
+        ['Deadline', deadlineText(stream, status)],
+        ['To undelete', h('code', { class: 'command' }, stream.undeleteCommand)],
+      ]),
+  );
+}
+
+/** @param {StreamFacts} stream @param {StatusDocument} status */
+function deadlineText(stream, status) {
+  const leftMs = stream.purgeAfterMs - status.timeMs;
+  const obstacle = obstacleOf(stream, status);
+  const when = `The grace period ${leftMs > 0 ? 'ends' : 'ended'} at ${exactTime(stream.purgeAfterMs)}`;
+  if (obstacle === undefined) return leftMs > 0 ? `${when}, in ${duration(leftMs)}.` : `${when}.`;
+  const why = {
+    held: 'the stream is held',
+    paused: 'the purge is paused',
+    'waits for approval': 'the purge waits for approval',
+  };
+  return `${when}, but ${why[obstacle]}.`;
+}
+
+/** @param {StreamFacts['holds'][number]} hold @param {number} nowMs */
 function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
   return h(
     'p',
@@ -64,8 +109,8 @@ function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
   );
 }
 
-/** @param {StreamDetails} details @param {number} nowMs */
-function incarnationSection({ otherIncarnations, hasMoreIncarnations }, nowMs) {
+/** @param {StreamDetails} details @param {StatusDocument} status */
+function incarnationSection({ otherIncarnations, hasMoreIncarnations }, status) {
   if (otherIncarnations.length === 0) return null;
   return section(
     'incarnations',
@@ -81,9 +126,9 @@ function incarnationSection({ otherIncarnations, hasMoreIncarnations }, nowMs) {
         cells: [
           streamLink(row),
           String(row.incarnation),
-          stateCell(row),
+          stateCell(row, status),
           h('code', {}, row.prefix),
-          whenCell(row, nowMs),
+          whenCell(row, status),
         ],
       })),
     ),
@@ -165,9 +210,7 @@ function findingCard(finding) {
 
 /** @param {StreamFacts} stream @param {number} nowMs */
 function recordSections(stream, nowMs) {
-  const { state, labels, deleteTimeMs, purgeAfterMs, purgeTimeMs } = stream;
-  const due = purgeAfterMs > nowMs ? `due in ${duration(purgeAfterMs - nowMs)}` : 'see the list of purges';
-  const purge = stream.isHeld ? 'not while it is held' : stream.awaitsApproval ? 'waits for approval' : due;
+  const { labels, deleteTimeMs, purgeTimeMs } = stream;
   return [
     section(
       'record',
@@ -178,7 +221,6 @@ function recordSections(stream, nowMs) {
         ['Incarnation', String(stream.incarnation)],
         ['Created', whenAndWho(stream.createTimeMs, stream.createdBy, nowMs)],
         deleteTimeMs > 0 && ['Deleted', whenAndWho(deleteTimeMs, stream.deletedBy, nowMs)],
-        state === 'DELETED' && ['Purge', h('span', { title: exactTime(purgeAfterMs) }, purge)],
         purgeTimeMs > 0 && ['Purged', whenAndWho(purgeTimeMs, '', nowMs)],
       ]),
     ),

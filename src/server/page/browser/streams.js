@@ -1,15 +1,14 @@
 /** The list of streams: by state, by a part of the name, one page at a time. It is read again after a change of the catalog or a scan. */
+import { listAddress, listInAddress, SORTS, STATES } from './address.js';
 import { bytes, count, counted, duration, exactTime, growth } from './format.js';
 import { h, section, streamLink, table } from './elements.js';
+import { obstacleOf } from './guards.js';
+import { Resource } from './resource.js';
 
 /** @import { SizedList, SizedRow, StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
+/** @import { ListChoice } from './address.js' */
+/** @import { Ask } from './resource.js' */
 
-/**
- * The browser cannot import the list of states. The type keeps this copy equal to it.
- * @type {readonly ['', ...typeof import('../../../shared/enum-names.js').STREAM_STATES]}
- */
-const STATES = ['', 'ACTIVE', 'DELETED', 'PURGING', 'PURGED'];
-const SORTS = ['name', 'size', 'growth'];
 const STREAM_COLUMNS = [
   'Stream',
   'State',
@@ -19,58 +18,54 @@ const STREAM_COLUMNS = [
   { title: 'When', class: 'number' },
 ];
 const TYPING_MS = 250;
-const RELOAD_MS = 2_000;
-/** A search that takes long is repeated less often: at most this part of the time is spent on it. */
-const LOAD_PART = 1 / 20;
 
 export class StreamBrowser {
-  /** @type {(typeof STATES)[number]} */
-  #state = '';
-  #search = '';
-  #sort = 'name';
-  /** Where each page begins, up to the present one. */
-  #pages = [''];
-  /** @type {SizedList | undefined} */
-  #list;
-  #problem = '';
-  /** The revision and the scan that the list shows at least. */
-  #version = '';
-  #nextLoadMs = 0;
-  /** @type {AbortController | undefined} */
-  #loading;
+  #choice = listInAddress();
+  /** The text in the search box. It becomes the search when the typing pauses. */
+  #typed = this.#choice.search;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #typing;
-  /** @type {(path: string, signal: AbortSignal) => Promise<Response>} */
-  #ask;
+  /** The last choice was that of a page. */
+  #isTurning = false;
+  /** @type {Resource<SizedList>} */
+  #list;
   #changed;
 
-  /**
-   * @param {(path: string, signal: AbortSignal) => Promise<Response>} ask
-   * @param {() => void} changed
-   */
+  /** @param {Ask} ask @param {() => void} changed */
   constructor(ask, changed) {
-    this.#ask = ask;
+    this.#list = new Resource(ask, changed);
     this.#changed = changed;
   }
 
-  /** @param {StatusDocument} status @param {number} scanTimeMs */
-  follow({ leader }, scanTimeMs) {
-    const version = `${leader?.revision ?? 0} ${scanTimeMs}`;
-    if (version === this.#version || this.#loading !== undefined || performance.now() < this.#nextLoadMs)
-      return;
-    this.#version = version;
-    void this.#load();
+  /** Of the front page with this list. */
+  get address() {
+    return listAddress(this.#choice);
+  }
+
+  /** The address has changed. In the view of one stream, the list keeps its choice. @param {boolean} isShown */
+  navigated(isShown) {
+    clearTimeout(this.#typing);
+    if (isShown) this.#choice = listInAddress();
+    this.#typed = this.#choice.search;
+  }
+
+  /** @param {string} version */
+  follow(version) {
+    const { state, search, sort, after } = this.#choice;
+    const query = new URLSearchParams({ state, search, sort, after: after.at(-1) ?? '' });
+    this.#list.follow(`status/streams?${query}`, version, state !== '' || search !== '' || sort !== 'name');
   }
 
   /** @param {StatusDocument} status */
-  view({ leader, timeMs }) {
-    const list = this.#list;
+  view(status) {
+    const { leader } = status;
+    const list = this.#list.value;
     const counts = leader?.streams;
     const all = counts === undefined ? undefined : Object.values(counts).reduce((sum, each) => sum + each, 0);
     return section(
       'streams',
       'Streams',
-      this.#sort === 'name' ? '' : 'only streams that the last scan measured',
+      this.#choice.sort === 'name' ? '' : 'only streams that the last scan measured',
       h(
         'div',
         { class: 'filters' },
@@ -83,8 +78,8 @@ export class StreamBrowser {
               {
                 type: 'button',
                 key: state,
-                'aria-pressed': String(state === this.#state),
-                onclick: () => this.#show(state, this.#search),
+                'aria-pressed': String(state === this.#choice.state),
+                onclick: () => this.#choose({ state }),
               },
               state === '' ? 'All' : titleOf(state),
               ' ',
@@ -96,7 +91,7 @@ export class StreamBrowser {
         h('input', {
           type: 'search',
           id: 'search',
-          value: this.#search,
+          value: this.#typed,
           placeholder: 'Part of a name',
           'aria-label': 'Search streams by a part of the name',
           'aria-keyshortcuts': '/',
@@ -107,32 +102,32 @@ export class StreamBrowser {
             this.#type(/** @type {HTMLInputElement} */ (event.target).value),
         }),
       ),
-      this.#problem !== '' && h('p', { class: 'hint warning', role: 'alert' }, this.#problem),
-      list === undefined
+      this.#list.note('The list'),
+      list === undefined || (list.streams.length === 0 && this.#list.isOfOtherPath)
         ? h('p', { class: 'empty' }, 'Reading the list')
         : list.streams.length === 0
           ? h('p', { class: 'empty' }, this.#emptyText(list))
           : table(
               'Streams',
               STREAM_COLUMNS,
-              list.streams.map((row) => ({ key: row.incarnation, cells: streamCells(row, timeMs) })),
+              list.streams.map((row) => ({ key: row.incarnation, cells: streamCells(row, status) })),
             ),
       list !== undefined && this.#pager(list),
     );
   }
 
   #sortButtons() {
-    const choose = (/** @type {string} */ sort) => () => {
-      this.#sort = sort;
-      this.#show(this.#state, this.#search);
-    };
     return h(
       'div',
       { role: 'group', 'aria-label': 'Order', class: 'states' },
       SORTS.map((sort) =>
         h(
           'button',
-          { type: 'button', 'aria-pressed': String(sort === this.#sort), onclick: choose(sort) },
+          {
+            type: 'button',
+            'aria-pressed': String(sort === this.#choice.sort),
+            onclick: () => this.#choose({ sort }),
+          },
           `By ${sort}`,
         ),
       ),
@@ -142,98 +137,81 @@ export class StreamBrowser {
   /** @param {StreamList} list */
   #emptyText({ next, examined }) {
     if (next !== '') return `No match among ${counted(examined, 'name')}. There are more.`;
-    return this.#search === '' ? 'There are none.' : `No stream has '${this.#search}' in its name.`;
+    const { state, search, sort, after } = this.#choice;
+    const kind = [after.length > 0 && 'further', state.toLowerCase(), 'stream'].filter(Boolean).join(' ');
+    const subject = sort === 'name' ? kind : `${kind} that the last scan measured`;
+    return search === '' ? `There is no ${subject}.` : `No ${subject} has '${search}' in its name.`;
   }
 
   /** @param {StreamList} list */
   #pager({ next, streams }) {
-    const page = this.#pages.length;
-    if (next === '' && page === 1) return null;
-    const turn = (/** @type {string[]} */ pages) => () => {
-      this.#pages = pages;
-      void this.#load();
-    };
+    const { after } = this.#choice;
+    // On the way back to the first page, `next` is still that of the last one.
+    if (next === '' && after.length === 0 && !this.#isTurning) return null;
+    // A button with the attribute `disabled` would lose the focus.
+    const button = (/** @type {string} */ title, /** @type {string[] | false} */ pages) =>
+      h(
+        'button',
+        {
+          type: 'button',
+          'aria-disabled': String(!pages),
+          onclick: () => pages && this.#choose({ after: pages }),
+        },
+        title,
+      );
     return h(
       'nav',
       { 'aria-label': 'Pages of streams' },
-      h('button', { type: 'button', disabled: page === 1, onclick: turn(this.#pages.slice(0, -1)) }, 'Back'),
-      h('span', {}, `Page ${count(page)}`),
-      h(
-        'button',
-        { type: 'button', disabled: next === '', onclick: turn([...this.#pages, next]) },
-        streams.length === 0 ? 'Search on' : 'Next',
+      button('Back', after.length > 0 && after.slice(0, -1)),
+      h('span', {}, `Page ${count(after.length + 1)}`),
+      button(
+        streams.length === 0 && next !== '' ? 'Search on' : 'Next',
+        next !== '' && !this.#list.isOfOtherPath && [...after, next],
       ),
     );
   }
 
-  /** @param {string} search */
-  #type(search) {
+  /** @param {string} text */
+  #type(text) {
+    this.#typed = text;
     clearTimeout(this.#typing);
-    this.#typing = setTimeout(() => this.#show(this.#state, search.trim()), TYPING_MS);
+    this.#typing = setTimeout(() => this.#choose({ search: text.trim() }), TYPING_MS);
   }
 
-  /** @param {(typeof STATES)[number]} state @param {string} search */
-  #show(state, search) {
-    this.#state = state;
-    this.#search = search;
-    this.#pages = [''];
-    void this.#load();
-    this.#changed();
-  }
-
-  async #load() {
-    this.#loading?.abort();
-    const loading = new AbortController();
-    this.#loading = loading;
-    const beganMs = performance.now();
-    const query = new URLSearchParams({
-      state: this.#state,
-      search: this.#search,
-      sort: this.#sort,
-      after: this.#pages.at(-1) ?? '',
-    });
-    try {
-      const response = await this.#ask(`status/streams?${query}`, loading.signal);
-      if (!response.ok) throw new Error((await response.text()).trim());
-      this.#list = await response.json();
-      this.#problem = '';
-    } catch (error) {
-      if (loading.signal.aborted) return;
-      this.#problem = `The list cannot be read: ${error instanceof Error ? error.message : 'unknown error'}`;
-      this.#version = '';
-    }
-    if (this.#loading !== loading) return;
-    this.#loading = undefined;
-    const nowMs = performance.now();
-    this.#nextLoadMs = nowMs + Math.max(RELOAD_MS, (nowMs - beganMs) / LOAD_PART);
+  /** Begins with the first page, unless the change names another. @param {Partial<ListChoice>} change */
+  #choose(change) {
+    this.#choice = { ...this.#choice, after: [], ...change };
+    this.#isTurning = change.after !== undefined;
+    history.replaceState(null, '', this.address);
     this.#changed();
   }
 }
 
-/** @param {SizedRow} row @param {number} nowMs */
-function streamCells(row, nowMs) {
+/** @param {SizedRow} row @param {StatusDocument} status */
+function streamCells(row, status) {
   const { usage } = row;
   return [
     [streamLink(row), usage?.isDamaged === true && [' ', h('span', { class: 'damaged' }, 'damaged')]],
-    stateCell(row),
+    stateCell(row, status),
     usage === null ? '-' : bytes(usage.bytes),
     usage === null ? '-' : count(usage.objects),
     usage?.week ? growth(usage.week, 7) : '-',
-    whenCell(row, nowMs),
+    whenCell(row, status),
   ];
 }
 
-/** @param {StreamRow} row */
-export function stateCell({ state, isHeld }) {
-  return h(
-    'span',
-    { class: `state ${isHeld ? 'held' : state.toLowerCase()}` },
-    isHeld ? `${titleOf(state)} (held)` : titleOf(state),
-  );
+/** @param {StreamRow} row @param {StatusDocument} status */
+export function stateCell(row, status) {
+  const obstacle = obstacleOf(row, status);
+  const title = titleOf(row.state);
+  return obstacle === 'held' || obstacle === 'paused'
+    ? h('span', { class: 'state held' }, `${title} (${obstacle})`)
+    : h('span', { class: `state ${row.state.toLowerCase()}` }, title);
 }
 
-/** @param {StreamRow} row @param {number} nowMs */
-export function whenCell(row, nowMs) {
+/** @param {StreamRow} row @param {StatusDocument} status */
+export function whenCell(row, status) {
+  const nowMs = status.timeMs;
   const { state, createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = row;
   /** @param {string} what @param {number} timeMs */
   const since = (what, timeMs) =>
@@ -247,8 +225,9 @@ export function whenCell(row, nowMs) {
     PURGING: () => since('deleted', deleteTimeMs),
     PURGED: () => since('purged', purgeTimeMs),
   };
-  if (row.isHeld && state !== 'ACTIVE') return since('deleted', deleteTimeMs);
-  return row.awaitsApproval ? 'waits for approval' : when[state]();
+  const obstacle = obstacleOf(row, status);
+  if (obstacle === undefined || state !== 'DELETED') return when[state]();
+  return obstacle === 'waits for approval' ? obstacle : since('deleted', deleteTimeMs);
 }
 
 /** @param {StreamStateName} state */

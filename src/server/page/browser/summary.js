@@ -1,8 +1,8 @@
 /** The head of the page: what is stored, what is destroyed next, what needs attention, and how old the data are. */
 import { alarmsOf, severityOf } from './alarms.js';
-import { bytes, clockTime, count, counted, duration, exactTime, qualified } from './format.js';
+import { bytes, clockTime, count, counted, duration, exactTime, qualified, STALE_MS } from './format.js';
 import { h, streamLink } from './elements.js';
-import { isOld } from './storage.js';
+import { isOld, uncountedNote } from './storage.js';
 
 /** @import { LeaderPart, NextPurgeRow, StatusDocument, UsageOverview } from '../status-document.js' */
 /** @import { Child } from './elements.js' */
@@ -30,8 +30,14 @@ export function pageHeader(status, link) {
       { class: `headline ${look}`, role: 'status' },
       link.isLive || status === undefined ? headline : `${headline} when last heard`,
     ),
-    h('p', { class: link.isLive ? 'link' : 'link lost' }, link.text),
+    link.isLive && status !== undefined && h('p', { key: 'leader', class: 'leads' }, leaderName(status)),
+    h('p', { key: 'link', class: link.isLive ? 'link' : 'link lost' }, link.text),
   );
+}
+
+/** @param {StatusDocument} status */
+function leaderName({ leader, leaderProblem }) {
+  return leader === null || leaderProblem !== '' ? 'no leader answers' : `member ${leader.memberId} leads`;
 }
 
 /** @param {StatusDocument} status */
@@ -48,6 +54,13 @@ export function ageNote({ leader, leaderProblem, timeMs }) {
       ? 'Members and streams are what this node knows. Purges, sessions and the object store are unknown until a leader answers.'
       : `Members and streams are current, as this node knows them. The rest is from ${clockTime(leader.asOfTimeMs)}, ${duration(timeMs - leader.asOfTimeMs)} ago.`;
   return h('p', { key: 'age', class: 'age' }, text);
+}
+
+/** How old the node's own reading of its catalog is. @param {StatusDocument} status */
+export function catalogAgeNote({ guards, guardsTimeMs, timeMs }) {
+  if (guards === null || timeMs - guardsTimeMs <= STALE_MS) return null;
+  const text = `Streams, holds, pauses and receipts are from ${duration(timeMs - guardsTimeMs)} ago.`;
+  return h('p', { key: 'catalog age', class: 'age' }, text);
 }
 
 /** @param {StatusDocument} status @param {UsageOverview | undefined} usage @param {boolean} isLive */
@@ -92,12 +105,12 @@ function storedFigure(usage, nowMs) {
   }
   const { stored } = totals;
   return {
-    value: `${scan.isPartial ? 'At least ' : ''}${bytes(stored.bytes)}`,
+    value: `${scan.isPartial || totals.uncounted !== '' ? 'At least ' : ''}${bytes(stored.bytes)}`,
     sentences: [
       h(
         'span',
         { title: exactTime(scan.endTimeMs) },
-        `${scan.isPartial ? 'An incomplete' : 'A'} scan counted ${counted(stored.objects, 'object')} ${duration(nowMs - scan.endTimeMs)} ago.`,
+        `${scan.isPartial ? 'An incomplete' : 'A'} scan counted ${counted(stored.objects, 'object')} ${duration(nowMs - scan.endTimeMs)} ago. Those purged since are left out.`,
       ),
       isOld(scan, nowMs) && h('span', { class: 'warning' }, 'The size may have changed much since then.'),
     ],
@@ -105,7 +118,7 @@ function storedFigure(usage, nowMs) {
 }
 
 /** @param {StatusDocument} status @param {boolean} isLive @returns {Figure} */
-function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
+function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive) {
   if (leader === null) return notKnown('Only a leader knows it.');
   const { next, rows, hasMore } = leader.purges;
   if (leaderProblem !== '' || !isLive) {
@@ -116,6 +129,14 @@ function nextFigure({ leader, leaderProblem, isLimited, timeMs }, isLive) {
   }
   if (leader.streams.DELETED + leader.streams.PURGING === 0)
     return { value: 'Nothing', sentences: ['No stream waits for a purge.'] };
+  if (guards?.areAllPurgesPaused)
+    return {
+      value: 'Nothing',
+      sentences: [
+        'All purges are paused.',
+        next?.stream && ['When they are resumed, ', streamLink(next.stream), ' is next.'],
+      ],
+    };
   const underWay = underWayFigure(leader, timeMs);
   if (underWay !== undefined) return underWay;
   if (next?.stream === null)
@@ -227,6 +248,7 @@ function scanNotes(usage, nowMs) {
     totals.damagedStreams > 0 && `${counted(totals.damagedStreams, 'stream is', 'streams are')} damaged.`,
     totals.uncheckedStreams > 0 && `${counted(totals.uncheckedStreams, 'stream')} could not be checked.`,
     totals.residue.objects > 0 && `Residue takes ${bytes(totals.residue.bytes)}.`,
+    totals.uncounted !== '' && uncountedNote(totals.uncounted),
     scan.problem !== ''
       ? 'The last scan was not complete, and may have missed damage or residue.'
       : isOld(scan, nowMs) && `The last scan is ${duration(nowMs - scan.endTimeMs)} old.`,

@@ -19,6 +19,13 @@ it('shows a viewer the guards and streams within its present limits', async () =
     uploadDeadlineMs: 1_000,
     coversEarlier: false,
   });
+  cluster.apply({
+    kind: 'setPurgePaused',
+    tenant: '',
+    name: 'checkout',
+    incarnation: undefined,
+    paused: true,
+  });
   cluster.leader.cluster.alarms = [
     { kind: 'STREAM_REBORN', memberId: undefined, message: 'payments', raisedMs: undefined },
   ];
@@ -43,6 +50,7 @@ it('shows a viewer the guards and streams within its present limits', async () =
   expect(whole.guards).toMatchObject({
     heldStreams: 1,
     holds: [{ name: 'audit', heldBy: 'alice' }],
+    pauses: [{ name: 'checkout' }],
     awaitingApproval: 2,
   });
   expect(whole.guards!.receipts[0]).toMatchObject({ name: 'search', approvedBy: 'alice', countsExact: true });
