@@ -7,8 +7,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type AxeResults, source as axe } from 'axe-core';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Authenticator } from '../../../src/access/authenticator.js';
 import { createToken } from '../../../src/access/tokens.js';
@@ -16,7 +15,7 @@ import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { PageCluster } from '../../support/page-cluster.js';
 import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
-import { CHROMIUM } from './chromium.js';
+import { CHROMIUM, launchChromium } from './chromium.js';
 import {
   blocked,
   calm,
@@ -32,8 +31,7 @@ import {
   upgraded,
   withoutLeader,
 } from './states.js';
-
-const WAIT_MS = 60_000;
+import { Tab } from './tab.js';
 
 if (CHROMIUM === undefined) {
   it.skip('SKIPPED: there is no Chromium to test the status page with; set SEXTON_TEST_CHROMIUM to its path');
@@ -43,16 +41,13 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
   let browser: Browser;
   let cluster: PageCluster;
   let page: Page;
-  let errors: string[];
+  let tab: Tab;
 
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: CHROMIUM!, args: ['--no-sandbox'] });
+    browser = await launchChromium();
   });
   afterAll(() => browser.close());
-  afterEach(async () => {
-    await page.close();
-    await cluster.close();
-  });
+  afterEach(() => cluster.close());
 
   async function open(change: (cluster: PageCluster) => void | Promise<void>, dark = false): Promise<void> {
     cluster = await PageCluster.start();
@@ -61,40 +56,13 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
   }
 
   async function visit(dark = false): Promise<void> {
-    page = await browser.newPage({ colorScheme: dark ? 'dark' : 'light' });
-    page.setDefaultTimeout(WAIT_MS);
-    errors = [];
-    page.on('pageerror', (error) => errors.push(String(error)));
-    page.on('console', (message) => {
-      // A refused request is an error to the console, and an answer to the page.
-      const isRefusal = message.text().startsWith('Failed to load resource');
-      if (message.type() === 'error' && !isRefusal) errors.push(message.text());
-    });
-    await page.goto(cluster.url);
+    tab = await Tab.open(browser, cluster.url, dark);
+    ({ page } = tab);
   }
 
-  const text = (selector: string): Promise<string> => page.locator(selector).first().innerText();
-  const shows = (selector: string, what: string | RegExp): Promise<void> =>
-    page.locator(selector).filter({ hasText: what }).first().waitFor();
-
-  async function saveScreenshot(): Promise<void> {
-    const directory = process.env['SEXTON_TEST_SCREENSHOTS'];
-    if (directory === undefined) return;
-    const name = expect.getState().currentTestName!.replaceAll(/\W+/g, '-');
-    await page.screenshot({ path: join(directory, `${name}.png`), fullPage: true });
-  }
-
-  /** Contrast, labels, roles and structure, as axe-core finds them. */
-  async function isReadable(): Promise<void> {
-    await saveScreenshot();
-    await page.evaluate(axe);
-    const { violations, passes } = await page.evaluate<AxeResults>('axe.run()');
-    expect(passes.length).toBeGreaterThan(15);
-    const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
-    expect(found).toEqual([]);
-    expect(errors).toEqual([]);
-    expect(await text('body')).not.toMatch(/\b(undefined|null|NaN)\b/);
-  }
+  const text = (selector: string): Promise<string> => tab.text(selector);
+  const shows = (selector: string, what: string | RegExp): Promise<void> => tab.shows(selector, what);
+  const isReadable = (): Promise<void> => tab.isReadable();
 
   it.each([false, true])('of a healthy cluster has no alarm, dark: %s', async (dark) => {
     await open(healthy, dark);
@@ -125,7 +93,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     async (scheme, width) => {
       await open(calm, scheme === 'dark');
       await page.setViewportSize({ width, height: 800 });
-      await shows('.figures', /^Stored840 GiB A scan counted 860,480 objects 3.h ago.Destroyed next/);
+      await shows('.figures', /^Stored840 GiB A scan counted 860,480 objects 3.h ago.*Destroyed next/);
       await shows('.figures', /Destroyed nextstaging .* frees about 20 GiB.*Needs attentionNothing/);
       await shows('#members', /term 7.*revision/);
       await isInOrder('.figures', '#storage', '#purges', '#streams', '#receipts', '#members', '#store');
@@ -385,7 +353,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await open(healthy);
     await shows('.headline', 'No alarms');
     await cluster.close();
-    await shows('.link', /old, last heard .* ago: ./);
+    await shows('.link', /old, last heard .* ago: the node cannot be reached$/);
     await shows('.headline', 'No alarms when last heard');
     await shows('.figures', /Destroyed nextNot known.*Needs attentionNot known/);
     await shows('#history', '29,500 objects so far');

@@ -5,6 +5,8 @@ import { EXPECT } from '../../support/suite/patience.js';
 export default defineConfig({
   test: {
     include: ['test/system/page/*.test.ts'],
+    // Each file has a browser of its own.
+    fileParallelism: false,
     expect: EXPECT,
     testTimeout: 240_000,
     hookTimeout: 90_000,

@@ -10,13 +10,12 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { chromium } from 'playwright-core';
 import { freePorts, LocalCluster } from '../../../../src/demo/local-cluster.js';
 import { assertDefined } from '../../../../src/shared/assert.js';
 import { ScratchBucket } from '../../s3/bucket.js';
 import { Programs } from '../../stores/programs.js';
 import { ACCESS_KEY, at, CREDENTIALS, SECRET_KEY } from '../../stores/recipe.js';
-import { CHROMIUM } from '../chromium.js';
+import { launchChromium } from '../chromium.js';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const PROGRAM = join(ROOT, 'dist/cli/main.js');
@@ -33,8 +32,7 @@ async function fill(bucket: ScratchBucket, prefix: string, count: number): Promi
 }
 
 async function photograph(url: string, token: string): Promise<void> {
-  const executablePath = assertDefined(CHROMIUM, 'no Chromium: set SEXTON_TEST_CHROMIUM to its path');
-  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-lcd-text'] });
+  const browser = await launchChromium('--disable-lcd-text');
   try {
     const page = await browser.newPage({ viewport: { width: WIDTH, height: 1600 } });
     await page.goto(url);
