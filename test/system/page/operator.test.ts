@@ -126,7 +126,7 @@ describe.runIf(CHROMIUM !== undefined)('an operator', () => {
     const { tab, page } = await open(blocked, '#stream=archive');
     await tab.shows('#purge', /Blocked.*Object locked: archive.*4 attempts/);
     await tab.isReadableOnEachScreen();
-    await page.getByRole('link', { name: 'See all 2 alarms' }).click();
+    await page.getByRole('link', { name: 'See the 2 alarms' }).click();
     await tab.shows('#alarms:focus', '1 purge is blocked');
     await page.goBack();
     await tab.shows('.stream-title', 'archive');

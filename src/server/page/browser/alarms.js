@@ -66,7 +66,7 @@ export function alarmNote(status) {
     { key: 'alarm', class: `hint ${severityOf(alarms)}` },
     h('strong', {}, worst.title),
     ' ',
-    h('a', { href: '#alarms' }, total === 1 ? 'See the alarm.' : `See all ${count(total)} alarms.`),
+    h('a', { href: '#alarms' }, total === 1 ? 'See the alarm.' : `See the ${count(total)} alarms.`),
   );
 }
 

@@ -53,9 +53,9 @@ function refresh() {
 }
 
 /** @param {StatusDocument} shown */
-function followFront({ leader, leaderProblem, guards, timeMs }) {
+function followFront({ leader, leaderProblem, guards, alarms, timeMs }) {
   const purges = [leader?.streams.DELETED, leader?.streams.PURGING, leader?.purges.objectsDeleted];
-  data.usage.follow('status/usage', [Math.floor(timeMs / SIZES_EVERY_MS), ...purges].join());
+  data.usage.follow('status/usage', [Math.floor(timeMs / SIZES_EVERY_MS), alarms.length, ...purges].join());
   // The list comes from this node, so it follows this node's revision, and not the leader's.
   data.streams.follow([guards?.revision, leaderProblem === '', data.usage.value?.scan.endTimeMs].join());
 }
@@ -64,8 +64,10 @@ function followFront({ leader, leaderProblem, guards, timeMs }) {
 function followStream(shown, stream) {
   const { guards, timeMs } = shown;
   const details = data.details.value;
+  const purge = details?.purge;
+  const isDue = purge && (purge.phase === 'WAITING' ? purge.nextTimeMs <= timeMs : purge.phase !== 'PAUSED');
   // The progress of a purge changes without a new revision.
-  const isMoving = details?.stream?.state === 'PURGING' && purgeInStatus(details, shown) === undefined;
+  const isMoving = isDue && purgeInStatus(details, shown) === undefined;
   const tick = isMoving ? timeMs : Math.floor(timeMs / SIZES_EVERY_MS);
   const path = `status/stream?${new URLSearchParams(stream)}`;
   data.details.follow(path, [guards?.revision, tick].join(), details?.hasOlderReceipts);

@@ -49,7 +49,7 @@ it('counts each stream once, in its present state, less what its purge has delet
   await expectObjects(0, 53, 2);
   const ofTenant = await viewsOf(world, leader, { ...ALL_USAGE, allTenants: false, tenant });
   expect(ofTenant.totals.deleted.objectCount).toBe(3);
-  world.apply({ kind: 'undeleteStream', tenant, name, incarnation: undefined, ifRevision: undefined });
+  world.apply({ kind: 'undelete', tenant, name, incarnation: undefined, ifRevision: undefined });
   await expectObjects(3, 50, 2);
 
   const { drainRevision } = world.apply({ kind: 'beginDrain', incarnation });
