@@ -119,10 +119,4 @@ export class FakeScans implements Scans {
       (each) => verdicts.includes(judgeEntry(each).verdict) && this.stateOf(each) === 'ACTIVE',
     ) ?? [];
   willFree = (id: StreamId) => this.stream(id)?.usage;
-  waitingPurges = (select: (stream: ScannedStream) => boolean = () => true) =>
-    sumOf(
-      this.#streams
-        .filter((each) => this.stateOf(each) === 'DELETED' && select(each))
-        .map(({ usage }) => usage),
-    );
 }

@@ -1,7 +1,7 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
 import type { StreamRecord } from '../../catalog/types.js';
 import { isKept, type Verdict } from '../../shared/verdict.js';
-import { NOTHING, sumOf, type Amount } from './history.js';
+import { NOTHING, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
 import { judgeEntry, type ScannedStream, type ScanReport, type StreamId } from './report.js';
 import { keyOf } from './state.js';
@@ -23,13 +23,10 @@ export function purgedOf({ purge }: StreamRecord): Amount {
 export class ReportView {
   readonly report: ScanReport | undefined;
   readonly #streams = new Map<string, Followed>();
-  /** Deleted streams that have no entry. */
-  #otherDeleted: Amount;
   #unsubscribe = (): void => undefined;
 
   constructor(report?: ScanReport) {
     this.report = report;
-    this.#otherDeleted = report?.totals.deleted ?? NOTHING;
   }
 
   /** Reads the state of each stream, and follows it until {@link close}. Rejects with the signal's reason. */
@@ -40,7 +37,6 @@ export class ReportView {
       const { verdict } = judgeEntry(entry);
       this.#streams.set(keyOf(entry), { entry, verdict, state: 'PURGED', isKept: false, purged: NOTHING });
       this.#update(cluster.stream(entry.incarnation));
-      if (entry.purged !== undefined) this.#otherDeleted = less(this.#otherDeleted, entry.usage);
     });
   }
 
@@ -64,13 +60,6 @@ export class ReportView {
   willFree(id: StreamId): Amount | undefined {
     const followed = this.#streams.get(keyOf(id));
     return followed && leftOf(followed);
-  }
-
-  waitingPurges(select?: (stream: ScannedStream) => boolean): Amount {
-    const amounts = select === undefined ? [this.#otherDeleted] : [];
-    for (const followed of this.#streams.values())
-      if (followed.state !== 'ACTIVE' && (select?.(followed.entry) ?? true)) amounts.push(leftOf(followed));
-    return sumOf(amounts);
   }
 
   #update(record: StreamRecord | undefined): void {

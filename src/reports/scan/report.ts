@@ -122,8 +122,6 @@ export interface Scans {
   keptStreams(...verdicts: Verdict[]): readonly ScannedStream[];
   /** What the purge of this stream has yet to delete, by the last scan. Undefined: the stream has no entry. */
   willFree(id: StreamId): Amount | undefined;
-  /** The same for all streams that are DELETED or PURGING now. `select`: only these entries of the report. */
-  waitingPurges(select?: (stream: ScannedStream) => boolean): Amount;
   /**
    * Starts a scan now, or after the one that runs. Returns the `number` of the first report that shows the bucket after this
    * call. A request is lost if the leader changes before the scan has stored its position: repeat it.

@@ -107,10 +107,6 @@ export class Scanner implements Scans {
     return this.#view.willFree(id);
   }
 
-  waitingPurges(select?: (stream: ScannedStream) => boolean): Amount {
-    return this.#view.waitingPurges(select);
-  }
-
   async scanNow(): Promise<number> {
     // The number must be above that of the stored report. Nothing is loaded between this promise and its scan.
     if (this.#running === undefined) await abortable(this.#loadIfNeeded(), this.#deps.signal);

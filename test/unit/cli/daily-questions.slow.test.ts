@@ -99,6 +99,7 @@ describe('a dry run', () => {
 it('tables show holds, pauses and deletes', async () => {
   expect((await sexton('purge pause old --reason ticket-1')).stderr).toBe('');
   expect((await sexton('stream list')).stdout).toMatch(/^kept +\d+ +ACTIVE \(held\)/m);
+  expect((await sexton('stream list --all')).stdout).toMatch(/^old +\d+ +DELETED \(paused\)/m);
   expect((await sexton('stream list --held')).stdout).toMatch(/HELD BY +REASON\nkept .*Z +- +case-7\n$/);
   expect((await sexton('stream list --paused')).stdout).toMatch(/PAUSED BY.*REASON\nold .*Z +ticket-1\n$/);
   expect((await sexton('stream list --state deleted')).stdout).toMatch(/DELETED BY.*\nold .*\n$/);

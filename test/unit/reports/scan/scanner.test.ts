@@ -61,10 +61,9 @@ describe('a scan', () => {
     const leader = world.elect();
     const { scanner } = leader;
     await world.scan(leader);
-    expect(scanner.waitingPurges()).toEqual({ objects: 3, bytes: 300 });
+    expect(scanner.willFree(old)).toEqual({ objects: 3, bytes: 300 });
     const { incarnation } = world.delete(web);
-    expect(scanner.waitingPurges()).toEqual({ objects: 8, bytes: 800 });
-    expect(scanner.waitingPurges(({ name }) => name === old.name)).toEqual({ objects: 3, bytes: 300 });
+    expect(scanner.willFree(web)).toEqual({ objects: 5, bytes: 500 });
     const { drainRevision } = world.apply({ kind: 'beginDrain', incarnation });
     world.apply({ kind: 'beginPurge', incarnation, drainRevision: drainRevision! });
     const deleted = { objectsDeleted: 5, bytesDeleted: 500, uploadsAborted: 0 };
@@ -77,7 +76,6 @@ describe('a scan', () => {
     });
     expect(scanner.stateOf(scanner.stream(web)!)).toBe('PURGED');
     expect(scanner.willFree(web)).toEqual({ objects: 0, bytes: 0 });
-    expect(scanner.waitingPurges()).toEqual({ objects: 3, bytes: 300 });
   });
 
   it('keeps the history of a stream that has lost all its objects', async () => {
