@@ -42,6 +42,7 @@ import {
   type EventKind,
   type Hold,
   type Incarnation,
+  ORIGINS,
   type Pause,
   PURGE_PHASES,
   type PurgeProgress,
@@ -57,10 +58,10 @@ import {
 /**
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
- * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true.
+ * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true. 13: `origin`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 12;
+const RECORD_VERSION = 13;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -77,6 +78,7 @@ export const NO_VALUE: Uint8Array = new Uint8Array(0);
 
 const STREAM_STATE = choice(STREAM_STATES, 'stream state');
 const PURGE_PHASE = choice(PURGE_PHASES, 'purge phase');
+const ORIGIN = optional(choice(ORIGINS, 'origin'));
 const AMENDMENT = object(AMENDMENT_FIELDS);
 
 const ONE_HOLD = object<Hold>({ reason: text, ...SIGNATURE_FIELDS });
@@ -89,6 +91,7 @@ const APPROVAL = optional(SIGNATURE);
 const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.origin !== undefined) return 13;
   if (stream.purge.wasEmptied) return 12;
   const { laterHolds, realDeleteTimeMs, deleteLagMs } = stream;
   if ((laterHolds ?? realDeleteTimeMs ?? deleteLagMs ?? stream.purge.discardsDotFolders) !== undefined)
@@ -164,6 +167,7 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   }
   // Version 12 implies the flag. Every later version needs a byte for it.
   if (version > 12) writer.bool(stream.purge.wasEmptied ?? false);
+  if (version >= 13) ORIGIN.write(writer, stream.origin);
   return writer.finish();
 }
 
@@ -237,6 +241,7 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream.purge, 'discardsDotFolders', trueOrNone.read(reader));
   }
   if (version > 12 ? reader.bool() : version === 12) stream.purge.wasEmptied = true;
+  if (version >= 13) setIfPresent(stream, 'origin', ORIGIN.read(reader));
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

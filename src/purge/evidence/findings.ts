@@ -2,7 +2,7 @@
  * Collects the evidence of `rules.ts` from listings, chooses what to report, and words it. Pure.
  *
  *   Occupants       every listing before a delete, in all phases     data of others, and a lost successor
- *   SignsOfUse      the listing of the last look                     a stream in use, and stray objects
+ *   SignsOfUse      the listing of the last look                     a stream in use, and older or stray objects
  *   SignsOfReturn   one more listing after the prefix was empty      a stream that was put back, or is in use again
  */
 import { dotSegmentViolations } from '../../catalog/names.js';
@@ -134,8 +134,10 @@ export class SignsOfUse {
   /** Whether the metadata must be read, to find out which incarnation it belongs to. */
   hasNewMetadata = false;
   readonly #rules: Rules;
-  readonly #first: { restored?: string; newEvents?: string; late?: string; upload?: string } = {};
+  readonly #first: { restored?: string; newEvents?: string; late?: string; upload?: string; older?: string } =
+    {};
   #lateObjects = 0;
+  #olderObjects = 0;
   #hasMetadata = false;
   #strayCount = 0;
   /** An example from each of the first folders that have stray objects. */
@@ -153,6 +155,10 @@ export class SignsOfUse {
       this.#hasMetadata = true;
       // The writer's clock may agree with ours or with the store's.
       this.hasNewMetadata ||= rules.mayBeNewMetadata(Math.max(writtenMs, storeTimeMs));
+    }
+    if (rules.isOlderObject(relative, writtenMs, storeTimeMs)) {
+      this.#olderObjects++;
+      first.older = firstOf(first.older, key);
     }
     if (rules.isStray(relative)) {
       this.#strayCount++;
@@ -178,6 +184,19 @@ export class SignsOfUse {
     if (late !== undefined && this.#rules.areManyLateObjects(this.#lateObjects))
       return `at least ${LATE_OBJECTS_MAX + 1} objects, such as ${shownKey(late)}, were written over an hour after the delete`;
     return upload === undefined ? undefined : lostUndeleteText(upload);
+  }
+
+  /** What shows that the folder was in use before the stream was created. */
+  get older(): string | undefined {
+    const { older } = this.#first;
+    // Beside the writer's metadata, the objects of others are strays.
+    if (older === undefined || (this.#hasMetadata && this.#rules.ownsWritersObjects)) return undefined;
+    const seen =
+      this.#olderObjects === 1
+        ? `${shownKey(older)} is`
+        : `${this.#olderObjects} objects, such as ${shownKey(older)}, are`;
+    const unless = this.#rules.stream.origin === undefined ? 'unless the stream was adopted, ' : '';
+    return `${seen} older than the stream, so ${unless}another program may use this folder. If so, move all its files away, and the purge begins by itself`;
   }
 
   /** What shows that another program uses the writer's folder. */

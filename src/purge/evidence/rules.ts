@@ -24,6 +24,8 @@ import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 export const EVENT_MARGIN_MS = MINUTE_MS;
 /** An object gets its time when its upload begins, or before its file is moved. The events in it may be this much older or newer. */
 const UPLOAD_MARGIN_MS = HOUR_MS;
+/** The store's clock may have been this much further behind at a create than it is now. */
+const CREATE_MARGIN_MS = MINUTE_MS;
 /** One writer without a session can have so many uploads in flight. */
 export const LATE_OBJECTS_MAX = 9;
 
@@ -55,6 +57,7 @@ const EVIDENCE = {
   symbolicLink:         ['all',    'stops',   '-',     '-',     '-'],
   olderDotFolder:       ['chosen', 'asks',    'asks',  'asks',  'stops'],
   olderNumberedFolder:  ['all',    'asks',    'asks',  'asks',  'stops'],
+  olderObject:          ['chosen', 'asks',    '-',     '-',     '-'],
   strayObject:          ['all',    'asks',    '-',     '-',     '-'],
   // A later incarnation has the prefix (P12, P10).
   newIncarnation:       ['chosen', 'asks',    'asks',  'asks',  'stops'],
@@ -165,6 +168,48 @@ export class Rules {
     // An adoption as deleted has judged the contents.
     const wasAlive = tombstoneOf(stream).deleteTimeMs > stream.createTimeMs;
     return wasAlive && layout.writer !== undefined && NUMBERED_FOLDER.test(relative);
+  }
+
+  /**
+   * The object was there before the stream, and no rule above says so. The store's clock may have drifted ahead since the write, so
+   * its own time must show that too. The time 0 stands for one that the store does not know.
+   */
+  isOlderObject(relative: string, writtenMs: number, storeTimeMs: number): boolean {
+    const { stream } = this;
+    const limitMs = stream.createTimeMs - this.#committedAheadMs - CREATE_MARGIN_MS;
+    return (
+      storeTimeMs > 0 &&
+      Math.max(writtenMs, storeTimeMs) < limitMs &&
+      !isFolderMarker(relative) &&
+      counts('olderObject', stream) &&
+      !this.#ownsOlderObject(relative) &&
+      !this.isInOlderDotFolder(relative, writtenMs) &&
+      !this.isInOlderNumberedFolder(relative, writtenMs)
+    );
+  }
+
+  #ownsOlderObject(relative: string): boolean {
+    const { origin, incarnation, tombstoneRevision } = this.stream;
+    const firstRevision: number = incarnation;
+    switch (origin) {
+      case 'CREATED':
+        return false;
+      // Below a prefix that was empty, an old time shows only a copy that has kept its time, or a wrong clock.
+      case 'CREATED_EMPTY':
+      case 'ADOPTED':
+        return true;
+      // Only an adoption gives a stream its tombstone with its first entry.
+      case undefined:
+        return (
+          tombstoneRevision === firstRevision ||
+          (this.ownsWritersObjects && this.layout.keys.isOwnName(relative))
+        );
+    }
+  }
+
+  /** A record without an origin is taken for an adoption of what the writer has stored, because most of its streams began so. */
+  get ownsWritersObjects(): boolean {
+    return this.stream.origin === undefined && this.layout.writer !== undefined;
   }
 
   /** The writer cannot have written this key. That is evidence only beside its metadata, which shows that the writer was here. */

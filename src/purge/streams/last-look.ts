@@ -53,6 +53,7 @@ async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promis
   const doubts = joinNotes([
     use && `it seems to be in use, because ${use}`,
     occupants.doubt,
+    signs.older,
     signs.strays,
     discardNewWrites ? undefined : storeClockText(env, stream),
   ]);

@@ -36,6 +36,13 @@ export interface NumberedFolders {
   readonly note: string | undefined;
 }
 
+export interface CheckedPrefix {
+  /** False if that is not known. */
+  readonly isEmpty: boolean;
+  /** For people: what was found, or why the check has failed. */
+  readonly note: string | undefined;
+}
+
 export class PrefixContents {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
@@ -46,20 +53,20 @@ export class PrefixContents {
   }
 
   /**
-   * For people. Undefined if nothing exists below the prefix, or if the prefix is not valid: the catalog reports
-   * that better. Rejects with PREFIX_OVERLAP, and with the reason of the caller's signal when it aborts.
+   * A prefix that is not valid gets no note: the catalog reports that better.
+   * Rejects with PREFIX_OVERLAP, and with the reason of the caller's signal when it aborts.
    */
-  async note(prefix: string | undefined, caller: CallContext): Promise<string | undefined> {
-    if (prefix === undefined || prefixViolations(prefix).length > 0) return undefined;
+  async check(prefix: string, caller: CallContext): Promise<CheckedPrefix> {
+    if (prefixViolations(prefix).length > 0) return { isEmpty: false, note: undefined };
     let objects: readonly ObjectInfo[];
     try {
       objects = await this.#patiently(caller, (limited) => this.#firstPage(prefix, limited));
     } catch (error) {
       caller.signal.throwIfAborted();
-      return uncheckedNote(prefix, error);
+      return { isEmpty: false, note: uncheckedNote(prefix, error) };
     }
     refuseForeign(prefix, objects);
-    return objects[0] && foundNote(prefix, objects[0]);
+    return { isEmpty: objects.length === 0, note: objects[0] && foundNote(prefix, objects[0]) };
   }
 
   /** The folders directly below `prefix` that look like incarnations. Rejects only when the caller's signal aborts. */
@@ -118,7 +125,7 @@ function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string 
   return (
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
     'a stream with this prefix owns them, and no sweep removes them. ' +
-    'If you need them, keep that stream or move them away before you delete it, or they are purged with it. ' +
-    'If they are not wanted, delete that stream, and create it again when it is PURGED'
+    'If another program needs them, move them away before you delete that stream, or they may be purged with it. ' +
+    "Its purge stops at objects that are older than the stream, and asks you. To take over existing data, use 'sexton adopt' instead of a create"
   );
 }

@@ -65,11 +65,13 @@ export async function createStream(
   let created: Created;
   if (contents !== undefined && prefix === undefined && (request.checkPrefix || isRecovering)) {
     created = await createInEmptyFolder(streams, contents, create, caller);
-  } else {
+  } else if (contents !== undefined && prefix !== undefined && request.checkPrefix) {
     // Check before the stream exists: afterwards its own writers may already have written.
-    const note =
-      contents !== undefined && request.checkPrefix ? await contents.note(prefix, caller) : undefined;
-    created = { record: await write(streams, create, caller), note };
+    const { isEmpty, note } = await contents.check(prefix, caller);
+    const command = { ...create.command, ...(isEmpty && { isPrefixEmpty: true as const }) };
+    created = { record: await write(streams, { ...create, command }, caller), note };
+  } else {
+    created = { record: await write(streams, create, caller), note: undefined };
   }
   const { record } = created;
   // A repeated request finds the stream of its first attempt, for which another member may have chosen another prefix.

@@ -26,6 +26,7 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
   'Sexton runs on a copy of the store': onCopy,
   "a standalone node has another program's files in its folder": (stage) =>
     dataOfOthers(stage, ['reports/2025.pdf', 'notes.txt']),
+  "a stream is created in another program's folder": createdAmongOthers,
 };
 
 /** Clients keep sending to a deleted stream. In half of the runs Sexton and the helper are stopped meanwhile. */
@@ -86,6 +87,17 @@ async function dataOfOthers(stage: Stage, keys: readonly string[]): Promise<void
     bucket.contents.delete({ key, versionId }, bucket.wallMs());
   oracle.release();
   await oracle.demandPurged();
+}
+
+async function createdAmongOthers(stage: Stage): Promise<void> {
+  const { bucket, client } = stage;
+  const oracle = new SceneOracle(stage, PREFIX);
+  bucket.contents.put({ key: `${PREFIX}contract.pdf`, body: BODY, lastModifiedMs: bucket.wallMs() - DAY_MS });
+  oracle.protect('the file is older than the stream');
+  await client.createStream({ ...STREAM, prefix: PREFIX });
+  await client.deleteStream({ ...STREAM, gracePeriodMs: 5_000 });
+  await oracle.demandBlocked();
+  await decide(stage, oracle);
 }
 
 /** Somebody deletes the stream in Parseable itself, and creates it again. The new stream has no events yet. */

@@ -497,6 +497,7 @@ it("keeps each optional field of a stream's record, alone and beside each other 
   const signature = { by: 'ops', timeMs: 1 };
   const hold = { reason: 'case 19', ...signature };
   const ofStream: OptionalPart<StreamRecord> = {
+    origin: 'ADOPTED',
     createdBy: 'ci',
     deletedBy: 'ops',
     hold,

@@ -40,6 +40,7 @@ it.each([
   ['recordAbsences', 'withoutHotTier', 42],
   ['createStream', 'isPrefixDerived', 44],
   ['createStream', 'occupiedIncarnations', 44],
+  ['createStream', 'isPrefixEmpty', 45],
 ])('proposes %s without %s below level %i', (kind, field, level) => {
   const command = { kind, [field]: true };
   expect(at(level - 1, command)).toEqual({ ok: true, command: { kind } });

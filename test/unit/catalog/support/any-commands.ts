@@ -101,6 +101,14 @@ export function anyCommands(): fc.Arbitrary<Command> {
       occupiedIncarnations: fc.array(fc.maxSafeNat()),
     }),
     fc.record({
+      kind: fc.constant('createStream' as const),
+      tenant: text,
+      name: text,
+      prefix: text.map(unlessEmpty),
+      labels,
+      isPrefixEmpty: fc.constant(true as const),
+    }),
+    fc.record({
       kind: fc.constant('markDeleted' as const),
       ...target,
       gracePeriodMs: count,

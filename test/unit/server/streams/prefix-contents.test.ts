@@ -29,9 +29,9 @@ const silent: List = (_, { signal }) =>
     signal.addEventListener('abort', () => reject(signal.reason as Error));
   });
 
-describe('objects below a prefix', () => {
-  const caller = { signal: new AbortController().signal, deadlineMs: Infinity };
+const caller = { signal: new AbortController().signal, deadlineMs: Infinity };
 
+describe('objects below a prefix', () => {
   it('are reported by the first one, on whichever page of the listing it is', async () => {
     const asked: ListOptions[] = [];
     const { contents: below, clock } = contents((options) => {
@@ -43,7 +43,7 @@ describe('objects below a prefix', () => {
         next: isLast ? 'three' : 'two',
       });
     });
-    const note = await below.note('web/', caller);
+    const { note } = await below.check('web/', caller);
     expect(note).toContain('"web/late.parquet", written 2026-01-02T00:00:00.000Z');
     expect(asked).toEqual([
       { prefix: 'web/', maxKeys: 100 },
@@ -59,7 +59,7 @@ describe('objects below a prefix', () => {
       next: undefined,
     };
     const { contents: below } = contents(() => Promise.resolve(page));
-    await expect(below.note('web/', caller)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
+    await expect(below.check('web/', caller)).rejects.toMatchObject({ reason: 'PREFIX_OVERLAP' });
   });
 
   it.each([Infinity, -1])(
@@ -67,7 +67,7 @@ describe('objects below a prefix', () => {
     async (lastModifiedMs) => {
       const page = { items: [{ ...LATE, lastModifiedMs }], commonPrefixes: [], next: undefined };
       const { contents: below } = contents(() => Promise.resolve(page));
-      expect(await below.note('web/', caller)).toContain('the first is "web/late.parquet": a stream');
+      expect((await below.check('web/', caller)).note).toContain('the first is "web/late.parquet": a stream');
     },
   );
 
@@ -77,9 +77,9 @@ describe('objects below a prefix', () => {
       asked++;
       return Promise.resolve({ items: [], commonPrefixes: [], next: undefined });
     });
-    expect(await below.note('web/', caller)).toBeUndefined();
+    expect(await below.check('web/', caller)).toEqual({ isEmpty: true });
     for (const prefix of ['', 'web', '/web/', 'a//b/', '.sexton/'])
-      expect(await below.note(prefix, caller)).toBeUndefined();
+      expect(await below.check(prefix, caller)).toEqual({ isEmpty: false });
     expect(asked).toBe(1);
   });
 
@@ -97,21 +97,22 @@ describe('objects below a prefix', () => {
     [2_000, 1.5],
   ])('with a deadline of %d ms are awaited for %d s', async (deadlineMs, seconds) => {
     const { contents: below, clock } = contents(silent);
-    const note = below.note('web/', { ...caller, deadlineMs });
+    const checked = below.check('web/', { ...caller, deadlineMs });
     await clock.advance(seconds * 1_000);
-    expect(await note).toBe(
-      `could not check whether objects already exist below "web/" (no answer within ${seconds} s)`,
-    );
+    expect(await checked).toEqual({
+      isEmpty: false,
+      note: `could not check whether objects already exist below "web/" (no answer within ${seconds} s)`,
+    });
     expect(clock.pendingTimers).toBe(0);
   });
 
   it('are no longer listed when the caller disconnects', async () => {
     const { contents: below, clock } = contents(silent);
     const over = new AbortController();
-    const note = below.note('web/', { ...caller, signal: over.signal });
+    const note = below.check('web/', { ...caller, signal: over.signal });
     over.abort(new Error('the caller has left'));
     await expect(note).rejects.toThrow('the caller has left');
-    await expect(below.note('web/', { ...caller, signal: over.signal })).rejects.toThrow(
+    await expect(below.check('web/', { ...caller, signal: over.signal })).rejects.toThrow(
       'the caller has left',
     );
     expect(clock.pendingTimers).toBe(0);
@@ -139,7 +140,7 @@ describe('CreateStream with check_prefix', () => {
     const dry = await create({ name: 'web', checkPrefix: true, validateOnly: true });
     expect(dry).toMatchObject({
       note: expect.stringMatching(
-        /^the Parseable deployment .*; objects already exist.* are purged with it/,
+        /^the Parseable deployment .*; objects already exist.* may be purged with it/,
       ) as string,
     });
     expect(await create({ name: 'other', prefix: 'web/', checkPrefix: true })).toMatchObject({ note: found });
@@ -151,6 +152,19 @@ describe('CreateStream with check_prefix', () => {
     expect(await create({ name: 'a', prefix: 'elsewhere/', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'web', checkPrefix: true })).toMatchObject({ note: '' });
     expect(await create({ name: 'b', prefix: 'web/1/' })).toMatchObject({ note: '' });
+  });
+
+  it('records that a prefix was empty only if it has seen that', async () => {
+    const { bucket, node } = await serve();
+    node.apply({ kind: 'raiseFeatureLevel', level: 45, programVersion: '0.0.0' });
+    bucket.put('used/contract.pdf');
+    const originOf = async (name: string, checkPrefix: boolean) => {
+      await create({ name, prefix: `${name}/`, checkPrefix });
+      return (await node.streams.lookUpPrefix(`${name}/`, caller)).owner?.origin;
+    };
+    expect(await originOf('empty', true)).toBe('CREATED_EMPTY');
+    expect(await originOf('used', true)).toBe('CREATED');
+    expect(await originOf('unchecked', false)).toBe('CREATED');
   });
 
   /** The next two default prefixes of `web` have objects. */

@@ -1,0 +1,93 @@
+/** P13: a stream that was created in a folder with objects does not purge them without asking. */
+import { describe, expect, it } from 'vitest';
+import type { Command } from '../../../src/catalog/types.js';
+import type { ObjectStore } from '../../../src/objectstore/object-store.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
+import { PurgeWorld, stagedKey, streamJson, type WorldOptions } from './purge-world.js';
+
+const APP = { tenant: '', name: 'app', prefix: 'app/', labels: [] } as const;
+const CREATE: Command = { kind: 'createStream', ...APP };
+const ADOPT: Command = { kind: 'adoptStream', ...APP, state: 'ACTIVE', gracePeriodMs: 0 };
+const CONTRACTS = ['app/contract-1.pdf', 'app/contract-2.pdf'];
+const OF_PARSEABLE = ['app/.stream/.stream.json', 'app/date=2026-01-01/hour=00/minute=00/a.data.parquet'];
+
+interface Story {
+  readonly begin?: Command;
+  readonly level?: number;
+  readonly keys?: readonly string[];
+  /** The time of the objects by the store's clock, before the start of the stream. */
+  readonly ageMs?: number;
+  readonly storeLeadMs?: number;
+  readonly store?: WorldOptions;
+}
+
+/** Returns when the purge has ended, or the last look has stopped it. */
+async function deleted(story: Story) {
+  const { begin = CREATE, level = 45, keys = CONTRACTS, ageMs = DAY_MS, storeLeadMs = 0 } = story;
+  const world = new PurgeWorld(story.store);
+  const { catalog, clock } = world;
+  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+  for (const key of keys) world.store.put(key, streamJson(clock.wallMs() - ageMs), clock.wallMs() - ageMs);
+  const stream = catalog.must(begin);
+  world.owners.push(stream);
+  await clock.advance(2 * HOUR_MS);
+  if (stream.state === 'ACTIVE') catalog.markDeleted('app');
+  const store = world.store.as('leader-1');
+  const probe: ObjectStore['probe'] = async (call) => ({
+    ...(await store.probe(call)),
+    clockOffsetMs: storeLeadMs,
+  });
+  const { purger } = world.lead({}, { store: { ...store, probe } });
+  const alarm = () => purger.status().heldBack.get(stream.incarnation)?.lastError;
+  await clock.runUntil(() => alarm() !== undefined || world.state(stream) === 'PURGED', HOUR_MS);
+  return { world, stream, alarm: alarm() };
+}
+
+describe('objects that are older than their stream', () => {
+  it.each<[string, Story]>([
+    ['it was created', {}],
+    ['they are only minutes older', { ageMs: 2 * MINUTE_MS }],
+    ['they are a stream of Parseable', { keys: OF_PARSEABLE }],
+    ["the store's clock is behind", { storeLeadMs: -HOUR_MS, ageMs: HOUR_MS + 2 * MINUTE_MS }],
+    ['its record has no origin', { level: 44 }],
+    [
+      'its record has no origin, and they only look like log data',
+      { level: 44, keys: ['app/date=2026-01-01/part-0.parquet'] },
+    ],
+  ])('stop the purge until it is allowed if %s', async (_, story) => {
+    const { world, stream, alarm } = await deleted(story);
+    expect(alarm).toMatch(/older than the stream.*stream undelete 'app'.*--discard-new-writes/);
+    expect([world.state(stream), world.store.requestsOf('delete')]).toEqual(['DELETED', []]);
+    world.catalog.retry('app', true);
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    await world.assertClean();
+  });
+
+  it('no longer stop it when they are moved away, although their versions remain', async () => {
+    const { world, stream, alarm } = await deleted({ store: { versioning: 'enabled' } });
+    expect(alarm).toContain('2 objects, such as "app/contract-1.pdf", are older');
+    for (const key of CONTRACTS) world.store.remove(key);
+    await world.until(stream, 'PURGED', 11 * MINUTE_MS);
+  });
+
+  it.each<[string, Story]>([
+    ['it was adopted', { begin: ADOPT }],
+    ['they are copies in a folder that was empty', { begin: { ...CREATE, isPrefixEmpty: true } }],
+    ['they are from the moment of the create', { ageMs: 30_000 }],
+    ["only the store's slow clock makes them older", { storeLeadMs: -HOUR_MS, ageMs: HOUR_MS }],
+    ["the store's clock has run ahead since", { storeLeadMs: HOUR_MS, ageMs: 0 }],
+    ['they are folder markers', { keys: ['app/'] }],
+    [
+      'its record has no origin, beside the metadata of Parseable',
+      { begin: ADOPT, level: 44, keys: OF_PARSEABLE },
+    ],
+    [
+      "its record has no origin, and they have Parseable's names",
+      { begin: ADOPT, level: 44, keys: [stagedKey(1)] },
+    ],
+    ['its record has no origin, but began as deleted', { begin: { ...ADOPT, state: 'DELETED' }, level: 44 }],
+  ])('are purged without a question if %s', async (_, story) => {
+    const { world, alarm } = await deleted(story);
+    expect([alarm, world.store.keys('app/')]).toEqual([undefined, []]);
+  });
+});
