@@ -5,17 +5,17 @@
  *
  * A delete is compared with the store's clock at once, and again after the next probe. The probe before it may be out of date,
  * because both clocks of a machine can stand still while it is suspended. A new leader compares all pending deletes.
+ * If the store has no clock, `clock-jumps.ts` protects the grace periods instead.
  */
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import { delay } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import { SECOND_MS } from '../../shared/time-units.js';
 import { propose, realDeleteTimeMs, type PurgeEnvironment } from '../environment.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
+import { ClockJumps, TOLERANCE_MS } from './clock-jumps.js';
 
-/** Clocks that differ by no more than this agree. */
-const TOLERANCE_MS = MINUTE_MS;
 /** If more deletes than this are recent, all pending deletes are checked. */
 const RECENT_MAX = 10_000;
 const FAILURE_PAUSE_MS = SECOND_MS;
@@ -30,6 +30,7 @@ interface Recent {
 export class DeleteTimes {
   readonly #env: PurgeEnvironment;
   readonly #readiness: StoreReadiness;
+  readonly #jumps: ClockJumps;
   #recent: Recent;
   /** The part of them that has not been compared at all. */
   #unchecked: Recent['streams'] = new Set();
@@ -38,11 +39,13 @@ export class DeleteTimes {
   constructor(env: PurgeEnvironment, readiness: StoreReadiness) {
     this.#env = env;
     this.#readiness = readiness;
+    this.#jumps = new ClockJumps(env);
     this.#recent = { streams: 'all', stampOffsetMs: this.#clockOffsetMs() };
   }
 
   saw({ state, incarnation }: StreamRecord): void {
     if (state !== 'DELETED') return;
+    this.#jumps.sawDeadline();
     this.#unchecked = including(this.#unchecked, incarnation);
     this.#recent.streams = including(this.#recent.streams, incarnation);
     this.#recent.stampOffsetMs = Math.min(this.#recent.stampOffsetMs, this.#clockOffsetMs());
@@ -50,32 +53,41 @@ export class DeleteTimes {
 
   /** Reads no record while the clocks agree. False: a correction is still missing, and no purge may start. */
   async correct(): Promise<boolean> {
-    const { clock, cluster, committedAheadMs, leading, logger } = this.#env;
+    const { clock, leading, logger } = this.#env;
+    try {
+      await this.#compare();
+      return this.#storeHasClock() || (await this.#jumps.postponeDeadlines());
+    } catch (error) {
+      if (isUnrecoverable(error) || leading.aborted) throw error;
+      logger.warn({ err: error }, 'could not correct the time of a delete, will retry');
+      await delay(clock, FAILURE_PAUSE_MS, leading);
+      return false;
+    }
+  }
+
+  async #compare(): Promise<void> {
+    const { cluster, committedAheadMs } = this.#env;
     const probedMs = this.#readiness.found?.probedMs;
     const isProbed = probedMs !== this.#probedMs;
     const { stampOffsetMs, streams: recent } = this.#recent;
     const streams = isProbed ? recent : this.#unchecked;
-    const lagMs = this.#storeLeadMs() + this.#clockOffsetMs() - stampOffsetMs;
+    const lagMs = this.#storeHasClock() ? this.#storeLeadMs() + this.#clockOffsetMs() - stampOffsetMs : 0;
     const isAhead = committedAheadMs() > TOLERANCE_MS;
     const isWrong = isAhead || lagMs > TOLERANCE_MS;
-    if (isWrong && !cluster.hasFeature('correctDeleteTime')) return true;
+    if (isWrong && !cluster.hasFeature('correctDeleteTime')) return;
     this.#unchecked = new Set();
     this.#probedMs = probedMs;
     if (isProbed) this.#recent = { streams: new Set(), stampOffsetMs: this.#clockOffsetMs() };
-    if (!isWrong) return true;
+    if (!isWrong) return;
     try {
       for await (const stream of this.#records(streams)) await this.#correctOne(stream, lagMs);
       // Older deletes too lie in the future once a clock that was ahead has been set back.
       if (isAhead && isProbed)
         for await (const stream of this.#records('all')) await this.#correctOne(stream, 0);
-      return true;
     } catch (error) {
-      if (isUnrecoverable(error) || leading.aborted) throw error;
-      logger.warn({ err: error }, 'could not correct the time of a delete, will retry');
       this.#unchecked = 'all';
       this.#recent = { streams: 'all', stampOffsetMs: Math.min(stampOffsetMs, this.#recent.stampOffsetMs) };
-      await delay(clock, FAILURE_PAUSE_MS, leading);
-      return false;
+      throw error;
     }
   }
 
@@ -123,9 +135,15 @@ export class DeleteTimes {
     return this.#env.clock.wallMs() - this.#env.clock.monotonicMs();
   }
 
-  /** The store's clock minus committed time. A directory has the leader's clock, which must not outweigh those of the other members. */
+  /** A directory has the leader's clock, which must not outweigh those of the other members. Others have one until a probe finds none. */
+  #storeHasClock(): boolean {
+    if (this.#env.store.directory !== undefined) return false;
+    const { found } = this.#readiness;
+    return found === undefined || found.capabilities.clockOffsetMs !== undefined;
+  }
+
+  /** The store's clock minus committed time. */
   #storeLeadMs(): number {
-    if (this.#env.store.directory !== undefined) return 0;
     return this.#readiness.found?.capabilities.clockOffsetMs ?? 0;
   }
 }

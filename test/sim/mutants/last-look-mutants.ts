@@ -44,13 +44,18 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     "Another program's folder beside the metadata of a stream is taken for a part of the stream.",
     { file: LAST_LOOK, find: 'signs.strays', replace: 'undefined' },
   ),
+  mutant('older-files-purged-with-a-stream', 'A new stream takes the files that were in its folder.', {
+    file: LAST_LOOK,
+    find: 'signs.older',
+    replace: 'undefined',
+  }),
   mutant(
     'grace-period-begins-by-one-clock',
     "A grace period ends when the only member's slow clock is corrected.",
     {
       file: 'src/purge/streams/delete-times.ts',
-      find: 'if (!isWrong) return true;',
-      replace: 'if (!isAhead) return true;',
+      find: 'if (!isWrong) return;',
+      replace: 'if (!isAhead) return;',
     },
   ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
