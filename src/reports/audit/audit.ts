@@ -36,6 +36,7 @@ import {
   type AuditLimits,
   type AuditRequest,
 } from './options.js';
+import type { RecentProbe } from './recent-probe.js';
 import { ticking } from './ticking.js';
 import type { StreamHook } from './stream-hook.js';
 import { auditUploads } from './uploads.js';
@@ -48,6 +49,8 @@ export interface ReadingDeps extends Owners {
   readonly random: Random;
   readonly limits?: Partial<AuditLimits>;
   readonly streamHook?: StreamHook;
+  /** Absent: the store is probed each time. */
+  readonly recentProbe?: RecentProbe;
 }
 
 /** What a member has. Adoptions, repairs and acknowledgements share it, and need more than an audit. */
@@ -86,12 +89,13 @@ export async function* audit(
 
 /** Throws STORAGE_NOT_READY. */
 export async function openLister(
-  { store, clock, random, limits }: Omit<ReadingDeps, 'catalog' | 'clusterId'>,
+  { store, clock, random, limits, recentProbe }: Omit<ReadingDeps, 'catalog' | 'clusterId'>,
   signal: AbortSignal,
 ): Promise<{ readonly lister: Lister; readonly capabilities: ReadCapabilities }> {
+  const probe = (): Promise<ReadCapabilities> => probeWithRetries({ store, clock, random, signal });
   let capabilities: ReadCapabilities;
   try {
-    capabilities = await probeWithRetries({ store, clock, random, signal });
+    capabilities = await (recentProbe?.orElse(probe) ?? probe());
   } catch (error) {
     if (error instanceof ObjectStoreError) throw notReady(store.description, error.message, error);
     throw error;

@@ -51,7 +51,7 @@ async function adoptStream(
     }
     await streams.validate(command, call);
     const inspection = { prefix, as: state, minimumAgeMs, force };
-    const totals = await inspectForAdoption(audits.deps, inspection, call.signal);
+    const totals = await inspectForAdoption(audits.adoptionDeps, inspection, call.signal);
     const stream = await write(streams, adopt, call);
     return toAdoptAnswer(stream, !adopt.validateOnly, totals);
   });
