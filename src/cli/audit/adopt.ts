@@ -147,6 +147,7 @@ class Adoption {
   readonly #line: AuditProgressLine;
   #count = 0;
   #skippedCount = 0;
+  #lastSkippedPrefix: string | undefined;
   #status: number = EXIT_STATUS.OK;
 
   constructor(io: CliIo, flags: AdoptFlags, client: SextonClient) {
@@ -196,6 +197,9 @@ class Adoption {
   }
 
   skip(finding: AuditFinding): void {
+    // The old and the young data of a prefix have a finding each.
+    if (finding.prefix === this.#lastSkippedPrefix) return;
+    this.#lastSkippedPrefix = finding.prefix;
     // The age limit protects uploads in progress from a purge; it does not apply to a live stream.
     const isTooYoung = this.#flags.as === 'deleted' && finding.tooYoung;
     const age = formatDuration(this.#flags.minimumAge ?? DAY_MS);

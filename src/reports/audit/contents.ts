@@ -6,7 +6,7 @@ import type { KeyPart } from '../../bucket-layout/bucket-layout.js';
 import { CAUTIOUS_KEYS } from '../../bucket-layout/default-layout.js';
 import { foreignSignOf, isInDotFolder } from '../../bucket-layout/foreign-data.js';
 import type { Child, Listed, Lister } from './lister.js';
-import { Tally } from './tally.js';
+import { Tally, TallyByAge } from './tally.js';
 import { forEachParallel } from '../../shared/parallel.js';
 
 /** Folders of one prefix that are listed in parallel. */
@@ -16,9 +16,9 @@ const METADATA_NODES_MAX = 1_000;
 
 export class Contents {
   readonly prefix: string;
-  readonly everything = new Tally();
+  readonly everything: TallyByAge;
   /** Log data and its metadata. */
-  readonly layout = new Tally();
+  readonly layout: TallyByAge;
   /** Objects that no Parseable node writes. */
   readonly other = new Tally();
   /** Written after `lateAfterMs`. Delete markers do not count, nor does metadata, which a node rewrites at every start. */
@@ -44,9 +44,11 @@ export class Contents {
   linkKey: string | undefined;
   readonly #lateAfterMs: number;
 
-  /** `lateAfterMs`: in the store's time. */
-  constructor(prefix: string, lateAfterMs = Infinity) {
+  /** Both limits are in the store's time. */
+  constructor(prefix: string, { lateAfterMs = Infinity, youngAfterMs = Infinity } = {}) {
     this.prefix = prefix;
+    this.everything = new TallyByAge(youngAfterMs);
+    this.layout = new TallyByAge(youngAfterMs);
     this.#lateAfterMs = lateAfterMs;
   }
 

@@ -31,8 +31,10 @@ import {
   natureOf,
   numberedNote,
   ownershipObstacle,
+  residueFindings,
   returnedNote,
   unprovenNote,
+  youngAfterMs,
 } from './judgement.js';
 import { ListingFailed, type Child, type Lister } from './lister.js';
 import { ownedFindings, type OwnedPrefixDeps } from './owned-prefix.js';
@@ -146,8 +148,8 @@ export class PrefixExplorer {
   // ------------------------------------------------------------------------------- prefixes without an owner
 
   async #unowned(prefix: string, view: PrefixView, place: Place, descend: boolean): Promise<Look> {
-    const { lister, facts, narrow, catalog, signal } = this.#deps;
-    const contents = new Contents(prefix);
+    const { lister, facts, narrow, catalog, ages, signal } = this.#deps;
+    const contents = new Contents(prefix, { youngAfterMs: youngAfterMs(ages()) });
     const hasReceipt = isPastIncarnation(prefix, view) && (await catalog.hasReceipt(prefix, signal));
     const isFormer = view.owner?.prefixReusable === false || hasReceipt;
     // The requested part may not include the metadata that makes a stream complete.
@@ -293,7 +295,6 @@ export class PrefixExplorer {
       return [finding('UNKNOWN_STREAM', prefix, contents.everything.totals(), ages(), doubt)];
     }
     if (nature === 'FORMER_INCARNATION') {
-      const totals = contents.everything.totals();
       const note = stream === undefined ? FORGOTTEN_NOTE : deletion;
       // A writer that reuses one prefix for several incarnations may have created streams below it without the catalog.
       const shared =
@@ -302,9 +303,8 @@ export class PrefixExplorer {
           : contents.hiddenKey === undefined
             ? (foreignNote(contents) ?? others)
             : mixedNote(contents);
-      return [
-        finding('PURGED_PREFIX', prefix, totals, ages(), { stream, obstacle: obstacle ?? shared, note }),
-      ];
+      const former = { stream, obstacle: obstacle ?? shared, note };
+      return residueFindings('PURGED_PREFIX', prefix, contents.everything, ages(), former);
     }
     const besideKey = beside.foreign.totals().sampleKeys[0];
     const mixed =
@@ -317,9 +317,13 @@ export class PrefixExplorer {
     const isForgotten = mixed === undefined && isPastIncarnation(prefix, view);
     const deletionBeganMs = facts.deletions?.markerOf(prefix)?.lastModifiedMs;
     const residue = { obstacle: hindrance, note: deletion, deletionBeganMs };
-    return [
-      finding(isForgotten ? 'PURGED_PREFIX' : 'RESIDUE', prefix, contents.layout.totals(), ages(), residue),
-    ];
+    return residueFindings(
+      isForgotten ? 'PURGED_PREFIX' : 'RESIDUE',
+      prefix,
+      contents.layout,
+      ages(),
+      residue,
+    );
   }
 
   /** To Parseable, a stream exists if this object exists, even if it is unreadable. Undefined: it is readable. */

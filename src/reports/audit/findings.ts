@@ -43,6 +43,8 @@ export interface Finding extends Totals {
   readonly stream: StreamRecord | undefined;
   readonly tooYoung: boolean;
   readonly adoptable: boolean;
+  /** Only young data below the prefix keeps it from being adopted as DELETED. The next finding has that data. */
+  readonly isAdoptableLater?: true;
   /** It will never be needed again, and it is not work in progress. */
   readonly leftover: boolean;
   /** For people: what is unusual, or why the prefix cannot be adopted. Undefined: nothing. */

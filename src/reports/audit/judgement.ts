@@ -16,6 +16,7 @@ import type { BucketFacts } from './bucket-facts.js';
 import type { PrefixView } from './catalog-port.js';
 import type { Contents } from './contents.js';
 import { type Finding, type FindingKind, type Totals, RESIDUE_KINDS } from './findings.js';
+import type { TallyByAge } from './tally.js';
 
 /** The store's time, and the limits that are measured by it. */
 export interface Ages {
@@ -36,8 +37,12 @@ export function lateAfterMs(stream: StreamRecord, { clockOffsetMs, clockErrorMs 
   return tombstoneOf(stream).deleteTimeMs + clockOffsetMs + clockErrorMs + LATE_MARGIN_MS;
 }
 
-export function isTooYoung(newestMs: number, { storeNowMs, minimumAgeMs }: Ages): boolean {
-  return newestMs > storeNowMs - minimumAgeMs;
+export function youngAfterMs({ storeNowMs, minimumAgeMs }: Ages): number {
+  return storeNowMs - minimumAgeMs;
+}
+
+export function isTooYoung(newestMs: number, ages: Ages): boolean {
+  return newestMs > youngAfterMs(ages);
 }
 
 export function isLive(stream: StreamRecord | undefined): stream is StreamRecord {
@@ -208,19 +213,44 @@ export function internalNote(name: string | undefined): string | undefined {
     : undefined;
 }
 
+interface Details {
+  readonly stream?: StreamRecord | undefined;
+  readonly obstacle: string | undefined;
+  readonly note?: string | undefined;
+  /** When Parseable began to delete the prefix itself, in the store's time. */
+  readonly deletionBeganMs?: number | undefined;
+}
+
+const STILL_WRITTEN =
+  "the folder also has recent data, so a node may still write to it. Stop that node. Once all data is old enough, 'sexton adopt --as deleted' purges the folder";
+
+/** Old residue counts whatever lies beside it. A prefix with old and young data therefore gets a finding for each, like its uploads. */
+export function residueFindings(
+  kind: 'RESIDUE' | 'PURGED_PREFIX',
+  prefix: string,
+  tally: TallyByAge,
+  ages: Ages,
+  more: Details,
+): Finding[] {
+  const whole = finding(kind, prefix, tally.totals(), ages, more);
+  if (!whole.tooYoung || tally.old.isEmpty) return [whole];
+  const old = finding(kind, prefix, tally.old.totals(), ages, {
+    ...more,
+    obstacle: more.obstacle ?? STILL_WRITTEN,
+  });
+  return [
+    more.obstacle === undefined ? { ...old, isAdoptableLater: true } : old,
+    finding(kind, prefix, tally.young.totals(), ages, more),
+  ];
+}
+
 /** Makes a finding. Tenant and name come from the stream, or otherwise from the prefix. */
 export function finding(
   kind: FindingKind,
   prefix: string,
   totals: Totals,
   ages: Ages,
-  more: {
-    readonly stream?: StreamRecord | undefined;
-    readonly obstacle: string | undefined;
-    readonly note?: string | undefined;
-    /** When Parseable began to delete the prefix itself, in the store's time. */
-    readonly deletionBeganMs?: number | undefined;
-  },
+  more: Details,
 ): Finding {
   const { stream, obstacle, note, deletionBeganMs = -Infinity } = more;
   const { tenant, name } = stream ?? nameOfPrefix(prefix) ?? { tenant: '', name: undefined };

@@ -50,7 +50,7 @@ async function deletedFindings(
   lost: readonly LostRevisions[],
 ): Promise<Finding[]> {
   const { lister, includeUsage, streamHook, ages } = deps;
-  const contents = new Contents(stream.prefix, lateAfterMs(stream, ages()));
+  const contents = new Contents(stream.prefix, { lateAfterMs: lateAfterMs(stream, ages()) });
   await contents.addAll(lister, narrowed);
   await streamHook?.listedDeleted(stream, contents, deps);
   const { linkKey } = contents;

@@ -61,3 +61,21 @@ export class Tally {
     return { ...this.totals(), objects: 0, bytes: 0 };
   }
 }
+
+/** Also adds up the old and the young objects apart, so that a new object cannot hide old ones. */
+export class TallyByAge extends Tally {
+  readonly old = new Tally();
+  readonly young = new Tally();
+  readonly #youngAfterMs: number;
+
+  /** `youngAfterMs`: in the store's time. */
+  constructor(youngAfterMs: number) {
+    super();
+    this.#youngAfterMs = youngAfterMs;
+  }
+
+  override add(object: Counted, nodeId?: string, madeMs = object.lastModifiedMs): void {
+    super.add(object, nodeId, madeMs);
+    (madeMs > this.#youngAfterMs ? this.young : this.old).add(object, nodeId, madeMs);
+  }
+}

@@ -1,5 +1,5 @@
-/** Turns the results of a scan into one row for each prefix. It decides what is called residue. Pure. */
-import type { Finding } from '../audit/findings.js';
+/** Turns the results of a scan into one row for each prefix, and a second one for recent data beside residue. It decides what is called residue. Pure. */
+import { RESIDUE_KINDS, type Finding } from '../audit/findings.js';
 import type { KeyOwner } from '../../bucket-layout/bucket-layout.js';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { CheckFinding } from '../check/findings.js';
@@ -24,11 +24,18 @@ export function rowsOf(
   { hidesVersions, hidesUploads }: Hidden,
 ): InspectedPrefix[] {
   const rows = new Map([...blanks, ...streams.map(streamRow)].map((row) => [row.prefix, row]));
+  const recentRows: InspectedPrefix[] = [];
   for (const finding of findings) {
+    const known = rows.get(finding.prefix);
     // The audit may have listed a folder that the search for streams could not. That does not make up for its check.
-    if (rows.get(finding.prefix)?.verdict === 'INCOMPLETE') continue;
-    if (['UNKNOWN_STREAM', 'RESIDUE', 'PURGED_PREFIX', 'FOREIGN'].includes(finding.kind))
-      rows.set(finding.prefix, findingRow(finding, hasCluster));
+    if (known?.verdict === 'INCOMPLETE') continue;
+    if (!['UNKNOWN_STREAM', 'RESIDUE', 'PURGED_PREFIX', 'FOREIGN'].includes(finding.kind)) continue;
+    const row = findingRow(finding, hasCluster);
+    // The finding for the young data of a prefix follows the one for its old data.
+    const isSecond = known?.measured === true && finding.tooYoung && RESIDUE_KINDS.has(finding.kind);
+    if (!isSecond) rows.set(finding.prefix, row);
+    else if (known.kind === row.kind) rows.set(finding.prefix, { ...row, ...sum([known, row]) });
+    else recentRows.push(row);
   }
   for (const finding of findings) {
     if (finding.kind !== 'UNFINISHED_UPLOAD' || finding.tooYoung) continue;
@@ -38,13 +45,16 @@ export function rowsOf(
   for (const { kind, tooYoung, prefix } of findings) {
     const row = rows.get(prefix);
     if (kind === 'UNFINISHED_UPLOAD' && tooYoung && row?.kind === 'RESIDUE')
-      rows.set(prefix, { ...row, kind: 'UNCLEAR', note: 'no metadata, but an upload has begun recently' });
+      rows.set(prefix, {
+        ...row,
+        note: 'an upload has begun recently, so a node may still write to this folder',
+      });
   }
   const unknown = {
     ...(hidesVersions === true && { oldVersions: undefined }),
     ...(hidesUploads === true && { unfinishedUploads: undefined }),
   };
-  return [...rows.values()]
+  return [...rows.values(), ...recentRows]
     .map((row) => ({ ...row, ...unknown }))
     .sort(
       (a, b) =>
@@ -160,5 +170,7 @@ function classify(finding: Finding, hasCluster: boolean): readonly [PrefixKind, 
     return ['UNCLEAR', 'no metadata, in a numbered folder that a Sexton cluster may have assigned'];
   if (tooYoung)
     return ['UNCLEAR', joinNotes(['no metadata, but recent data: a node may still write to it', note])];
+  if (finding.isAdoptableLater && leftover)
+    return ['RESIDUE', 'the folder also has recent data, so a node may still write to it'];
   return adoptable && leftover ? ['RESIDUE', note] : ['UNCLEAR', joinNotes(['no metadata', note])];
 }

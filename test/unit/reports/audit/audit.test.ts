@@ -161,11 +161,27 @@ describe('objects without an owner', () => {
     world.bucket.put('new/.stream/.schema', 1, NOW_MS);
     world.create('gone', 'gone/');
     world.purge(world.remove('gone'));
-    world.data('gone', NOW_MS);
+    world.bucket.put(dataKey('gone', undefined, NODE_A, 0, ulidAt(NOW_MS)), 100, NOW_MS);
     const { findings, said, summary } = await world.audit();
     expect(said).toEqual(expect.arrayContaining(['RESIDUE new/', 'UNFINISHED_UPLOAD web/']));
     expect(findings.filter(({ leftover }) => leftover)).toMatchObject([{ prefix: 'gone/', tooYoung: true }]);
     expect([...summary!.byKind.keys()]).toEqual(['PURGED_PREFIX']);
+  });
+
+  it.each(['PURGED', 'forgotten'])('counts old data beside young data if its stream is %s', async (state) => {
+    const world = new World();
+    world.create('gone', 'gone/');
+    world.purge(world.remove('gone'), { forget: state === 'forgotten' });
+    world.data('gone');
+    world.bucket.put(dataKey('gone', '2026-05-03', NODE_A, 0, ulidAt(NOW_MS)), 7, NOW_MS);
+    const { findings, summary } = await world.audit();
+    const isPurged = state === 'PURGED';
+    expect(findings).toMatchObject([
+      { prefix: 'gone/', objects: 2, bytes: 110, tooYoung: false, leftover: true, adoptable: false },
+      { prefix: 'gone/', objects: 1, bytes: 7, tooYoung: true, leftover: isPurged, adoptable: false },
+    ]);
+    expect(findings[0]?.note).toContain('Stop that node');
+    expect([...summary!.byKind.values()]).toMatchObject([{ objects: isPurged ? 3 : 2 }]);
   });
 
   it('does not count late objects as leftovers, because the purge removes them', async () => {
@@ -503,7 +519,8 @@ describe('a part of the bucket', () => {
 
   it('reports recent data as young', async () => {
     const world = new World();
-    world.data('gone', NOW_MS - 2 * HOUR_MS);
+    const writtenMs = NOW_MS - 2 * HOUR_MS;
+    world.bucket.put(dataKey('gone', undefined, NODE_A, 0, ulidAt(writtenMs)), 100, writtenMs);
     expect((await world.audit()).findings).toMatchObject([{ tooYoung: true, adoptable: false }]);
     expect((await world.audit({ minimumAgeMs: HOUR_MS })).findings).toMatchObject([
       { tooYoung: false, adoptable: true },

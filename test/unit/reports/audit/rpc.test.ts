@@ -218,11 +218,14 @@ describe('AdoptStream', () => {
       { kind: 'RESIDUE', tooYoung: false, adoptable: true, newestWriteMs: NOW_MS - 60_000 },
     ]);
     expect(await adopt({ name: 'gone', ...deleted })).toMatchObject({ executed: false, objectCount: 1 });
-    // One file that was made an hour ago makes all of it young, and so does one from the future.
+    // One file that was made an hour ago prevents the adoption, and so does one from the future.
     for (const madeMs of [NOW_MS - HOUR_MS, NOW_MS + DAY_MS]) {
       world.bucket.remove(dataKey('gone', undefined, NODE_A, undefined, ulidAt(NOW_MS - HOUR_MS)));
       put(madeMs);
-      expect((await world.audit()).findings).toMatchObject([{ tooYoung: true, adoptable: false }]);
+      expect((await world.audit()).findings).toMatchObject([
+        { tooYoung: false, adoptable: false },
+        { tooYoung: true, adoptable: false },
+      ]);
       expect(await failure(adopt({ name: 'gone', ...deleted, execute: true }))).toMatchObject({
         reason: 'PREFIX_TOO_YOUNG',
       });

@@ -135,6 +135,22 @@ describe('a directory', () => {
     expect(state()).toEqual(before);
   });
 
+  it('counts old data as residue beside recent data, unless something else is unclear', async () => {
+    const recent = FILE.replace('minute=', 'minute=1');
+    const root = directoryWith(
+      { ...DEPLOYMENT, [`gone/${FILE}`]: 'PAR1', [`mixed/${FILE}`]: 'PAR1', 'mixed/notes.txt': '' },
+      { [`gone/${recent}`]: 'PAR1', [`mixed/${recent}`]: 'PAR1' },
+    );
+    expect(await inspectAt(root)).toMatchObject({
+      verdict: 'RESIDUE',
+      prefixes: [
+        { prefix: 'gone/', kind: 'RESIDUE', objectCount: 1 },
+        { prefix: 'mixed/', kind: 'UNCLEAR', objectCount: 2 },
+        { prefix: 'gone/', kind: 'UNCLEAR', objectCount: 1 },
+      ],
+    });
+  });
+
   it("calls a folder residue only when Parseable's own delete is overdue", async () => {
     const root = directoryWith(
       { ...DEPLOYMENT, [`going/${FILE}`]: 'PAR1', [`stuck/${FILE}`]: 'PAR1', '.tombstones/stuck/marker': '' },

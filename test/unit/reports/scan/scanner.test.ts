@@ -269,6 +269,13 @@ describe('the alarms', () => {
     expect(alarmKinds(await world.failOver(leader))).toEqual([]);
   });
 
+  it('count the old objects of a folder that is still being written', async () => {
+    const { world, leader } = await troubled();
+    world.bucket.put('orphan/date=2025-01-02/manifest.json', '{}');
+    expect((await world.scan(leader)).totals).toMatchObject({ residue: { objects: 2 }, residuePrefixes: 1 });
+    expect(alarmKinds(leader)).toContain('RESIDUE_FOUND');
+  });
+
   it('do not count a limit as a failure, and keep the damage that it hides', async () => {
     const { world, web, leader } = await troubled();
     world.bucket.put(`${web.prefix}.stream/.stream.json`, 65 * 2 ** 20);
