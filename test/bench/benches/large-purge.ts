@@ -51,6 +51,8 @@ async function openBuild(context: Context, build: Build): Promise<readonly [Cont
     prepare: (name: string) => Promise<() => Promise<unknown>>,
   ): Promise<Figures> => {
     const name = `logs${streams++}`;
+    // A purge stops at objects that are older than their stream.
+    await system.client.createStream({ name, prefix: `${name}/` });
     await fill(name, objects, FIRST_OBJECT_MS);
     const work = await prepare(name);
     const readCpu = () => [cpuSecondsOf(pidsOf(system)), cpuSecondsOf([child.pid ?? 0])];
@@ -63,10 +65,7 @@ async function openBuild(context: Context, build: Build): Promise<readonly [Cont
     return { rate: objects / seconds, seconds, cpuSeconds, storeCpuSeconds };
   };
   const ofSexton = (objects: number): Promise<Figures> =>
-    measure(objects, async (name) => {
-      await system.client.createStream({ name, prefix: `${name}/` });
-      return () => purge(system.client, name);
-    });
+    measure(objects, (name) => Promise.resolve(() => purge(system.client, name)));
   const ofLimit = (objects: number): Promise<Figures> =>
     measure(objects, (name) => {
       const keys = Array.from(parseableObjects(name, objects, FIRST_OBJECT_MS), ({ key }) => key);

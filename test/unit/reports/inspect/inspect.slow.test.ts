@@ -136,7 +136,7 @@ describe('a directory', () => {
   });
 
   it('counts old data as residue beside recent data, unless something else is unclear', async () => {
-    const recent = FILE.replace('minute=', 'minute=1');
+    const recent = FILE.replace('minute=00', 'minute=01');
     const root = directoryWith(
       { ...DEPLOYMENT, [`gone/${FILE}`]: 'PAR1', [`mixed/${FILE}`]: 'PAR1', 'mixed/notes.txt': '' },
       { [`gone/${recent}`]: 'PAR1', [`mixed/${recent}`]: 'PAR1' },
