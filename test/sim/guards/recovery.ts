@@ -36,9 +36,10 @@ export async function listHeldBack(admin: Actor): Promise<readonly Target[]> {
     .map(({ stream: { tenant, name, incarnation } }) => ({ tenant, name, incarnation }));
 }
 
-/** An admin undeletes each of those streams, or purges it anyway. */
-export async function decideHeldBack(admin: Actor, random: Prng): Promise<void> {
+/** An admin undeletes each of those streams, or purges it anyway. `only`: the others are left alone. */
+export async function decideHeldBack(admin: Actor, random: Prng, only?: readonly Target[]): Promise<void> {
   for (const target of await listHeldBack(admin)) {
+    if (only?.every(({ incarnation }) => incarnation !== target.incarnation)) continue;
     if (random.chance(0.5)) await admin.call('UndeleteStream', target);
     else await admin.call('RetryPurge', { ...target, discardNewWrites: true });
   }

@@ -346,6 +346,8 @@ export class GuardedWorld {
         if (heldBack === 'leave')
           for (const { incarnation } of await listHeldBack(root)) leftAlone.add(incarnation);
         else if (this.#clusters.length > 1) await decideHeldBack(root, decisions);
+        else if (pending().some(mayHaveOlderObjects))
+          await decideHeldBack(root, decisions, pending().filter(mayHaveOlderObjects));
         await delay(this.#clock, 500);
       }
       isDone = true;
@@ -478,4 +480,9 @@ export class GuardedWorld {
       faults,
     };
   }
+}
+
+/** The last look rightly asks about the objects that were in such a folder before the stream was created. */
+function mayHaveOlderObjects({ prefix, origin }: StreamRecord): boolean {
+  return origin !== 'ADOPTED' && OLD_FOLDERS.some((folder) => folder === prefix);
 }

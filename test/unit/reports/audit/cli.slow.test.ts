@@ -10,7 +10,7 @@ import { systemRandom } from '../../../../src/shared/random.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { run, type CliRun } from '../../cli/run.js';
 import { NOW_MS, OLD_MS } from './bucket.js';
-import { clock, DAY_MS, HOUR_MS, NODE_B, World } from './world.js';
+import { clock, dataKey, DAY_MS, HOUR_MS, manifestKey, NODE_B, ulidAt, World } from './world.js';
 
 let world: World;
 let servers: GrpcFixture[];
@@ -199,7 +199,9 @@ describe('sexton adopt', () => {
   it('adopts old residue as deleted, and ignores streams', async () => {
     world.live('web');
     world.data('gone');
-    world.data('young', NOW_MS - HOUR_MS);
+    for (const name of ['young', 'busy']) world.bucket.put(manifestKey(name), 10, NOW_MS - HOUR_MS);
+    world.bucket.put(dataKey('young', undefined, NODE_B, 0, ulidAt(NOW_MS - HOUR_MS)), 100, NOW_MS - HOUR_MS);
+    world.bucket.put(dataKey('busy'));
     const { status, stdout, stderr } = await sexton([
       'adopt',
       '--all',
@@ -214,6 +216,7 @@ describe('sexton adopt', () => {
     expect(stderr).toContain(
       'skipped young/: its data is younger than --minimum-age (1d), so a node may still write to it. Repeat this later\n',
     );
+    expect(stderr.match(/skipped busy.*/g)).toEqual([expect.stringContaining('Stop that node')]);
     const { stream: record } = await world.node.streams.getStream(
       { tenant: '', name: 'gone', incarnation: undefined },
       'local',
