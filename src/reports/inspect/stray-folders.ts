@@ -35,10 +35,13 @@ function isMissing(path: string): Promise<boolean> {
 
 /** Gives each of these folders a row with a note. */
 export function withStrays(rows: readonly InspectedPrefix[], strays: readonly string[]): InspectedPrefix[] {
-  const byPrefix = new Map(rows.map((row) => [row.prefix, row]));
-  for (const prefix of strays) {
-    const row = byPrefix.get(prefix) ?? blankRow({ prefix, tenant: '', name: '' }, 'FOREIGN');
-    byPrefix.set(prefix, { ...row, note: joinNotes([row.note || undefined, STRAY_NOTE]) ?? '' });
-  }
-  return [...byPrefix.values()];
+  const listed = new Set(rows.map(({ prefix }) => prefix));
+  const blanks = strays
+    .filter((prefix) => !listed.has(prefix))
+    .map((prefix) => blankRow({ prefix, tenant: '', name: '' }, 'FOREIGN'));
+  // A folder with residue and recent data has two rows, and only the first gets the note.
+  const unnoted = new Set(strays);
+  return [...rows, ...blanks].map((row) =>
+    unnoted.delete(row.prefix) ? { ...row, note: joinNotes([row.note || undefined, STRAY_NOTE]) ?? '' } : row,
+  );
 }
