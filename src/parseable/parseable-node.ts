@@ -151,6 +151,7 @@ const EXCERPT_CHARS_MAX = 500;
  */
 const CANNOT_DELETE_ADVICE =
   "If the stream's folder still exists on a local disk, do not restart Parseable: give all of that folder to Parseable's user with chown -R, and the purge continues. " +
+  "If it was removed by hand, create it again with mkdir, as Parseable's user. " +
   'Otherwise see docs/parseable/alarms.md#a-node-that-cannot-forget-a-stream';
 
 export class ParseableNode {
