@@ -7,7 +7,6 @@ import { systemClock } from '../../shared/clock.js';
 import { parseVariables } from '../../shared/env-file.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
-import { joinNotes } from '../../shared/text.js';
 import { decodeText } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
 
@@ -30,10 +29,8 @@ export class ParseableCredentials implements Credentials {
       clock: systemClock,
       logger,
       accept: ([content = Buffer.alloc(0)]) => {
-        const login = parseVariables(decodeText(content), (name) => /^P_(USERNAME|PASSWORD)$/.test(name), {
-          isVerbatim: true,
-        });
-        this.#current = { ...credentialsOf(login, `in ${path}`), doubt: doubtAbout(login) };
+        const login = parseVariables(decodeText(content), (name) => /^P_(USERNAME|PASSWORD)$/.test(name));
+        this.#current = credentialsOf(login, `in ${path}`);
       },
     });
   }
@@ -46,10 +43,6 @@ export class ParseableCredentials implements Credentials {
     return this.#current.password;
   }
 
-  get doubt(): string | undefined {
-    return this.#current.doubt;
-  }
-
   /** Reads the file now. */
   async refresh(): Promise<void> {
     await this.#file?.refresh();
@@ -58,16 +51,6 @@ export class ParseableCredentials implements Credentials {
   close(): void {
     this.#file?.close();
   }
-}
-
-/** The file's values reach to the end of their lines, which surprises whoever knows such files from a shell. */
-function doubtAbout(login: Variables): string | undefined {
-  return joinNotes(
-    Object.entries(login).map(([name, value = '']) => {
-      const end = /\s#/.test(value) ? 'a comment' : /\s$/.test(value) ? 'a space' : undefined;
-      return end && `${name} in --credentials-file ends in ${end}, which counts as a part of the value`;
-    }),
-  );
 }
 
 function credentialsOf(from: Variables, where: string): Credentials {

@@ -34,6 +34,8 @@ export interface NodeAnswer {
 }
 
 const NO_ROUTE: NodeAnswer = { status: 404, body: '' };
+/** For a wrong login as well as for a missing privilege. */
+const FORBIDDEN: NodeAnswer = { status: 403, body: 'You do not have permission' };
 
 export abstract class ParseableModel {
   /** `tenant/name` or `name`, in memory. */
@@ -104,8 +106,8 @@ export abstract class ParseableModel {
 
   protected execute(request: NodeRequest): NodeAnswer {
     const { method, path, headers, body } = request;
-    if (headers.authorization !== EDITOR && headers.authorization !== WRITER)
-      return { status: 401, body: 'Unauthorized' };
+    if (headers.authorization === undefined) return { status: 401, body: 'Unauthorized' };
+    if (headers.authorization !== EDITOR && headers.authorization !== WRITER) return FORBIDDEN;
     if (this.tenant === undefined && headers['x-p-tenant'] !== undefined)
       return { status: 400, body: 'Unexpected header found- x-p-tenant' };
     const [, name, below = ''] = /^\/api\/v1\/logstream\/([^/]+)(\/.*)?$/.exec(path) ?? [];
@@ -143,7 +145,7 @@ export abstract class ParseableModel {
   #ofStream({ method, headers, body }: NodeRequest, name: string, below: string): NodeAnswer {
     const stream = this.#streamOf(name);
     if (method === 'DELETE' || (method === 'PUT' && below === '')) {
-      if (headers.authorization !== EDITOR) return { status: 403, body: 'You do not have permission' };
+      if (headers.authorization !== EDITOR) return FORBIDDEN;
       if (method === 'DELETE')
         return below === (this.#isIngest ? '/sync' : '') ? this.#delete(name) : NO_ROUTE;
       if (this.streams.has(stream)) return { status: 400, body: `Logstream ${name} already exists` };

@@ -33,15 +33,23 @@ it('takes the credentials of a file that was replaced, and keeps the last valid 
   credentials.close();
 });
 
-it.each([
-  ['secret ', /^P_PASSWORD .* ends in a space/],
-  ['secret # since May', /^P_PASSWORD .* ends in a comment/],
-  ['"secret" # since May', /^none$/],
-  ['sec#ret', /^none$/],
-])('has a doubt about the password %j that matches %s', (value, doubt) => {
-  const path = join(directory, 'doubt.env');
+function passwordOf(value: string): string {
+  const path = join(directory, 'spelling.env');
   writeFileSync(path, `P_USERNAME=admin\nP_PASSWORD=${value}\n`);
   const credentials = new ParseableCredentials(path, {}, silentLogger);
   credentials.close();
-  expect(credentials.doubt ?? 'none').toMatch(doubt);
+  return credentials.password;
+}
+
+it.each([
+  ['secret ', 'secret'],
+  ['"secret" # since May', 'secret'],
+  ['sec#ret', 'sec#ret'],
+  ["'a\\b #c '", 'a\\b #c '],
+])('reads the password %j as --parseable-env does', (value, password) => {
+  expect(passwordOf(value)).toBe(password);
+});
+
+it('refuses a password that may end in a comment, and names the line', () => {
+  expect(() => passwordOf('secret # since May')).toThrow(/line 2 \(P_PASSWORD\) that may begin a comment/);
 });
