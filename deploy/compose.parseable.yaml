@@ -53,7 +53,7 @@ services:
       <<: *environment
       SEXTON_NODE: http://parseable:8000
       SEXTON_GATEWAY_LISTEN: 0.0.0.0:8080
-      # The member has no access control here. Only this container can reach it.
+      # Only this container can reach the member. Commands in it find their token in /var/lib/sexton, the image's SEXTON_DATA_DIR.
       SEXTON_LISTEN: 127.0.0.1:7401
       SEXTON_HTTP_LISTEN: 127.0.0.1:7411
     ports: ['127.0.0.1:8080:8080']

@@ -20,6 +20,7 @@ import { doctorCommand } from './doctor/doctor.js';
 import { flagsLine, namesBareCommand, seeHelp } from './error-advice.js';
 import { loadEnvFiles } from './flags/env-files.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
+import { applyOwnToken } from './flags/own-token.js';
 import { unknownVariables, variablesWithLineEnds } from './flags/variable-warnings.js';
 import { policyCommands } from './guards/policy.js';
 import { inspectCommand } from './inspect/inspect.js';
@@ -85,6 +86,7 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     for (const warning of [...unknownVariables(program, io.env), ...variablesWithLineEnds(io.env)])
       io.stderr(`warning: ${warning}\n`);
     applyEnvironment(command, io.env);
+    applyOwnToken(command, io.env);
   });
   try {
     await program.parseAsync([...args], { from: 'user' });

@@ -20,14 +20,15 @@ export async function checkParts(
   io: CliIo,
   parent: Command,
   settings: RunSettings,
-  openClient: () => SextonClient,
+  openClient: (tokenFile?: string) => SextonClient,
 ): Promise<readonly string[]> {
   // Loaded here, so that help and other commands load neither the database nor the stores.
   const { openBackupPlace } = await import('../../backup/backup-place.js');
   const { isSetUp, lacksCatalog, storedClusterId } = await import('../../parseable/run/data-directory.js');
   const { requireFreeOrParts } = await import('../../parseable/run/occupants.js');
   const { requireDistinct, requireOwnHost } = await import('../../parseable/run/ports.js');
-  const { environmentOf, folderInStore, missingCatalog } = await import('../../parseable/run/run.js');
+  const { adminTokenFileOf, environmentOf, folderInStore, missingCatalog } =
+    await import('../../parseable/run/run.js');
   const { requireWritable } = await import('../../parseable/run/writable.js');
   const { checkServeSettings } = await import('../../server/serve.js');
   const { checkDirectory } = await import('../../storage/directory/check-directory.js');
@@ -61,7 +62,7 @@ export async function checkParts(
   if (lacksCatalog(directory))
     warnings.push(`${directory} has no catalog; unless this is the first start, correct --data-dir`);
   await requireWritable(settings);
-  const client = openClient();
+  const client = openClient(adminTokenFileOf(settings));
   try {
     return [...warnings, ...(await requireFreeOrParts(settings, clusterId, client, io.interrupt))];
   } finally {

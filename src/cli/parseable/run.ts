@@ -9,7 +9,8 @@ import { systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { printable } from '../../shared/text.js';
+import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY, tokenFileOf } from '../../shared/own-tokens.js';
+import { printable, shellWord } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { clientOptions } from '../client-command.js';
 import { localCommand } from '../command.js';
@@ -41,6 +42,9 @@ nothing. Later starts change nothing. Every other setting of 'serve', 'parseable
 as its SEXTON_ variable. On a terminal the parts log to files in --data-dir, elsewhere to stdout and stderr.
 With --discover, the helper finds the nodes itself, and only the gateway uses --query and --ingest.
 
+Without SEXTON_ACCESS_FILE, it makes an access file and tokens in --data-dir, which only its own user and root can read.
+Their commands find the token if --data-dir is ${SERVICE_DIRECTORY}, ./${DEFAULT_DIRECTORY} or SEXTON_DATA_DIR.
+
 The systemd unit keeps the catalog in /var/lib/sexton-parseable. With that --data-dir, a trial can later become the service.
 
 Examples:
@@ -56,7 +60,7 @@ function fixedPort(text: string): string {
 
 const RUN_FLAGS = [
   PARSEABLE_ENV,
-  flag('--data-dir <path>', 'directory for the catalog', { default: './sexton-data' }),
+  flag('--data-dir <path>', 'directory for the catalog', { default: `./${DEFAULT_DIRECTORY}` }),
   flag('--gateway-listen <host:port>', "address for Parseable's clients and its console", {
     parse: fixedPort,
     default: '127.0.0.1:8080',
@@ -109,12 +113,14 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     { deploymentOf, findObjectStore, oidcWarning, onThisMachine },
     { localPath },
     { BACKUP_PREFIX },
+    { createToken },
   ] = await Promise.all([
     import('../../client/index.js'),
     import('../../parseable/run/run.js'),
     import('../../parseable/run/settings.js'),
     import('../../backup/backup-place.js'),
     import('../../objectstore/reserved-keys.js'),
+    import('../../access/tokens.js'),
   ]);
   const { memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
@@ -142,8 +148,14 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   const gateway = `http://${onThisMachine(flags.gatewayListen)}`;
   const scheme = io.env['SEXTON_TLS_CERT_FILE'] ? 'https' : 'http';
   const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
+  // Several members need the same access file, so their operator must provide it.
+  const makesAccess = !io.env['SEXTON_ACCESS_FILE'] && members.length === 1;
+  const findsToken = !makesAccess || directory === SERVICE_DIRECTORY;
   const sexton = (command: string): string =>
-    `sexton ${command}${own === ENDPOINT ? '' : ` --endpoints ${endpoints}`}`;
+    `${findsToken ? '' : `SEXTON_DATA_DIR=${shellWord(directory)} `}sexton ${command}${own === ENDPOINT ? '' : ` --endpoints ${endpoints}`}`;
+  const aboutTokens =
+    `Only this user and root can run these commands. The status page asks for the token in ${tokenFileOf(directory, 'prometheus')},\n` +
+    'which can only read. Give Prometheus a copy of that file as its credentials_file.\n';
   const summary =
     renderFields([
       ['clients and console', gateway],
@@ -159,7 +171,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
       ['backups', backupTo?.replace(/\?.*/s, '') ?? `${homeIn(store)}/${BACKUP_PREFIX}`],
     ]) +
     `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
-    `  ${sexton('stream list')}\n  ${sexton('audit')}\n`;
+    `  ${sexton('stream list')}\n  ${sexton('audit')}\n${makesAccess ? aboutTokens : ''}`;
   const lines = (text: string): string => `${text.split('\n').map(printable).join('\n')}\n`;
   const warn = (text: string): void => io.stderr(lines(`warning: ${text}`));
   const aboutOidc = oidcWarning(env, deployment, gateway);
@@ -183,10 +195,12 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     },
     ca: flags.caFile === undefined ? undefined : readCertificates(flags.caFile),
     env,
+    makesAccess,
     defaultGracePeriodMs: configuredGraceMs(env),
     hasLogFiles: io.isTerminal,
   };
-  const openClient = () => new SextonClient(clientOptionsOf(endpoints, env));
+  const openClient = (tokenFile?: string) =>
+    new SextonClient(clientOptionsOf(endpoints, { ...env, ...onlyGiven({ SEXTON_TOKEN_FILE: tokenFile }) }));
   if (flags.dryRun) {
     for (const warning of await checkParts(io, command, settings, openClient)) warn(warning);
     io.stdout(SETTINGS_VALID);
@@ -194,6 +208,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   }
   return runBesideParseable(settings, {
     openClient,
+    createToken,
     say: (text) => io.stdout(lines(text)),
     warn,
     onStarted: (isReady) =>

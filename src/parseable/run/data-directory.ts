@@ -7,10 +7,9 @@ import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { makeOwnDirectory } from '../../shared/own-directory.js';
+import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY } from '../../shared/own-tokens.js';
 import { IDENTITY_FILE, isHarmlessLeftover, pathExists, volumeAdvice } from '../../shared/volume.js';
 
-/** Where the README's command and the systemd unit keep the catalog. */
-const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
 const CLUSTER_ID_FILE = 'parseable-cluster-id';
 /** It exists once the first start is complete. */
 const SET_UP_FILE = 'set-up';
@@ -88,7 +87,7 @@ async function withoutLinks(path: string): Promise<string> {
 export async function moveAdvice(
   directory: string,
   clusterId: string,
-  candidates: readonly string[] = [SERVICE_DIRECTORY, resolve('sexton-data')],
+  candidates: readonly string[] = [SERVICE_DIRECTORY, resolve(DEFAULT_DIRECTORY)],
 ): Promise<string> {
   let found: string | undefined;
   for (const candidate of candidates) {
@@ -117,7 +116,8 @@ export function restoreAdvice({ id, address }: MemberAddress, directory: string,
 Without a backup, do only step 3, with an empty --data-dir. That loses the holds and deletes, and adopts every complete stream again.`;
 }
 
-async function using<T>(work: () => Promise<T>): Promise<T> {
+/** Turns an error of the file system into INVALID_ARGUMENT. */
+export async function using<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

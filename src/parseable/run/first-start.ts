@@ -6,9 +6,7 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { FatalError } from '../../shared/fatal.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
-import { readFieldStatistics, retentionCommand, statisticsText } from '../field-statistics.js';
 import { HttpCaller, HttpFailure } from '../http-call.js';
-import { isWildcardUrl } from '../node-address.js';
 import { NodeProblem, ParseableNode } from '../parseable-node.js';
 import type { Deployment } from './settings.js';
 
@@ -46,7 +44,7 @@ export interface Voice {
 
 /**
  * Waits until Parseable answers, and has therefore initialised its store. The member binds itself to the first store that it sees,
- * so this must be the right one. Resolves to the URLs of its query nodes. Throws INVALID_ARGUMENT for a wrong login, node or store.
+ * so this must be the right one. Throws INVALID_ARGUMENT for a wrong login, node or store.
  */
 export async function awaitParseable(
   { url, ingest, credentials, isDiscovered }: Deployment,
@@ -54,7 +52,7 @@ export async function awaitParseable(
   ca: string | undefined,
   { say, warn }: Voice,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<void> {
   const node = new ParseableNode(
     url,
     ingest.length === 0 ? 'standalone' : 'query',
@@ -77,11 +75,6 @@ export async function awaitParseable(
       warn(
         `a node is missing from --ingest, and purges will not wait for that node; Parseable lists ${listedIngest.join(', ')}`,
       );
-    const queryUrls = listed
-      .filter(({ type, isReachable, address }) => type === 'querier' && isReachable && URL.canParse(address))
-      .map(({ address }) => new URL(address).origin)
-      .filter((each) => !isWildcardUrl(each));
-    return queryUrls.length > 1 ? [...new Set(queryUrls)] : [url];
   } finally {
     node.close();
   }
@@ -238,28 +231,6 @@ export async function setPolicyIfNone(
   await client.guards.setPolicy({ ...RECOMMENDED_POLICY, ...configured }, { signal });
   const period = configured ? 'as long as SEXTON_DEFAULT_GRACE_PERIOD says' : '7 days (at least 1)';
   say(`Set the policy: a delete can be undone for ${period}, and at most 20 purges begin in an hour.`);
-}
-
-/** A new Parseable creates `pstats` only with its first upload. */
-export async function tellOfStatistics(
-  client: SextonClient,
-  queryUrls: readonly string[],
-  { say, warn }: Voice,
-  signal: AbortSignal,
-): Promise<void> {
-  try {
-    const statistics = await readFieldStatistics(client, '', signal);
-    if (statistics.advisedDays === undefined) return;
-    const when = statistics.exists
-      ? ''
-      : ' after its first upload, unless you have set P_COLLECT_DATASET_STATS=false';
-    say(`${statisticsText(statistics)}. To let them expire, run this${when}:`);
-    say(`  ${retentionCommand(queryUrls, statistics.advisedDays)}`);
-  } catch (error) {
-    // The gateway must keep running.
-    if (!(error instanceof SextonError) || signal.aborted) throw error;
-    warn(`could not check the retention of pstats (${error.message}); 'sexton doctor' checks it too`);
-  }
 }
 
 /** The variable may have been set after the first start. */

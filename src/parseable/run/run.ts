@@ -8,6 +8,7 @@ import { delay, systemClock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../shared/fatal.js';
+import { tokenFileOf } from '../../shared/own-tokens.js';
 import { systemRandom } from '../../shared/random.js';
 import { SECOND_MS } from '../../shared/time-units.js';
 import { pathExists } from '../../shared/volume.js';
@@ -31,11 +32,17 @@ import {
   finishTakeOver,
   ownerToContinue,
   setPolicyIfNone,
-  tellOfStatistics,
   warnOfOverriddenDefault,
   type Store,
   type Voice,
 } from './first-start.js';
+import {
+  createOwnAccess,
+  type CreateToken,
+  hasOwnAccess,
+  ownAccessVariables,
+  publishAddress,
+} from './own-access.js';
 import { awaitFree, clusterAt, listenError, requireFree } from './ports.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
 import { type PartName, Supervisor } from './supervisor.js';
@@ -60,6 +67,8 @@ export interface RunSettings {
   readonly ca: string | undefined;
   /** The environment of the parts, with Parseable's variables and the flags of this command. */
   readonly env: Variables;
+  /** The operator has no access file, so the command makes one. */
+  readonly makesAccess: boolean;
   /** From SEXTON_DEFAULT_GRACE_PERIOD. */
   readonly defaultGracePeriodMs?: number | undefined;
   /** The parts write to files, instead of stdout and stderr. */
@@ -67,8 +76,9 @@ export interface RunSettings {
 }
 
 export interface RunHooks extends Voice {
-  /** Throws if a TLS file or the token file cannot be used. */
-  readonly openClient: () => SextonClient;
+  /** Throws if a TLS file or the token file cannot be used. `tokenFile` replaces that of the settings. */
+  readonly openClient: (tokenFile?: string) => SextonClient;
+  readonly createToken: CreateToken;
   readonly onStarted: (isReady: boolean) => void;
   readonly stop: AbortSignal;
 }
@@ -83,6 +93,8 @@ const WITHOUT_CATALOG: Variables = {
   SEXTON_TLS_KEY_FILE: '',
   SEXTON_TOKEN_FILE: '',
 };
+const STATISTICS_NOTE =
+  'Parseable copies values of the events into its stream pstats. If that has no retention, the first delete gives it one.';
 const POLL_MS = 200;
 const READ_AGAIN_MS = 5 * SECOND_MS;
 const READY_WAIT_MS = 30 * SECOND_MS;
@@ -104,12 +116,14 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   const isFirstStart = !isSetUp(directory);
   const misplaced = isFirstStart ? await folderInStore(settings) : undefined;
   if (misplaced !== undefined) throw misplaced;
-  let client = clientOrProblem(store, hooks, isFirstStart);
+  // A first start refuses its settings before it waits for Parseable, or writes anything.
+  if (isFirstStart && store.problem !== undefined) throw store.problem;
+  if (isFirstStart) hooks.openClient().close();
+  let client: SextonClient | SextonError | undefined;
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
   let failure: { readonly error: unknown } | undefined;
-  let queryUrls: readonly string[] = [];
   const begin = (work: Promise<void>): void =>
     void work.catch((error: unknown) => {
       if (!signal.aborted) failure = { error };
@@ -119,11 +133,18 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   function keep(name: PartName, clusterId: string, changes: Variables = {}): Promise<void> {
     const logFile = logFileOf(name, settings);
     const env = { ...environmentOf(name, settings, clusterId), ...changes };
+    // Somebody may have removed the file since it was made.
+    if (name === 'member' && settings.makesAccess && !env['SEXTON_ACCESS_FILE'])
+      throw invalidArgument('--data-dir', 'has lost its access file; start this command again');
     return supervisor.keep(name, new ChildProgram([PROGRAM, ...COMMANDS[name]], env, logFile));
   }
 
   async function keepMember(clusterId: string): Promise<void> {
     await awaitDirectory(store, say, signal);
+    // On a full disk, the address of an earlier start is usually still right.
+    await publishAddress(directory, settings.makesAccess ? member.address : undefined).catch(
+      (error: unknown) => warn(`commands may need --token-file: ${errorText(error)}`),
+    );
     await keep('member', clusterId);
     if (supervisor.status === EXIT_STATUS.STORAGE_DAMAGED && otherMembers.length === 0)
       warn(`the catalog is damaged. ${restoreAdvice(member, directory, clusterId)}`);
@@ -146,7 +167,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     await adoptStreams(client, hooks, signal);
     if (isCatalogNew) await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
-    await tellOfStatistics(client, queryUrls, hooks, signal);
+    say(STATISTICS_NOTE);
   }
 
   /** Every later start. Clients depend on the gateway now, so it starts first, whatever keeps the member down. */
@@ -188,16 +209,16 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
 
   /** A TLS file or the token file may be on a mount that comes late. */
   async function resumeWhenReadable(clusterId: string, hasCatalog: boolean): Promise<void> {
-    while (client instanceof SextonError) {
+    do {
       await delay(systemClock, READ_AGAIN_MS, signal);
-      client = clientOrProblem(store, hooks, false);
-    }
+      client = await clientOrProblem(settings, hooks, hasCatalog);
+    } while (client instanceof SextonError);
     say('The files can be used now. The member starts, and the gateway restarts once.');
     await resume(client, clusterId, hasCatalog);
   }
 
   async function start(): Promise<void> {
-    if (isFirstStart) queryUrls = await awaitParseable(deployment, store, settings.ca, hooks, signal);
+    if (isFirstStart) await awaitParseable(deployment, store, settings.ca, hooks, signal);
     // Other members would refuse an empty directory. The only member would begin again, without its holds and deletes.
     const beginsEmpty = otherMembers.length === 0 && lacksCatalog(directory);
     const given = {
@@ -219,7 +240,9 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);
     if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
     const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
+    client = await clientOrProblem(settings, hooks, setsUp || !beginsEmpty);
     if (client instanceof SextonError) {
+      if (setsUp) throw client;
       const isAboutFile = store.problem === undefined;
       const until = isAboutFile
         ? 'the file can be used, or you start this command with other settings'
@@ -251,7 +274,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   await aborted(signal);
   forget();
   await supervisor.stopParts();
-  if (!(client instanceof SextonError)) client.close();
+  if (!(client instanceof SextonError)) client?.close();
   if (failure !== undefined) throw failure.error;
   return supervisor.status;
 }
@@ -281,19 +304,29 @@ export async function folderInStore({
   return undefined;
 }
 
-/** After the first start, unusable credentials or settings of the store must not stop ingestion. */
-function clientOrProblem(
-  store: Store,
-  { openClient }: RunHooks,
-  isFirstStart: boolean,
-): SextonClient | SextonError {
+/**
+ * After the first start, unusable credentials or settings of the store must not stop ingestion. `hasMember`: otherwise no tokens are
+ * made, because the directory may be the mount point of a missing volume.
+ */
+async function clientOrProblem(
+  settings: RunSettings,
+  { openClient, createToken }: RunHooks,
+  hasMember: boolean,
+): Promise<SextonClient | SextonError> {
+  const { store, directory, makesAccess } = settings;
+  if (store.problem !== undefined) return store.problem;
   try {
-    if (store.problem !== undefined) throw store.problem;
-    return openClient();
+    if (makesAccess && hasMember) await createOwnAccess(directory, createToken);
+    return openClient(adminTokenFileOf(settings));
   } catch (error) {
-    if (isFirstStart || !(error instanceof SextonError)) throw error;
+    if (!(error instanceof SextonError)) throw error;
     return error;
   }
+}
+
+/** Undefined: the command uses the credentials of its settings. */
+export function adminTokenFileOf({ makesAccess, directory }: RunSettings): string | undefined {
+  return makesAccess && hasOwnAccess(directory) ? tokenFileOf(directory, 'admin') : undefined;
 }
 
 /**
@@ -303,14 +336,19 @@ function clientOrProblem(
 export function environmentOf(
   name: PartName,
   {
-    env,
+    env: given,
     deployment,
     store,
     directory,
     listeners,
-  }: Pick<RunSettings, 'env' | 'deployment' | 'store' | 'directory' | 'listeners'>,
+    makesAccess,
+  }: Pick<RunSettings, 'env' | 'deployment' | 'store' | 'directory' | 'listeners' | 'makesAccess'>,
   clusterId: string,
 ): Variables {
+  const env = {
+    ...given,
+    ...(makesAccess && hasOwnAccess(directory) && ownAccessVariables(directory, given)),
+  };
   const without = (names: RegExp) =>
     Object.fromEntries(Object.entries(env).filter(([each]) => !names.test(each)));
   if (name === 'member')

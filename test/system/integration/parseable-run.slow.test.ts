@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -26,7 +26,10 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const directory = await scratchDirectory();
   const parseable = await FakeParseable.start('Standalone');
   const [grpcPort, gatewayPort] = await freePorts('127.0.0.1', 2);
-  let client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
+  const endpoints = `127.0.0.1:${grpcPort}`;
+  const clientOf = (principal: string) =>
+    new SextonClient({ endpoints, tokenFile: join(directory, `sexton/${principal}.token`) });
+  let client = new SextonClient({ endpoints });
   let child: ChildProcess | undefined;
   let output = '';
   onTestFinished(async () => {
@@ -81,10 +84,22 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const asInGuide = () =>
     output
       .replaceAll(/^\{.*\n/gm, '')
-      .replace(/^Parseable keeps .*pstats.*\n {2}curl .*"7d".*$/m, '...')
+      .replace(/^Parseable copies .*pstats.*$/m, '...')
       .replace(`local:${store}`, 's3://logs')
       .replace(`:${gatewayPort}`, ':8080');
   await expect.poll(asInGuide).toContain(shown);
+  await expect(names()).rejects.toMatchObject({ reason: 'UNAUTHENTICATED' });
+  client.close();
+  client = clientOf('prometheus');
+  await expect(client.guards.hold({ name: 'web', reason: 'test' })).rejects.toMatchObject({
+    reason: 'PERMISSION_DENIED',
+  });
+  client.close();
+  client = clientOf('admin');
+  // The owner needs no token flag, not even to hasten the purge of their own delete.
+  const owner = { SEXTON_DATA_DIR: join(directory, 'sexton'), SEXTON_ENDPOINTS: endpoints };
+  for (const line of ['stream delete web --yes', 'purge now web --dry-run', 'stream undelete web'])
+    expect(await runProgram(line.split(' '), owner)).toMatchObject({ code: EXIT_STATUS.OK });
   expect(await names()).toEqual(['web']);
   expect((await client.guards.getPolicy()).policy?.defaultGracePeriodMs).toBe(7 * DAY_MS);
   await client.guards.removePolicy();
@@ -120,8 +135,12 @@ it('sets up once, only for the right login and store, and leaves no process behi
 
   // A file on a mount that comes late.
   const lateFile = join(directory, 'late.token');
-  const waiting = await start('The member stays down', { SEXTON_TOKEN_FILE: lateFile });
-  await writeFile(lateFile, 'token\n');
+  const waiting = await start('The member stays down', {
+    SEXTON_ACCESS_FILE: join(directory, 'sexton/access.json'),
+    SEXTON_CLUSTER_SECRET_FILE: join(directory, 'sexton/cluster.secret'),
+    SEXTON_TOKEN_FILE: lateFile,
+  });
+  await copyFile(join(directory, 'sexton/parseable.token'), lateFile);
   await expect.poll(() => output).toContain('"event":"node.serving"');
   await gatewayAnswers();
   waiting.kill('SIGTERM');
@@ -151,7 +170,7 @@ it('sets up once, only for the right login and store, and leaves no process behi
   const last = await start(undefined, { SEXTON_CLUSTER_ID: 'new', SEXTON_TAKE_OVER_BUCKET_FROM: clusterId });
   // A client of the old cluster is refused.
   client.close();
-  client = new SextonClient({ endpoints: `127.0.0.1:${grpcPort}` });
+  client = clientOf('admin');
   expect(await names()).toEqual(['api', 'web']);
   last.kill('SIGTERM');
   await once(last, 'close');

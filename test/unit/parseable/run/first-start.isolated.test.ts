@@ -40,6 +40,7 @@ it('runs the helper during the adoption, and counts a stream that the helper has
     deployment: { ingest: [], credentials: {} },
     store: { description: 's3://logs', readOwner: () => undefined },
     listeners: {},
+    member: {},
     otherMembers: [],
     env: {},
   } as unknown as RunSettings;

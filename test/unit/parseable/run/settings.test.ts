@@ -138,7 +138,11 @@ it.each([
   };
   const listeners = { '--listen': 'm:1', '--http-listen': 'off', '--gateway-listen': 'g:1' };
   const deployment = deploymentOf(NO_FLAGS, env);
-  const own = environmentOf(name, { env, deployment, store, directory: '/d', listeners }, 'c');
+  const own = environmentOf(
+    name,
+    { env, deployment, store, directory: '/d', listeners, makesAccess: false },
+    'c',
+  );
   expect(Object.values(own).filter((value) => value?.startsWith('secret'))).toEqual(secrets);
   expect(own['SEXTON_LISTEN']).toBe(listen);
 });
@@ -154,6 +158,7 @@ it.each([
     deployment: deploymentOf({ node: undefined, query: 'q:1', ingest: ['i:1'] }, env),
     store: { location: '', description: '', directory: undefined, read, readOwner: read },
     directory: '/d',
+    makesAccess: false,
     listeners: { '--listen': 'm:1', '--http-listen': 'off', '--gateway-listen': 'g:1' },
   };
   const helper = environmentOf('helper', settings, 'c');
