@@ -1,45 +1,54 @@
 /**
- * Tells people what a delete leaves in Parseable. By default, Parseable copies up to 50 values of each field of each uploaded file into
- * its own stream `pstats`, and keeps them when the stream is deleted. Sexton changes no setting of Parseable, and only prints the commands.
+ * What a delete leaves in Parseable. By default, Parseable copies up to 50 values of each field of each uploaded file into its own stream
+ * `pstats`, and keeps them when the stream is deleted. All streams share its manifests, so the values of one cannot be removed safely.
+ * The helper gives `pstats` a retention instead (sync/retention-keeper.ts).
  */
 import { WRITER_LAYOUT } from '../bucket-layout/layouts.js';
 import type { SextonClient, Stream } from '../client/index.js';
-import { SextonError } from '../shared/errors.js';
 import { holderOf } from '../shared/session-holders.js';
 import { counted, quoted, streamWord } from '../shared/text.js';
 import { DAY_MS } from '../shared/time-units.js';
+import { readStoredRetention, type StorageReader } from './stored-retention.js';
 import { prefixOf } from './stream-key.js';
 
-const STREAM = WRITER_LAYOUT.deployment.fieldStatsStream;
+export const STATISTICS_STREAM = WRITER_LAYOUT.deployment.fieldStatsStream;
 /** Retention deletes whole days, at the first local midnight after a day has expired in UTC. */
 const RETENTION_LAG_DAYS = 2;
+
+export interface StatisticsReader extends StorageReader {
+  readonly guards: Pick<SextonClient['guards'], 'getPolicy'>;
+}
 
 export interface FieldStatistics {
   readonly exists: boolean;
   /** Undefined: they are kept for ever. */
   readonly retentionDays: number | undefined;
-  /** The retention that matches the grace period, if the present one is longer. */
-  readonly advisedDays: number | undefined;
+  /** The longest retention that ends within the grace period, but at least Parseable's minimum of a day. */
+  readonly fittingDays: number;
+  /** The retention is missing, or longer than the grace period. */
+  readonly outlastsGrace: boolean;
 }
 
 /** Reads the bucket, because asking a query node can make it overwrite the retention. Rejects with SextonError. */
 export async function readFieldStatistics(
-  client: Pick<SextonClient, 'storage' | 'guards'>,
+  client: StatisticsReader,
   tenant: string,
   signal: AbortSignal,
 ): Promise<FieldStatistics> {
   const { policy } = await client.guards.getPolicy({ signal });
-  // Without a policy, the grace period is a day unless a flag changes it. Parseable has no shorter retention.
+  // Without a policy, the grace period is a day unless a flag changes it.
   const graceDays = Math.max(1, Math.floor((policy?.defaultGracePeriodMs ?? DAY_MS) / DAY_MS));
-  const input = { streams: [{ tenant, name: STREAM }], retentionOnly: true };
-  for await (const item of client.storage.check(input, { signal })) {
-    if (item.kind !== 'stream') continue;
-    if (!item.complete) throw new SextonError('STORAGE_NOT_READY', item.incompleteReasons.join('; '));
-    const { hasMetadata: exists, retentionDays } = item;
-    const advisedDays = (retentionDays ?? Infinity) > graceDays ? graceDays : undefined;
-    if (exists !== undefined) return { exists, retentionDays, advisedDays };
-  }
-  throw new SextonError('UNIMPLEMENTED', 'the member runs version 1.0.0 or older');
+  const { hasMetadata, days } = await readStoredRetention(
+    client,
+    { tenant, name: STATISTICS_STREAM },
+    signal,
+  );
+  return {
+    exists: hasMetadata,
+    retentionDays: days,
+    fittingDays: Math.max(1, graceDays - RETENTION_LAG_DAYS),
+    outlastsGrace: (days ?? Infinity) > graceDays,
+  };
 }
 
 /** The nodes that take requests about `pstats`, or a placeholder if the helper has none. Rejects with SextonError. */
@@ -55,13 +64,29 @@ export async function statisticsNodes(
   return urls.size === 0 ? ['http://PARSEABLE:8000'] : [...urls];
 }
 
-/** A sentence without a full stop. */
-export function statisticsText({ retentionDays }: FieldStatistics): string {
+/** A sentence without a full stop. `lastEventMs`: the time of the last event of the purged streams, if the text is about some. */
+export function statisticsText(
+  { retentionDays, fittingDays }: FieldStatistics,
+  lastEventMs?: number,
+): string {
+  const keptDays = (retentionDays ?? fittingDays) + RETENTION_LAG_DAYS;
+  const end =
+    lastEventMs === undefined
+      ? `${counted(keptDays, 'day')} after their events at the latest`
+      : expiryText((Math.floor(lastEventMs / DAY_MS) + keptDays) * DAY_MS);
   const until =
     retentionDays === undefined
-      ? `for ever, because ${STREAM} has no retention`
-      : `until ${counted(retentionDays + RETENTION_LAG_DAYS, 'day')} after their events at the latest`;
-  return `Parseable keeps up to 50 values of each field of each file in its stream ${STREAM}. A purge does not remove them, and SQL returns them ${until}`;
+      ? `until ${STATISTICS_STREAM} gets a retention. The helper sets one of ${counted(fittingDays, 'day')} after a delete, which keeps them until ${end}`
+      : `until ${end}`;
+  return `Parseable keeps up to 50 values of each field of each file in its stream ${STATISTICS_STREAM}. A purge does not remove them, and SQL returns them ${until}`;
+}
+
+/** A retention that was set only today has not run yet. */
+function expiryText(expiryMs: number): string {
+  const date = new Date(expiryMs).toISOString();
+  return expiryMs > Date.now() + DAY_MS
+    ? `${date} at the latest`
+    : `${date}, or until the first midnight after the retention was set`;
 }
 
 /** Each query node needs the request: one that loads `pstats` later would overwrite the retention. */
@@ -76,7 +101,7 @@ export function deleteCommand(nodeUrls: readonly string[]): `curl ${string}` {
 }
 
 function urlsOf(nodeUrls: readonly string[], below: string): string {
-  return nodeUrls.map((url) => quoted(`${url}/api/v1/logstream/${STREAM}${below}`)).join(' ');
+  return nodeUrls.map((url) => quoted(`${url}/api/v1/logstream/${STATISTICS_STREAM}${below}`)).join(' ');
 }
 
 /** Whether the stream is one that Parseable would write. */
@@ -92,7 +117,7 @@ export function afterDeleteLines(
   if (stream.state !== 'DELETED' || !isParseableStream(stream)) return [];
   const due = new Date(stream.purgeAfterMs ?? 0).toISOString();
   return [
-    `Parseable's SQL can read the stream until its purge, which is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`,
-    `By default, Parseable also keeps values of the events in its stream ${STREAM}, even after the purge. That command shows how to remove them.`,
+    `Without the gateway, SQL can read the stream until its purge, which is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`,
+    `By default, Parseable also keeps values of the events in its stream ${STATISTICS_STREAM}, until the retention of that stream ends. That command gives the date, and shows how to remove them at once.`,
   ];
 }

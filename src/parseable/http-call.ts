@@ -22,9 +22,10 @@ import { retireConnections } from '../shared/retire-connections.js';
 export type HttpHeaders = Readonly<Record<string, string>>;
 
 export interface HttpRequest {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly url: string;
   readonly headers: HttpHeaders;
+  readonly body?: string | undefined;
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
 }
@@ -178,7 +179,7 @@ export class HttpCaller implements HttpPort {
           });
         });
       });
-      sent.end();
+      sent.end(request.body);
     });
   }
 
@@ -191,6 +192,7 @@ function agentsOf(maxSockets: number, open: (options: http.AgentOptions) => http
   return {
     GET: open({ keepAlive: true, maxSockets }),
     POST: open({ keepAlive: false, maxSockets }),
+    PUT: open({ keepAlive: false, maxSockets }),
     DELETE: open({ keepAlive: false, maxSockets }),
   };
 }

@@ -93,6 +93,25 @@ export function isListable(name: string): boolean {
   return /^[\w-]+$/.test(name);
 }
 
+/** The retention of a stream, as Parseable shows and takes it. It allows one rule for each action, and its only action is `delete`. */
+export type RetentionRules = readonly {
+  readonly description: string;
+  readonly action: string;
+  /** Days, as in `30d`. */
+  readonly duration: string;
+}[];
+
+/** Undefined: the text has another format. Unknown fields are kept. */
+export function parseRetention(text: string): RetentionRules | undefined {
+  const rules = parseJson(text);
+  const isRule = (rule: unknown): rule is RetentionRules[number] =>
+    isObject(rule) &&
+    typeof rule['description'] === 'string' &&
+    typeof rule['action'] === 'string' &&
+    /^\d+d$/.test(textOf(rule['duration']));
+  return Array.isArray(rules) && rules.every(isRule) ? rules : undefined;
+}
+
 /** Undefined: not JSON. */
 export function parseJson(text: string): unknown {
   try {

@@ -10,6 +10,8 @@
  *   GET    /api/v1/logstream                  a query node or a standalone node lists the streams in the bucket
  *   GET    /api/v1/logstream/NAME/info        200: the node holds the stream, or has loaded it from the bucket
  *   GET    /api/v1/logstream/NAME/hottier     200: a query node has the stream in its hot tier. It loads the stream first
+ *   GET    /api/v1/logstream/NAME/retention   the rules in the memory of a query or standalone node. It loads the stream first
+ *   PUT    /api/v1/logstream/NAME/retention   sets them there and in the bucket: see sync/retention-rules.ts
  *   GET    /api/v1/cluster/info               a query node lists all nodes
  *   DELETE /api/v1/cluster/ADDRESS            a query node removes a node that it cannot reach from that list
  *
@@ -33,9 +35,11 @@ import {
   isTestedVersion,
   parseJson,
   parseObject,
+  parseRetention,
   streamEntryOf,
   TENANT_PROBE_HEADERS,
   textOf,
+  type RetentionRules,
   type StreamEntry,
 } from './node-answers.js';
 import { prefixOf, type StreamKey } from './stream-key.js';
@@ -55,8 +59,6 @@ export type NodeState = 'UP' | 'DOWN' | 'UNKNOWN';
 export interface Credentials {
   readonly username: string;
   readonly password: string;
-  /** A likely mistake in them, as a clause that quotes no value. It is shown when a node refuses them. */
-  readonly doubt?: string | undefined;
 }
 
 export interface NodeSettings {
@@ -305,6 +307,33 @@ export class ParseableNode {
     throw new StreamProblem(`answered ${this.#said(answer)} when asked for its hot tier`);
   }
 
+  /** Undefined: the node does not have the stream. A query node first loads it, which overwrites the retention in the bucket. */
+  async retentionOf({ tenant, name }: StreamKey, signal: AbortSignal): Promise<RetentionRules | undefined> {
+    if (this.#hasTenants === false && tenant !== '') return undefined;
+    if (!this.servesTenant(tenant)) throw new StreamProblem(this.#otherTenant());
+    const answer = await this.#call(
+      'GET',
+      retentionPath(name),
+      tenantHeaders(tenant),
+      LIST_BYTES_MAX,
+      signal,
+    );
+    if (isStreamNotFound(answer, name)) return undefined;
+    const rules = answer.status === 200 ? parseRetention(answer.body) : undefined;
+    if (rules === undefined)
+      throw new StreamProblem(`answered ${this.#said(answer)} when asked for its retention`);
+    return rules;
+  }
+
+  async setRetention({ tenant, name }: StreamKey, rules: RetentionRules, signal: AbortSignal): Promise<void> {
+    if (!this.servesTenant(tenant)) throw new StreamProblem(this.#otherTenant());
+    const headers = { ...tenantHeaders(tenant), 'content-type': 'application/json' };
+    const body = JSON.stringify(rules);
+    const answer = await this.#call('PUT', retentionPath(name), headers, ANSWER_BYTES_MAX, signal, body);
+    if (answer.status !== 200)
+      throw new StreamProblem(`answered ${this.#said(answer)} to a change of its retention`);
+  }
+
   /** The names of the streams that have metadata in the bucket. Ingest nodes cannot list them. */
   async listStreams(tenant: string, signal: AbortSignal): Promise<readonly string[]> {
     if (!this.servesTenant(tenant)) throw new NodeProblem(this.#otherTenant());
@@ -359,17 +388,18 @@ export class ParseableNode {
   }
 
   async #call(
-    method: 'GET' | 'DELETE',
+    method: 'GET' | 'PUT' | 'DELETE',
     path: string,
     moreHeaders: HttpHeaders,
     bodyBytesMax: number,
     signal: AbortSignal,
+    body?: string,
   ): Promise<HttpAnswer> {
     const headers = { authorization: this.#authorization, accept: 'application/json', ...moreHeaders };
     const { callTimeoutMs, queryTimeoutMs = callTimeoutMs } = this.#settings;
     const usualMs = this.kind === 'query' && path !== ABOUT_PATH ? queryTimeoutMs : callTimeoutMs;
     const timeoutMs = path === NODES_PATH ? Math.max(usualMs, NODES_TIMEOUT_MS_MIN) : usualMs;
-    const request = { method, url: `${this.url}${path}`, headers, timeoutMs, bodyBytesMax };
+    const request = { method, url: `${this.url}${path}`, headers, body, timeoutMs, bodyBytesMax };
     let answer: HttpAnswer;
     try {
       answer = await this.#http.call(request, signal);
@@ -382,15 +412,11 @@ export class ParseableNode {
     if (status >= 300 && status < 400) {
       throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`);
     }
+    // Parseable answers a wrong password and a missing privilege alike.
     if (status === 401 || status === 403) {
-      const role =
-        status === 403
-          ? `, of a user with the privilege ${path === NODES_PATH ? 'admin' : 'admin or editor'}`
-          : '';
-      const { doubt } = this.#settings.credentials;
-      const cause = status === 401 && doubt !== undefined ? `, and ${doubt}` : '';
+      const privilege = path === NODES_PATH ? 'admin' : 'admin or editor';
       throw new NodeProblem(
-        `refuses the credentials (${status})${cause}; give the helper Parseable's current P_USERNAME and P_PASSWORD${role}, and restart the helper or 'sexton parseable run', unless it has a --credentials-file`,
+        `refuses the credentials (${status}); the password is wrong, or the user lacks the privilege ${privilege}. Give the helper Parseable's current P_USERNAME and P_PASSWORD, and restart the helper or 'sexton parseable run', unless it has a --credentials-file`,
         { fault: 'REFUSES_HELPER' },
       );
     }
@@ -406,6 +432,10 @@ export class ParseableNode {
     const text = excerpt(password === '' ? harmless : harmless.replaceAll(password, '***'));
     return text === '' ? String(status) : `${status}: ${text}`;
   }
+}
+
+function retentionPath(name: string): string {
+  return `/api/v1/logstream/${encodeURIComponent(name)}/retention`;
 }
 
 function tenantHeaders(tenant: string): HttpHeaders {

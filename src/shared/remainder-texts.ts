@@ -12,7 +12,7 @@ const MEANINGS = {
   LATE_OBJECTS_KEPT:
     "A sweep has found objects below the prefix, and has kept them. 'sexton audit' shows them.",
   PARSEABLE_FIELD_STATS:
-    'Parseable keeps values of the events in its stream pstats, until a retention or a delete of pstats removes them.',
+    'Parseable keeps values of the events in its stream pstats, until the retention of pstats ends. A delete of pstats removes them at once.',
   STAGED_EVENTS: 'A released node may still have events of the stream in its P_STAGING_DIR.',
   HOT_TIER: 'A query node may still have files of the stream in its P_HOT_TIER_DIR.',
 } as const;

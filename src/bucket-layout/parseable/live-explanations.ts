@@ -160,15 +160,15 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   }),
   RETENTION_ON_HOLD: (facts) => ({
     effect: `Parseable deletes events after ${count(facts.retentionDays ?? 0, 'day')}, although the stream is held.`,
-    cause: "A hold stops Sexton's purges. It does not stop Parseable's retention.",
-    remedy: `Remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
+    cause: 'The helper has not suspended the retention yet, or no helper runs.',
+    remedy: `The helper suspends it within about a minute, and 'sexton status' shows RETENTION_NOT_SUSPENDED until that is confirmed. Without a helper, remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
     effect: `The bucket still has values of this purged stream in ${count(objects, 'file')} of pstats.`,
     cause:
       'Parseable copies up to 50 values of each field of each file into pstats, and keeps them when a stream is deleted.',
     remedy:
-      "Give pstats a retention if it has none, as 'sexton doctor' shows. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the current files: that breaks queries on pstats. In a versioned bucket, also let a lifecycle rule expire the old versions below pstats/.",
+      "They expire with the retention of pstats, which the helper sets if there is none; 'sexton doctor' checks it. To remove the statistics of all streams at once, send DELETE /api/v1/logstream/pstats directly to every query or standalone node. Do not delete the current files: that breaks queries on pstats. In a versioned bucket, also let a lifecycle rule expire the old versions below pstats/.",
   }),
 };
 

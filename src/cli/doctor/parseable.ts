@@ -40,13 +40,15 @@ async function examineStatistics(client: SextonClient, signal: AbortSignal): Pro
   try {
     const statistics = await readFieldStatistics(client, '', signal);
     if (!statistics.exists) return [];
-    if (statistics.advisedDays === undefined)
+    if (!statistics.outlastsGrace)
       return [ok("the retention of Parseable's stream pstats fits the grace period")];
+    if (statistics.retentionDays === undefined && !(await hasDeletedStream(client, signal)))
+      return [ok("the helper gives Parseable's stream pstats a retention at the first delete")];
     return [
       notice(
         statisticsText(statistics),
         'give pstats a retention that is no longer than the grace period, as a Parseable admin',
-        retentionCommand(await statisticsNodes(client, signal), statistics.advisedDays),
+        retentionCommand(await statisticsNodes(client, signal), statistics.fittingDays),
       ),
     ];
   } catch (error) {
@@ -54,4 +56,10 @@ async function examineStatistics(client: SextonClient, signal: AbortSignal): Pro
     const message = `the retention of Parseable's stream pstats was not checked: ${error.message}`;
     return [notice(message, 'remove the cause, and repeat the check', DOCTOR)];
   }
+}
+
+async function hasDeletedStream(client: SextonClient, signal: AbortSignal): Promise<boolean> {
+  const streams = client.listStreams({ states: ['DELETED', 'PURGING', 'PURGED'], pageSize: 1 }, { signal });
+  for await (const _ of streams) return true;
+  return (await client.guards.listReceiptsPage({ pageSize: 1 }, { signal })).receipts.length > 0;
 }

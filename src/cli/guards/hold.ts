@@ -19,7 +19,8 @@ const HOLD_HELP = `
 A held stream cannot be deleted. The grace period of a deleted one stops running, and the deletes of a purge stop.
 The hold covers every incarnation of the name that still has data, also a deleted one whose name is in use again.
 Each reason is a hold of its own, and the stream is held until all of them are released.
-A hold does not stop Parseable's retention. The command warns if the stream has one.
+Beside Parseable, the helper suspends the stream's retention within about a minute, and restores it after the last release.
+The command warns if the stream has a retention, and 'sexton status' has an alarm until the suspension is confirmed.
 
 Example:
   sexton stream hold web --reason case-2041`;
@@ -148,7 +149,7 @@ function warnOfBegunPurge(io: CliIo, stream: Stream): void {
 /** The hold is already in force, and its command must not wait long for a store that is down. */
 const PATIENCE_MS = 10_000;
 
-/** With a retention, Parseable deletes old days whatever Sexton holds. */
+/** Parseable deletes old days whatever Sexton holds, until the helper has suspended its retention. */
 async function warnOfRetention(
   io: CliIo,
   client: SextonClient,
@@ -158,7 +159,7 @@ async function warnOfRetention(
   const warn = (text: string): void => io.stderr(`warning: ${printable(text)}\n`);
   const notChecked = (cause: string): void =>
     warn(
-      `could not check whether ${stream} has a retention, which a hold does not stop (${cause}); see Parseable's console`,
+      `could not check whether ${stream} has a retention (${cause}); beside Parseable, 'sexton status' has an alarm until the helper has suspended it`,
     );
   const timeLimit = AbortSignal.timeout(PATIENCE_MS);
   try {

@@ -13,7 +13,7 @@ import { syncView } from './sync-status.js';
 
 const HELP = `
 Watches the catalog, and makes every node of a Parseable deployment forget deleted streams, through Parseable's own HTTP
-API. It does nothing during the grace period: an undelete finds all data. After the grace period it makes each ingest node
+API. It leaves a stream alone during its grace period: an undelete finds all data. After the grace period it makes each ingest node
 forget the stream. An object is deleted only after the node has not held the stream for one --upload-deadline. While
 clients continue to send to the stream, its purge waits ('sexton purge list' shows this). The stream is PURGED only when
 every ingest and query node has confirmed that it has forgotten it. Purges wait for a node that is down, and for the helper
@@ -27,6 +27,9 @@ stay DELETED, and 'sexton status' shows both locations. If they are two names of
 At every --compare-every interval it compares the catalog with the streams that a query node or a standalone node lists.
 It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
 missing. With --follow-deletes they are also deleted in the catalog, and can be undeleted for the server's grace period.
+
+It suspends the retention of a held stream, and restores it after the last release. At the first delete, it gives Parseable's
+stream pstats a retention if that has none, because pstats keeps values of the events.
 
 Let a supervisor restart it. If two instances run, the one that started last works, and the other stands by.
 

@@ -1,11 +1,13 @@
 /** `sexton purge history`: the receipts of finished purges. */
 import type { PurgeReceipt, SextonClient } from '../../client/index.js';
 import { remainderText } from '../../shared/remainder-texts.js';
+import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS_WITH_CSV, clientHelp, withClient } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { timeFlag } from '../flags/common.js';
 import { flag, type FlagValues, onlyGiven } from '../flags/flag.js';
 import { wholeNumber } from '../flags/parsers.js';
+import { receiptNote } from '../guards/statistics-note.js';
 import type { CliIo } from '../io.js';
 import { NAME_PREFIX, parseStreamName, TENANT } from '../streams/selection.js';
 import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
@@ -46,13 +48,19 @@ export const historyCommand = localCommand({
       const receipts = pages(name, flags, client);
       if (output === 'csv') return printCsv(io, receipts);
       const codes = new Set<string>();
+      let newestWithStatistics: PurgeReceipt | undefined;
       const row = (receipt: PurgeReceipt): string[] => {
+        if (receipt.mayRemain.includes('PARSEABLE_FIELD_STATS')) newestWithStatistics ??= receipt;
         for (const code of receipt.mayRemain) codes.add(code);
         return receiptRow(receipt);
       };
       await printPages(io, output, receipts, { columns: RECEIPT_COLUMNS, row });
       if (codes.size > 0)
         io.stderr(`\n${renderFields([...codes].map((code) => [code, remainderText(code)]))}`);
+      if (newestWithStatistics === undefined) return;
+      const note = await receiptNote(client, newestWithStatistics, io.interrupt);
+      if (note !== '')
+        io.stderr(`\nFor ${printable(qualifiedName(newestWithStatistics))}, the newest of these:\n${note}`);
     });
   },
 });

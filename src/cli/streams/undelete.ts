@@ -168,7 +168,7 @@ async function undeleteOrHold(client: SextonClient, stream: Stream): Promise<Str
     });
     throw new SextonError(
       'STREAM_EXISTS',
-      "its name is in use again; it now has a hold, so that its data stays. A hold does not stop Parseable's retention: see 'sexton check'",
+      "its name is in use again; it now has a hold, so that its data stays. Beside Parseable, 'sexton status' has an alarm until its retention is suspended",
     );
   }
 }

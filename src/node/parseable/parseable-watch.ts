@@ -5,6 +5,7 @@ import type { SessionId } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
 import type { NodeWatch, NodeWatchDeps, WatchNodes } from '../leader/node-watch.js';
 import { Confirmations } from './confirmations.js';
+import { HoldConfirmations } from './hold-confirmations.js';
 import { HotTierAlarm } from './hot-tier-alarm.js';
 import { HotTierSettings } from './hot-tier-settings.js';
 import { NodeRoster } from './node-roster.js';
@@ -21,6 +22,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
   const { clock, storage, logger, isAwaited } = deps;
   const health = new SessionHealth();
   const confirmations = new Confirmations();
+  const holds = new HoldConfirmations();
   const hotTiers = new HotTierSettings((nodeId) => health.helperSessionsOf(nodeId).length > 0);
   const roster = new NodeRoster({ ...deps, health, hotTiers });
   const nowMs = (): number => clock.monotonicMs();
@@ -34,6 +36,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
     learn: (id, record) => {
       changeHealth(id, () => health.learn(id, record, nowMs()));
       confirmations.learn(id, record);
+      holds.learn(id, record, nowMs());
     },
     loaded: () => {
       const absences = readAbsences(storage.catalog);
@@ -43,6 +46,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
     heard: (record, report) => {
       changeHealth(record.id, () => health.heard(record, report, nowMs()));
       hotTiers.heard(record, report);
+      holds.heard(report);
       const revisions = confirmations.heard(report);
       if (revisions.length > 0) deps.onConfirmed(new Set(revisions));
     },
@@ -68,6 +72,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       ),
       ...hotTier.alarms(storage.catalog, clock.wallMs()),
       ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
+      ...holds.alarms(storage.catalog, nowMs()),
     ],
     explainsWaits: () => {
       const { unusableNodes, unreportedNodeIds } = health.troubles(nowMs(), isAwaited);

@@ -28,6 +28,7 @@ export function createParseableSync(
   void nameLookups.prepare(client.endpoints.map(hostOf), 0);
   return new ParseableSync(settings, {
     client,
+    retentionClient: client,
     sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
     // Slow requests to a query node must leave a connection for its identification.
     openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),

@@ -34,6 +34,8 @@ import {
   type ParseableSyncSettings,
 } from './options.js';
 import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
+import { type RetentionClient, RetentionKeeper } from './retention-keeper.js';
+import type { RetentionNode } from './retention-nodes.js';
 import { StaleStreams } from './stale-streams.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 
@@ -42,6 +44,8 @@ export interface ParseableSyncDeps {
     ComparisonClient &
     AmenderClient;
   readonly sessions: SessionPort & RosterPort;
+  /** Absent: no retention is changed, and no hold is confirmed. */
+  readonly retentionClient?: RetentionClient;
   /** Default: every host name is a machine of its own. */
   readonly lookUp?: AliasSessionsDeps['lookUp'];
   /** Called once for each node. */
@@ -90,6 +94,7 @@ export class ParseableSync {
   readonly #amender: ReceiptAmender;
   readonly #discovery: Discovery;
   readonly #comparison: CatalogComparison | undefined;
+  readonly #retentions: RetentionKeeper | undefined;
   #revision: number | undefined;
   #mayHideQueryNodes = false;
   #start: ((member: Member) => void) | undefined;
@@ -117,6 +122,15 @@ export class ParseableSync {
       const catalogError = () => this.#follower.error;
       this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
     }
+    if (deps.retentionClient !== undefined)
+      this.#retentions = new RetentionKeeper({
+        client: deps.retentionClient,
+        nodes: () => this.#retentionNodes(),
+        revision: () => this.#revision,
+        tenant: settings.tenant ?? '',
+        clock,
+        logger,
+      });
     this.#entry = discover === undefined ? undefined : this.#connect(discover, 'query', deps.openHttp());
     const aliases = new AliasSessions({
       entryUrl: discover,
@@ -194,6 +208,7 @@ export class ParseableSync {
     this.#each(this.#start);
     if (this.#hasQueryFlag) begin(this.#discovery.run(scope.signal));
     if (this.#comparison !== undefined) begin(this.#comparison.run(scope.signal));
+    if (this.#retentions !== undefined) begin(this.#retentions.run(scope.signal));
     begin(this.#follower.run(scope.signal));
     // The list grows while it is awaited: nodes that are discovered later stop with the same signal.
     for (let at = 0; at < running.length; at++) await running[at];
@@ -220,6 +235,14 @@ export class ParseableSync {
     return [...this.#members.values()].flatMap(({ worker, origin }) =>
       worker.node.kind === 'query' && origin !== 'surplus' ? worker : [],
     );
+  }
+
+  #retentionNodes(): readonly RetentionNode[] {
+    return [...this.#members].flatMap(([url, { worker }]) => {
+      const session = this.#sessionOf(url);
+      if (worker.node.kind === 'ingest' || session === 'RELEASED') return [];
+      return { node: worker.node, isUsable: worker.state === 'UP' && session === 'OPEN' };
+    });
   }
 
   #sessionOf(url: string): SessionState | undefined {
@@ -343,7 +366,10 @@ export class ParseableSync {
       backoff: { ...BACKOFF, maxMs: REPORT_EVERY_MS },
       report: (reported) =>
         this.#doubtOf(member) === undefined ? worker.report(reported, this.#confirmsUpTo()) : undefined,
-      problems: () => this.#problemsOf(member),
+      problems: () => ({
+        ...this.#problemsOf(member),
+        ...(kind !== 'ingest' && this.#retentions?.reportFor(url)),
+      }),
       node: {
         sessions: (signal) => sessions.list(url, signal),
         isKnown: () => worker.state !== 'UNKNOWN',
@@ -468,6 +494,7 @@ export class ParseableSync {
   #onStep(step: CatalogStep | undefined): void {
     if (step === undefined) return;
     this.#comparison?.diff.onStep(step);
+    this.#retentions?.onStep(step);
     if (step.kind === 'emptied') this.#discovery.refresh(step.revision);
     this.#each(({ worker }) => worker.onStep(step));
   }

@@ -1,5 +1,6 @@
 /** Judges the retention policy of a stream, and the days that it should have deleted. */
 import type { Day } from '../../bucket-layout/live-format.js';
+import { RETENTION_DAYS_MAX } from '../../shared/held-retentions.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { hasObjects, type DayListing } from './day-listing.js';
 import type { CheckMemo } from './findings.js';
@@ -28,8 +29,8 @@ export async function judgePolicy(
     if (previous !== undefined) context.report.add({ kind: 'RETENTION_LOST', file });
     return previous && { days: previous.days, lostMs: previous.lostMs ?? context.storeNowMs() };
   }
-  if (isHeld) context.report.add({ kind: 'RETENTION_ON_HOLD', file });
   const { days } = retention;
+  if (isHeld && days < RETENTION_DAYS_MAX) context.report.add({ kind: 'RETENTION_ON_HOLD', file });
   if (previous?.days === days && previous.sinceMs !== undefined) return previous;
   // The listing came before the read, so its time may belong to an earlier policy.
   return { days, sinceMs: Math.min(await writtenMs(context, file.key), context.storeNowMs()) };

@@ -10,7 +10,7 @@ import { isStreamJson, metadataPrefix } from './layout.js';
 import type { ParseableTimes } from './plan.js';
 
 export interface NodeRequest {
-  readonly method: 'GET' | 'DELETE' | 'POST';
+  readonly method: 'GET' | 'DELETE' | 'POST' | 'PUT';
   /** Without the host. */
   readonly path: string;
   /** For POST: the stream of the event. */

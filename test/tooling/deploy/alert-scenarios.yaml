@@ -1073,6 +1073,20 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 8m
         exp_samples: []
+  - name: a hold is confirmed within a minute, and a later one is not
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="retention_not_suspended", member="0"}
+        values: 0 1 1 0 1x5
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonRetentionNotSuspended", severity="critical", job="logs"}
+            value: 1
   - name: a sweep removes objects that were written after the purge
     interval: 1m
     input_series:

@@ -719,6 +719,18 @@ groups:
             `sexton status` names the streams. If a delete was a mistake, run `sexton stream undelete NAME` before the grace
             period ends. Otherwise stop the clients.
 
+      - alert: SextonRetentionNotSuspended
+        expr: max by (job, namespace) (sexton_alarms{kind="retention_not_suspended"}) > 0
+        # Each new hold raises the alarm for about a minute.
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Parseable's retention may delete days of a held stream of {{ $labels.job }}"
+          description: >-
+            `sexton status` names the node and the cause. Start the helper if it is down. A node that is down runs its
+            retention as soon as it starts: first read docs/parseable/alarms.md.
+
       - alert: SextonClientsStillSending
         expr: max by (job, namespace) (sexton_alarms{kind="clients_still_sending"}) > 0
         for: 15m

@@ -135,7 +135,11 @@ export const gatewayHold: Scenario = {
   kind: 'distributed',
   // `stream hold` gives up its look at the retention after 10 s, which a busy deployment can exceed.
   turn: 'first',
-  run: heldAtGateway,
+  // The helper would change the retention between the steps.
+  run: async (stage) => {
+    await stage.world.helper.stop();
+    await heldAtGateway(stage).finally(() => stage.world.helper.start());
+  },
 };
 
 const GUARDS = {

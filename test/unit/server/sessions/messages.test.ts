@@ -23,6 +23,8 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     forgotten: [],
     occupied: [],
     refusedEvents: [],
+    safeHolds: [],
+    retentionProblem: '',
   };
   return Object.assign(empty, fields);
 }
@@ -82,6 +84,7 @@ describe('a keep-alive', () => {
       forgotten: [],
       occupied: [],
       refusedEvents: [],
+      safeHolds: [],
     });
   });
 

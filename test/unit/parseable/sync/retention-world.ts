@@ -1,0 +1,193 @@
+/** The helper's keeper of retentions between a catalog and nodes that treat a retention as Parseable 2.9.5 does, in virtual time. */
+import { onTestFinished } from 'vitest';
+import type { Stream } from '../../../../src/client/index.js';
+import { type HttpAnswer, HttpFailure, type HttpRequest } from '../../../../src/parseable/http-call.js';
+import type { RetentionRules } from '../../../../src/parseable/node-answers.js';
+import { type NodeKind, ParseableNode } from '../../../../src/parseable/parseable-node.js';
+import { type RetentionClient, RetentionKeeper } from '../../../../src/parseable/sync/retention-keeper.js';
+import { SextonError } from '../../../../src/shared/errors.js';
+import { silentLogger } from '../../../../src/shared/logger.js';
+import { DAY_MS } from '../../../../src/shared/time-units.js';
+import { VirtualClock } from '../../../support/clocks.js';
+import { streamOf } from '../../../support/parseable/fixtures.js';
+import { USER } from '../../../support/parseable/parseable-model.js';
+
+export const rules = (days: number, description = `"${days}" days \\ ü`): RetentionRules => [
+  { description, action: 'delete', duration: `${days}d` },
+];
+export const daysOf = (found: RetentionRules | undefined): number | undefined =>
+  found?.[0] && Number.parseInt(found[0].duration, 10);
+
+export class RetentionWorld {
+  readonly clock = new VirtualClock();
+  /** The file in the bucket, by stream. */
+  readonly stored = new Map<string, RetentionRules>();
+  readonly nodes: readonly ModelNode[];
+  readonly streams = new Map<string, Stream>();
+  isPaused = false;
+  isRecovering = false;
+  isStoreDown = false;
+  graceDays = 7;
+  #revision = 1;
+  #keeper: RetentionKeeper | undefined;
+  #stop = new AbortController();
+
+  constructor(...kinds: readonly NodeKind[]) {
+    this.nodes = kinds.map((kind, at) => new ModelNode(this, kind, `http://node-${at}:8000`));
+    onTestFinished(() => this.stopHelper());
+  }
+
+  /** In the bucket and on every node. The catalog does not have `pstats`. */
+  create(name: string, retention: RetentionRules = []): void {
+    this.stored.set(name, retention);
+    for (const node of this.nodes) node.memory.set(name, retention);
+    if (name !== 'pstats') this.streams.set(name, streamOf({ name, incarnation: ++this.#revision }));
+  }
+
+  change(name: string, fields: Partial<Stream>): void {
+    this.streams.set(name, { ...this.streams.get(name)!, ...fields });
+    this.#revision++;
+  }
+
+  hold(name: string): void {
+    this.change(name, { hold: { reason: 'case', heldBy: '', holdTimeMs: 0 } });
+  }
+
+  release(name: string): void {
+    const { hold: _, ...stream } = this.streams.get(name)!;
+    this.streams.set(name, stream);
+    this.#revision++;
+  }
+
+  delete(name: string): void {
+    this.change(name, { state: 'DELETED' });
+    const { prefix, incarnation } = this.streams.get(name)!;
+    this.#keeper?.onStep({
+      kind: 'owned',
+      prefix,
+      stream: { tenant: '', name, incarnation, state: 'DELETED' },
+    });
+  }
+
+  async startHelper(): Promise<void> {
+    const { clock } = this;
+    this.#stop = new AbortController();
+    const settings = { credentials: USER, callTimeoutMs: 10_000, deploymentId: undefined };
+    const known = this.nodes.map((model) => {
+      const port = { call: async (request: HttpRequest) => model.answer(request), close: () => undefined };
+      return { model, node: new ParseableNode(model.url, model.kind, settings, port) };
+    });
+    for (const { model, node } of known) {
+      const { isUp } = model;
+      model.isUp = true;
+      await node.identify(this.#stop.signal);
+      model.isUp = isUp;
+    }
+    this.#keeper = new RetentionKeeper({
+      client: this.#client(),
+      nodes: () => known.map(({ model, node }) => ({ node, isUsable: model.isUp })),
+      revision: () => this.#revision,
+      tenant: '',
+      clock,
+      logger: silentLogger,
+    });
+    void this.#keeper.run(this.#stop.signal);
+  }
+
+  stopHelper(): void {
+    this.#stop.abort(new Error('the helper stops'));
+  }
+
+  /** Whether the helper says that each node spares the stream. */
+  confirmations(name: string): readonly boolean[] {
+    const { incarnation } = this.streams.get(name)!;
+    return this.nodes.map(
+      ({ url }) => this.#keeper?.reportFor(url).safeHolds?.includes(incarnation) === true,
+    );
+  }
+
+  get problem(): string | undefined {
+    return this.#keeper?.reportFor(this.nodes[0]!.url).retentionProblem;
+  }
+
+  /** That of the bucket, and then that of each node. */
+  retentions(name: string): readonly (RetentionRules | undefined)[] {
+    return [this.stored.get(name), ...this.nodes.map(({ memory }) => memory.get(name))];
+  }
+
+  #client(): RetentionClient {
+    const { streams } = this;
+    const check = ({ streams: named }: { streams?: { name: string }[] }) => {
+      if (this.isStoreDown) throw new SextonError('STORAGE_NOT_READY', 'the store is down');
+      return (named ?? [...streams.values()]).map(({ name }) => ({
+        ...streams.get(name),
+        kind: 'stream',
+        complete: true,
+        hasMetadata: this.stored.has(name),
+        retentionDays: daysOf(this.stored.get(name)),
+      }));
+    };
+    return {
+      storage: { check },
+      guards: { getPolicy: async () => ({ policy: { defaultGracePeriodMs: this.graceDays * DAY_MS } }) },
+      listStreams: () => [...streams.values()].filter(({ hold }) => hold !== undefined),
+      getStream: async ({ name }: Stream) => ({ stream: streams.get(name) }),
+      listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }),
+      leaderStatus: async () => ({ alarms: this.isRecovering ? [{ kind: 'RECOVERY_UNFINISHED' }] : [] }),
+    } as unknown as RetentionClient;
+  }
+}
+
+class ModelNode {
+  readonly kind: NodeKind;
+  readonly url: string;
+  memory = new Map<string, RetentionRules>();
+  isUp = true;
+  /** The second of the minute in which each change arrived. */
+  readonly changedAt: number[] = [];
+  readonly askedAbout = new Set<string>();
+  /** So many of the next changes are overwritten in the bucket by an upload that ends 5 s later. */
+  slowUploads = 0;
+  readonly #world: RetentionWorld;
+
+  constructor(world: RetentionWorld, kind: NodeKind, url: string) {
+    this.#world = world;
+    this.kind = kind;
+    this.url = url;
+  }
+
+  restart(): void {
+    this.memory = new Map(this.#world.stored);
+    this.isUp = true;
+  }
+
+  /** As a user would, past the gateway. */
+  set(name: string, retention: RetentionRules): void {
+    this.#world.stored.set(name, retention);
+    this.memory.set(name, retention);
+  }
+
+  answer({ method, url, headers, body = '' }: HttpRequest): HttpAnswer {
+    const answer = (status: number, text: string): HttpAnswer => ({
+      status,
+      body: text,
+      location: undefined,
+    });
+    const { stored, clock } = this.#world;
+    if (!this.isUp) throw new HttpFailure('connect ECONNREFUSED');
+    if (headers['x-p-tenant'] !== undefined) return answer(400, 'x-p-tenant');
+    const name = /logstream\/(\w+)\/retention$/.exec(url)?.[1];
+    const mode = this.kind === 'query' ? 'Distributed (Query)' : 'Standalone';
+    if (name === undefined) return answer(200, JSON.stringify({ mode, deploymentId: 'one' }));
+    this.askedAbout.add(name);
+    // A query node that loads a stream writes its file anew, without the retention.
+    if (!this.memory.has(name) && stored.has(name) && this.kind === 'query') this.set(name, []);
+    if (!this.memory.has(name)) return answer(404, `Stream not found: ${name}`);
+    if (method === 'GET') return answer(200, JSON.stringify(this.memory.get(name)));
+    const before = stored.get(name) ?? [];
+    if (this.slowUploads-- > 0) clock.setTimer(5_000, () => stored.set(name, before));
+    this.set(name, JSON.parse(body) as RetentionRules);
+    this.changedAt.push(new Date(clock.wallMs()).getUTCSeconds());
+    return answer(200, 'set');
+  }
+}
