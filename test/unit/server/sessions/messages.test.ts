@@ -96,6 +96,12 @@ describe('a keep-alive', () => {
       expect(fields).toEqual(['refused_events']);
   });
 
+  it('confirms at most 10,000 holds of valid incarnations', () => {
+    const safe = (length: number, incarnation: number) =>
+      fieldsOf({ safeHolds: Array.from({ length }, () => incarnation) });
+    expect([safe(10_000, 1), safe(10_001, 1), safe(1, 0)]).toEqual([[], ['safe_holds'], ['safe_holds']]);
+  });
+
   it('answers for at most 10,000 emptied streams', () => {
     const forgotten = Array.from({ length: 10_000 }, (_, at) => at + 1);
     expect([fieldsOf({ forgotten }), fieldsOf({ forgotten, occupied: [10_001] })]).toEqual([
