@@ -112,6 +112,12 @@ export const ALARMS = {
     next: DELETED,
     mayNameStreams: true,
   },
+  RETENTION_NOT_SUSPENDED: {
+    severity: 'critical',
+    title: "Parseable's retention may still delete days of a held stream.",
+    next: 'sexton stream list --held',
+    mayNameStreams: true,
+  },
   GATEWAY_WITHOUT_NODES: {
     severity: 'critical',
     title: 'A gateway lacks a working node, so events or queries are at risk.',

@@ -10,17 +10,8 @@ const ASSIGNMENT =
 /** The lines after an open quote are read again. Without a limit, that could take quadratic time. */
 const CHARACTERS_READ_MAX = 4 * FILE_BYTES_MAX;
 
-/**
- * Returns the variables that the caller uses. Throws FileProblem, but never for the line of another variable.
- *
- * `isVerbatim`: a value is the rest of its line, without one pair of quotes. Released versions read `--credentials-file` in that way,
- * and a password with a backslash or a `#` must stay the same.
- */
-export function parseVariables(
-  text: string,
-  isUsed: (name: string) => boolean,
-  { isVerbatim = false } = {},
-): Record<string, string> {
+/** Returns the variables that the caller uses. Throws FileProblem, but never for the line of another variable. */
+export function parseVariables(text: string, isUsed: (name: string) => boolean): Record<string, string> {
   const found: Record<string, string> = {};
   const assignments = new RegExp(ASSIGNMENT);
   let line = 1;
@@ -41,13 +32,6 @@ export function parseVariables(
     }
     line += text.slice(countedTo, match.index).split('\n').length - 1;
     countedTo = match.index;
-    if (isVerbatim) {
-      const [whole = ''] = match[0].split('\n', 1);
-      assignments.lastIndex = match.index + whole.length;
-      found[name] = verbatimValue(whole);
-      requireUnicode(found[name], line);
-      continue;
-    }
     const problem = (what: string): FileProblem => new FileProblem(`has ${what} in line ${line} (${name})`);
     if (hasTextAfterQuote) throw problem('text after the closing quote');
     if (quoted === undefined && /^["']/.test(rest)) throw problem('a quote that is not closed');
@@ -60,11 +44,4 @@ export function parseVariables(
     requireUnicode(found[name], line);
   }
   return found;
-}
-
-/** Spaces belong to the value, unless the line has the form `NAME = value`. A comment may follow a closing quote. */
-function verbatimValue(line: string): string {
-  const at = line.indexOf('=');
-  const value = /\s/.test(line.charAt(at - 1)) ? line.slice(at + 1).trim() : line.slice(at + 1);
-  return value.replace(/^(["'])(.*)\1(\s+#.*|\s*)$/, '$2');
 }

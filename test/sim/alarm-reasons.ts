@@ -39,7 +39,12 @@ const IN_EVERY_WORLD: Reasons = {
 };
 
 /** These are reminders, which end an hour or a day after the purge. Parseable creates a purged stream again for any event. */
-export const BESIDE_PARSEABLE: Reasons = { STREAM_REBORN: () => true, HOT_TIER_REMAINS: () => true };
+export const BESIDE_PARSEABLE: Reasons = {
+  STREAM_REBORN: () => true,
+  HOT_TIER_REMAINS: () => true,
+  // The simulated nodes have no retention, and their helper therefore confirms no hold.
+  RETENTION_NOT_SUSPENDED: () => true,
+};
 
 /** For worlds whose people may leave a deleted stream undecided, or all purges paused. */
 export const UNDECIDED_DELETES: Reasons = {

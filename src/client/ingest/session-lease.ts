@@ -119,6 +119,10 @@ export interface NodeProblems {
   readonly nodeVersion?: string | undefined;
   /** For the alarm EVENTS_REFUSED: at most 100 deleted streams, each with the time since its last refused event. */
   readonly refusedEvents?: readonly { readonly incarnation: number; readonly agoMs: number }[] | undefined;
+  /** For a query or standalone node: the incarnations of at most 10,000 held streams that its retention spares. */
+  readonly safeHolds?: readonly number[] | undefined;
+  /** Why a held stream is missing from {@link safeHolds}. */
+  readonly retentionProblem?: string | undefined;
 }
 
 /** What the cluster has recorded of the last report. */
@@ -285,6 +289,8 @@ export class SessionLease {
       keepsNoData,
       nodeVersion,
       refusedEvents = [],
+      safeHolds = [],
+      retentionProblem,
     } = this.#options.problems?.() ?? {};
     const problems = {
       ...(nodeFault === undefined ? {} : { nodeFault: `NODE_FAULT_${nodeFault}` as const }),
@@ -293,6 +299,8 @@ export class SessionLease {
       ...(keepsNoData === undefined ? {} : { keepsNoData }),
       ...(nodeVersion === undefined ? {} : { nodeVersion: shortened(nodeVersion) }),
       ...(refusedEvents.length === 0 ? {} : { refusedEvents: [...refusedEvents] }),
+      ...(safeHolds.length === 0 ? {} : { safeHolds: [...safeHolds] }),
+      ...(retentionProblem === undefined ? {} : { retentionProblem: shortened(retentionProblem) }),
     };
     const always = {
       sessionId: this.sessionId,

@@ -56,6 +56,9 @@ export interface SessionReport {
   /** Why no stream in the session's scope may begin to drain. */
   readonly objection?: string | undefined;
   readonly refusedEvents?: readonly RefusedEvents[] | undefined;
+  /** The held streams that the node's retention spares. */
+  readonly safeHolds?: readonly Incarnation[] | undefined;
+  readonly retentionProblem?: string | undefined;
   readonly libraryLevel?: number | undefined;
   readonly nodeVersion?: string | undefined;
   /** The principal may report only for sessions that it opened itself. Undefined: for all. */

@@ -2,7 +2,7 @@
  * A change below `/api/v1/logstream/NAME/retention`. A retention makes Parseable delete old days by itself, and is
  * therefore refused for a held stream. A hold makes no event, so each such request reads the catalog.
  *
- * A hold does not stop a retention that was set before it. A request that removes the retention always passes: route.ts
+ * The helper suspends a retention that was set before the hold. A request that removes the retention always passes: route.ts
  * does not send it here.
  */
 import type { IncomingHttpHeaders } from 'node:http';

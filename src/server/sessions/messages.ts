@@ -19,6 +19,7 @@ import type { SessionLease, SessionReport, SessionView, TakenUpStream } from '..
 import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { NODE_FAULTS, NODE_KINDS } from '../../shared/enum-names.js';
+import { SUSPENSIONS_MAX } from '../../shared/held-retentions.js';
 import { REFUSED_STREAMS_MAX } from '../../shared/refused-events.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
@@ -103,7 +104,12 @@ export function fromKeepAlive(
   const objection = sentenceOf(frame.objection, 'objection', violations);
   const nodeProblem = sentenceOf(frame.nodeProblem, 'node_problem', violations);
   const nodeVersion = sentenceOf(frame.nodeVersion ?? '', 'node_version', violations);
-  const { forgotten, occupied, refusedEvents } = frame;
+  const retentionProblem = sentenceOf(frame.retentionProblem, 'retention_problem', violations);
+  const { forgotten, occupied, refusedEvents, safeHolds } = frame;
+  if (safeHolds.length > SUSPENSIONS_MAX)
+    violations.add('safe_holds', `has more than ${SUSPENSIONS_MAX} streams`);
+  else if (safeHolds.some((incarnation) => !Number.isSafeInteger(incarnation) || incarnation < 1))
+    violations.add('safe_holds', 'each incarnation must be a positive number below 2^53');
   if (refusedEvents.length > REFUSED_STREAMS_MAX)
     violations.add('refused_events', `has more than ${REFUSED_STREAMS_MAX} streams`);
   else if (refusedEvents.some(({ incarnation }) => !Number.isSafeInteger(incarnation) || incarnation < 1))
@@ -131,6 +137,8 @@ export function fromKeepAlive(
     nodeProblem,
     objection,
     refusedEvents,
+    safeHolds,
+    retentionProblem,
     libraryLevel,
     nodeVersion,
   };

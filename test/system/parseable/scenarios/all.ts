@@ -13,6 +13,7 @@ import { firstLook } from './first-look.js';
 import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './gateway.js';
 import { gatewayHold, guardScenario } from './guards.js';
 import { healthyDelete } from './healthy-delete.js';
+import { heldRetention } from './held-retention.js';
 import { leaderKilled } from './leader-killed.js';
 import { nameAgain } from './name-again.js';
 import { ingestKilled, queryKilled } from './node-outage.js';
@@ -23,6 +24,7 @@ import { residue, staleNode } from './residue.js';
 import { routineWork } from './routine-work/routine-work.js';
 import { sameAnswers } from './same-answers.js';
 import { standalone, standaloneHelperAway } from './standalone.js';
+import { statisticsExpire } from './statistics-expire.js';
 import { undelete, undeleteTooLate } from './undelete.js';
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -49,6 +51,10 @@ export const SCENARIOS: readonly Scenario[] = [
   healthyDelete,
   undeleteTooLate,
   nameAgain,
+  heldRetention('standalone'),
+  heldRetention('distributed'),
+  statisticsExpire('standalone'),
+  statisticsExpire('distributed'),
   checkDangling,
   checkHostname,
   gatewayWithoutMajority,

@@ -3,10 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { REMAINDERS } from '../../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../../src/objectstore/object-store.js';
 import { remainderText } from '../../../../src/shared/remainder-texts.js';
+import { DAY_MS } from '../../../../src/shared/time-units.js';
 import { create } from '../../catalog/support/memory-catalog.js';
 import { served } from './served.js';
 
-const SETS_WEEK = `"duration":"7d"}]' 'http://query-1:8000/api/v1/logstream/pstats/retention' 'http://query-2:8000/api/v1/logstream/pstats/retention'`;
+const SETS_FIVE_DAYS = `"duration":"5d"}]' 'http://query-1:8000/api/v1/logstream/pstats/retention' 'http://query-2:8000/api/v1/logstream/pstats/retention'`;
 
 async function deployment(pstats: 'absent' | 'for ever' | `${number}d`) {
   const world = await served();
@@ -35,11 +36,33 @@ describe('the statistics in pstats', () => {
   ] as const)(
     'get a notice of doctor while they outlast the grace period: %j',
     async ({ pstats, isAdvised }) => {
-      const { stdout } = await (await deployment(pstats)).sexton('doctor');
+      const { sexton } = await deployment(pstats);
+      await sexton('stream delete web');
+      const { stdout } = await sexton('doctor');
       expect(/^NOTICE .*pstats/m.test(stdout)).toBe(isAdvised);
-      expect(stdout.includes(SETS_WEEK)).toBe(isAdvised);
+      expect(stdout.includes(SETS_FIVE_DAYS)).toBe(isAdvised);
     },
   );
+
+  it('get no notice before the first delete', async () => {
+    const { stdout } = await (await deployment('for ever')).sexton('doctor');
+    expect(stdout).toMatch(/^OK .*pstats a retention at the first delete/m);
+  });
+
+  it.each([
+    { pstats: 'for ever', keptDays: 7 },
+    { pstats: '30d', keptDays: 32 },
+  ] as const)('get a date from purge now: %j', async ({ pstats, keptDays }) => {
+    const { sexton } = await deployment(pstats);
+    await sexton('stream delete web');
+    const lastDay = () => (Math.floor(Date.now() / DAY_MS) + keptDays) * DAY_MS;
+    const earliestMs = lastDay();
+    const { stderr } = await sexton('purge now web --dry-run');
+    expect([earliestMs, lastDay()]).toContain(
+      Date.parse(/until (\S+) at the latest/.exec(stderr)?.[1] ?? ''),
+    );
+    expect(stderr.includes('The helper sets one of 5 days')).toBe(pstats === 'for ever');
+  });
 
   it('are named for all streams of a bulk delete', async () => {
     const { sexton } = await deployment('for ever');
@@ -48,21 +71,15 @@ describe('the statistics in pstats', () => {
     );
   });
 
-  it.each(['--dry-run', '--yes', '-o table'])(
-    'are named by purge now %s, with both remedies',
-    async (flags) => {
-      const { sexton } = await deployment('for ever');
-      expect((await sexton('stream delete web')).stderr).toMatch(
-        /^If Parseable writes this stream:\n.*SQL can read.*sexton purge now web --incarnation \d+.*\n.*pstats/,
-      );
-      const { stderr } = await sexton(`purge now web ${flags}`);
-      expect(stderr).toContain(
-        "-X DELETE 'http://query-1:8000/api/v1/logstream/pstats' 'http://query-2:8000",
-      );
-      expect(stderr).toContain(SETS_WEEK);
-      expect(stderr).toContain('P_HOT_TIER_DIR/pstats');
-    },
-  );
+  it.each(['--dry-run', '--yes', '-o table'])('are named by purge now %s, with the remedy', async (flags) => {
+    const { sexton } = await deployment('for ever');
+    expect((await sexton('stream delete web')).stderr).toMatch(
+      /^If Parseable writes this stream:\n.*SQL can read.*sexton purge now web --incarnation \d+.*\n.*pstats/,
+    );
+    const { stderr } = await sexton(`purge now web ${flags}`);
+    expect(stderr).toContain("-X DELETE 'http://query-1:8000/api/v1/logstream/pstats' 'http://query-2:8000");
+    expect(stderr).toContain('P_HOT_TIER_DIR/pstats');
+  });
 
   it('do not stop purge now if the bucket cannot be read', async () => {
     const { sexton, bucket } = await deployment('for ever');
