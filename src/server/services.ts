@@ -26,7 +26,7 @@ export interface ServicesDeps
   extends
     StreamHandlersDeps,
     WriterDeps,
-    Pick<SessionHandlersDeps, 'admission' | 'members'>,
+    Pick<SessionHandlersDeps, 'admission' | 'members' | 's3Bucket'>,
     Pick<NodeApi, 'purges'> {
   readonly sessions: NodeApi['sessions'];
   readonly clock: Clock;

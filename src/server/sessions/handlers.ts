@@ -27,8 +27,9 @@ import {
   toSession,
 } from './messages.js';
 import type { RelayMembers } from './relay-call.js';
+import type { RenewalDeps } from './renewal.js';
 
-export interface SessionHandlersDeps extends WriterDeps {
+export interface SessionHandlersDeps extends WriterDeps, Pick<RenewalDeps, 's3Bucket'> {
   readonly cluster: ClusterApi;
   readonly members: RelayMembers;
   /** Undefined: sessions are not refused for load. */
@@ -71,7 +72,7 @@ async function openSession(
   // A repetition was sent later than the request that opened the session. Its holder counts the lease from
   // the repetition, so the leader must do the same.
   const record = changed ? session : await held.renew(session.id);
-  return { session: toSession(record, cluster.clusterUid(), record.ttlMs) };
+  return { session: toSession(record, cluster.clusterUid(), record.ttlMs), s3Bucket: deps.s3Bucket ?? '' };
 }
 
 /** Undefined when this node does not lead. */

@@ -184,9 +184,17 @@ export function toKeepAliveResponse(
   sequence: number,
   lease: SessionLease,
   inheritedRevision: number,
+  s3Bucket = '',
 ): KeepAliveResponse__Output {
   const { leaseMs, awaitedRevision = 0 } = lease;
-  return { ...lease, sequence, leaseRemaining: toDuration(leaseMs), awaitedRevision, inheritedRevision };
+  return {
+    ...lease,
+    sequence,
+    leaseRemaining: toDuration(leaseMs),
+    awaitedRevision,
+    inheritedRevision,
+    s3Bucket,
+  };
 }
 
 /** `leaseMs` undefined: the session was closed with all uploads settled, so nothing of its lease remains. */

@@ -33,6 +33,8 @@ export interface RenewalDeps {
   readonly sessions: SessionsApi;
   readonly cluster: ClusterApi;
   readonly history: Pick<HistoryCheck, 'knowledge'>;
+  /** Undefined: the store is not S3. */
+  readonly s3Bucket?: string | undefined;
 }
 
 /** Made once: thousands of frames can reach a member that has only begun to lead. */
@@ -54,7 +56,8 @@ export async function renewAsLeader(
     const sessionId = sessionIdOf(frame.sessionId, deps.cluster.clusterUid());
     if (sessionId === undefined) return neverExisted(frame.sessionId);
     const lease = await sessions.keepAlive({ sessionId, ...fromKeepAlive(frame, 0), by, scope }, heldMs);
-    return toKeepAliveResponse(frame.sequence, lease, Math.min(doubtedUpTo(deps), lease.revision));
+    const inheritedRevision = Math.min(doubtedUpTo(deps), lease.revision);
+    return toKeepAliveResponse(frame.sequence, lease, inheritedRevision, deps.s3Bucket);
   } catch (error) {
     if (error instanceof SextonError) return error;
     throw error;

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
+import type { StorageAudits } from '../../../../src/server/audit/audit-storage.js';
 import { forwardingMetadata } from '../../../../src/server/grpc/call-scope.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
@@ -128,6 +129,21 @@ describe('OpenSession', () => {
     follower.setLeader(undefined);
     for (const [, at] of both()) expect((await failure(open(at))).reason).toBe('NO_LEADER');
   });
+});
+
+it("tells writers the leader's S3 bucket, on any node", async () => {
+  expect((await open(atLeader)).s3Bucket).toBe('');
+  const onS3 = await startGrpc(leader, { audits: { store: { s3Bucket: 'logs' } } as StorageAudits });
+  onTestFinished(() => onS3.close());
+  for (const node of [leader, follower]) node.setLeader({ id: 1, address: onS3.address });
+  for (const at of [onS3, atFollower]) {
+    const { session, s3Bucket } = await open(at);
+    expect(s3Bucket).toBe('logs');
+    const id = Number(session?.sessionId);
+    const call = new KeepAlives(at);
+    call.send(id, 1, id);
+    expect(await call.answer()).toMatchObject({ s3Bucket: 'logs' });
+  }
 });
 
 describe('KeepAlive', () => {
