@@ -6,6 +6,7 @@
  */
 import type { SessionRecord } from '../../catalog/types.js';
 import type { PurgeStatus, StalledWork } from '../../purge/purge-status.js';
+import { holderOf } from '../../shared/session-holders.js';
 import { qualifiedName } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { AlarmView } from '../api/alarm.js';
@@ -16,7 +17,7 @@ import type { SessionLeases } from './session-leases.js';
 
 /** A drain or a confirmation takes up to one upload deadline. It is overdue after two deadlines and this much more. */
 const OVERDUE_SLACK_MS = 60_000;
-/** A wait with a known cause is shown after this time: a veto, a failed delete, or a session that nobody holds any more. */
+/** A wait with a known cause is shown after this time: a veto, a failed delete, or a gateway that has crashed. */
 const SHOWN_AFTER_MS = 60_000;
 const UNREPORTED = 'its session has not reported that it is done with the stream; see the log of its program';
 const POSTPONED =
@@ -65,7 +66,7 @@ function lateWaits(facts: WaitFacts): readonly string[] {
     const cause =
       need === 'consent'
         ? lastingObjection(sessions)
-        : (lateSession(sessions, waitedMs) ?? abandonedSession(facts, sessions));
+        : (lateSession(sessions, waitedMs) ?? abandonedGateway(facts, sessions));
     if (cause === undefined) return [];
     return `the purge of ${qualifiedName(stream)} has waited at least ${durationText(waitedMs)} for ${cause.nodeId}: ${cause.text}`;
   });
@@ -97,11 +98,11 @@ function lateSession(sessions: readonly Awaited[], waitedMs: number): Cause | un
   return late && causeOf(late);
 }
 
-/** The session without a holder that ends last. */
-function abandonedSession({ leases, nowMs }: WaitFacts, sessions: readonly Awaited[]): Cause | undefined {
+/** The gateway's session without a holder that ends last. The wait for a dead writer is routine, and `purge list` shows its end. */
+function abandonedGateway({ leases, nowMs }: WaitFacts, sessions: readonly Awaited[]): Cause | undefined {
   if (sessions.some(({ isStalled }) => isStalled)) return undefined;
   const [last] = sessions
-    .filter(({ isAbandoned }) => isAbandoned)
+    .filter(({ isAbandoned, record }) => isAbandoned && holderOf(record) === 'gateway')
     .map(({ record: { id, nodeId } }) => ({ nodeId, endsInMs: leases.goneInMs(id, nowMs) }))
     .sort((a, b) => b.endsInMs - a.endsInMs);
   return last && { nodeId: last.nodeId, text: abandonedText(last.endsInMs) };
