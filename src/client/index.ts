@@ -42,7 +42,7 @@ export type { IngestSession } from './ingest/ingest-session.js';
 export { UploadNotApplied } from './ingest/upload.js';
 export type { Upload, UploadContext } from './ingest/upload.js';
 export { guardS3 } from './s3/guard-s3.js';
-export type { S3ClientLike } from './s3/guard-s3.js';
+export type { GuardS3Options, S3ClientLike } from './s3/guard-s3.js';
 export type { MutateOptions, Mutation, MutationResult } from './streams/mutations.js';
 export type {
   Confirmations,

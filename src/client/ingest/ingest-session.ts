@@ -63,6 +63,8 @@ import { RunningUpload, type Upload } from './upload.js';
 
 /** Timers stand still while the machine sleeps, so the end of the lease is also polled. */
 const LEASE_POLL_MS = 1_000;
+/** A running upload gets this long to end after a delete or a close. If it is aborted, purges must wait for its deadline. */
+const FINISH_MS = 10_000;
 
 export interface IngestSessionDeps extends CallRunnerDeps {
   readonly transport: ClientTransport;
@@ -99,6 +101,7 @@ export async function openIngestSession(
   });
   if (!answer.session) throw new SextonError('INTERNAL', 'the server sent an answer without the session');
   const session = new IngestSession({ ...deps, leaseNowMs }, options, answer.session, sentMs);
+  session.s3Bucket = answer.s3Bucket;
   try {
     await session.ready(openByMs, signal);
     return session;
@@ -122,9 +125,16 @@ export class IngestSession {
   readonly uploadDeadlineMs: number;
   /** Resolves when the session is over and no new upload may begin. Never rejects. */
   readonly ended: Promise<IngestSessionEnd>;
+  /**
+   * The bucket that the cluster purges, from its last answer. Empty: its store is not S3, or it is too old to say.
+   *
+   * @internal
+   */
+  s3Bucket = '';
 
   readonly #deps: IngestSessionDeps & Pick<KeeperDeps, 'leaseNowMs'>;
   readonly #options: ResolvedIngestOptions;
+  readonly #uploadTimeoutMs: number;
   readonly #ledger: IngestLedger;
   readonly #unseen: UnseenStreams;
   readonly #window: SendWindow;
@@ -143,6 +153,7 @@ export class IngestSession {
   #catchingUp = 0;
   #clusterRevision = 0;
   #awaitedRevision = 0;
+  #uploadTimeouts = 0;
 
   /** Called by `openIngestSession`. `sentMs`: when the request that opened the session was sent, by `leaseNowMs`. */
   constructor(
@@ -164,8 +175,8 @@ export class IngestSession {
     this.#ledger.renewed(sentMs, durationMs(wire.leaseRemaining) ?? 0);
     this.#unseen = new UnseenStreams(this.#ledger.view, options.filter);
     deps.unseenOfSessions.add(this.#unseen);
-    const timeoutMs = Math.min(options.uploadTimeoutMs, uploadDeadlineMs);
-    this.#window = new SendWindow(deps.clock, timeoutMs, options.maxUploads);
+    this.#uploadTimeoutMs = Math.min(options.uploadTimeoutMs ?? (uploadDeadlineMs * 3) / 4, uploadDeadlineMs);
+    this.#window = new SendWindow(deps.clock, this.#uploadTimeoutMs, options.maxUploads);
     this.#scope = deps.lifetime.begin();
     this.#keeper = new LeaseKeeper({
       ...deps,
@@ -228,12 +239,14 @@ export class IngestSession {
       awaitedRevision: this.#awaitedRevision,
       activeStreams: view.size,
       uploadsInFlight,
+      uploadsWaiting: this.#window.waitingCount,
+      uploadTimeouts: this.#uploadTimeouts,
     };
   }
 
   /**
-   * Runs one upload, if it may begin, and resolves with its result. The signal that `upload` receives is aborted when
-   * the stream is deleted, at the timeout, and when the lease is no longer certainly valid.
+   * Runs one upload, if it may begin, and resolves with its result. The signal that `upload` receives is aborted at most 10 s
+   * after the stream is deleted, at the timeout, and when the lease is no longer certainly valid.
    *
    * With the AWS SDK, use `guardS3` instead, which keeps the following rules for you.
    *
@@ -255,7 +268,7 @@ export class IngestSession {
    * and is ACTIVE again), SESSION_NOT_READY, SESSION_EXPIRED or CANCELLED. Otherwise rejects with the error of `upload`.
    */
   async guard<T>(target: UploadTarget, upload: Upload<T>, options: GuardOptions = {}): Promise<T> {
-    const { signal, timeoutMs = Math.min(this.#options.uploadTimeoutMs, this.uploadDeadlineMs) } = options;
+    const { signal, timeoutMs = this.#uploadTimeoutMs } = options;
     within('timeoutMs', timeoutMs, 1, this.uploadDeadlineMs);
     const { clock, lifetime } = this.#deps;
     const call = signal === undefined ? {} : { signal };
@@ -276,6 +289,7 @@ export class IngestSession {
         this.#ledger.stopped(handle);
         this.#onChange();
       },
+      onTimeout: () => (this.#uploadTimeouts += 1),
       onFinished: (outcome) => {
         this.#running.delete(handle);
         this.#ledger.finished(handle, outcome, clock.monotonicMs());
@@ -292,8 +306,8 @@ export class IngestSession {
   }
 
   /**
-   * Calls {@link guard} when the send window admits `bodyBytes`. While the upload waits, it ends for the same reasons as a running
-   * one, but has no timeout.
+   * Calls {@link guard} when the send window admits `bodyBytes`. While the upload waits, it has no timeout, but ends at once
+   * with its stream or the session.
    *
    * @internal
    */
@@ -328,7 +342,7 @@ export class IngestSession {
    * if the cluster cannot be notified; the session is over even then, and its lease runs out. Idempotent.
    */
   async close(options: { readonly waitMs?: number } = {}): Promise<{ readonly settled: boolean }> {
-    this.#closing ??= this.#close(within('waitMs', options.waitMs ?? 10_000, 0, HOUR_MS));
+    this.#closing ??= this.#close(within('waitMs', options.waitMs ?? FINISH_MS, 0, HOUR_MS));
     return this.#closing;
   }
 
@@ -380,6 +394,7 @@ export class IngestSession {
     this.#ledger.renewed(sentMs, durationMs(answer.leaseRemaining) ?? 0);
     this.#ledger.awaited(answer.awaitedRevision);
     this.#awaitedRevision = answer.awaitedRevision;
+    this.s3Bucket = answer.s3Bucket;
     this.#clusterRevision = Math.max(this.#clusterRevision, answer.revision);
     this.#watchLease();
     this.#onChange();
@@ -452,7 +467,9 @@ export class IngestSession {
     const waiting = this.#window.withdraw(stream.incarnation);
     if (uploads.length + waiting.length === 0) return;
     const reason = tombstoneError(stream, tombstoneRevision);
-    for (const upload of uploads) this.#running.get(upload)?.abort(reason);
+    // With a short deadline, the timeout would otherwise come first, and its error does not say that the stream is gone.
+    const finishMs = Math.min(FINISH_MS, this.uploadDeadlineMs / 6);
+    for (const upload of uploads) this.#running.get(upload)?.abortAfter(finishMs, reason);
     if (waiting.length === 0) return;
     this.#confirmTombstone(stream, reason, {}).catch((error: unknown) => {
       for (const { refuse } of waiting) refuse(error);

@@ -3,9 +3,12 @@
  * that it stores again: node id, TTL and upload deadline.
  */
 import { invalidArgument, type SextonError } from '../../shared/errors.js';
-import { HOUR_MS } from '../../shared/time-units.js';
+import { HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
 import type { StreamName } from '../calls/requests.js';
 import { within } from '../options.js';
+
+/** A request that a slow or shared link delays must not time out, because repeating it only adds to the load. */
+export const UPLOAD_DEADLINE_DEFAULT_MS = 10 * MINUTE_MS;
 
 /** How a session behaves. All limits are checked when it is opened. */
 export interface IngestSessionOptions {
@@ -22,7 +25,7 @@ export interface IngestSessionOptions {
   /**
    * The longest time after the start of an upload at which the store may still apply it. It must be longer than any try
    * of the store's client plus the time that the store needs for a request that it has received. Purges wait this long
-   * for an upload with an unknown outcome. Default 60 s. 1 s to 1 hour.
+   * for an upload with an unknown outcome. Default 10 minutes. 1 s to 1 hour.
    */
   readonly uploadDeadlineMs?: number;
   /**
@@ -80,13 +83,18 @@ export interface IngestSessionStatus {
   readonly awaitedRevision: number;
   readonly activeStreams: number;
   readonly uploadsInFlight: number;
+  /** The writes of `guardS3` that wait for `maxUploads`, or for room on the link. */
+  readonly uploadsWaiting: number;
+  /** How often an upload was aborted at its timeout since the session opened. Each attempt of `guardS3` counts. */
+  readonly uploadTimeouts: number;
 }
 
 export interface ResolvedIngestOptions {
   readonly nodeId: string;
   readonly ttlMs: number;
   readonly uploadDeadlineMs: number;
-  readonly uploadTimeoutMs: number;
+  /** Undefined: the default, which depends on the deadline that the cluster accepts. */
+  readonly uploadTimeoutMs: number | undefined;
   readonly maxUploads: number;
   readonly openTimeoutMs: number;
   /** The filter of the watch. */
@@ -101,25 +109,28 @@ export function resolveIngestOptions(options: IngestSessionOptions): ResolvedIng
       'nodeId',
       "is required and must be a string, as in openIngestSession({ nodeId: 'ingest-1' })",
     );
-  const { nodeId, tenant, namePrefix } = options;
+  const { nodeId, tenant, namePrefix, uploadTimeoutMs } = options;
   if (nodeId === '' || Buffer.byteLength(nodeId) > 255) {
     throw invalidArgument(
       'nodeId',
       `is ${Buffer.byteLength(nodeId)} bytes long, but must have 1 to 255 bytes`,
     );
   }
-  const uploadDeadlineMs = within('uploadDeadlineMs', options.uploadDeadlineMs ?? 60_000, 1_000, HOUR_MS);
+  const uploadDeadlineMs = within(
+    'uploadDeadlineMs',
+    options.uploadDeadlineMs ?? UPLOAD_DEADLINE_DEFAULT_MS,
+    1_000,
+    HOUR_MS,
+  );
   const maxUploads = within('maxUploads', options.maxUploads ?? 1_000, 1, 100_000);
   return {
     nodeId,
     ttlMs: within('ttlMs', options.ttlMs ?? 30_000, 5_000, HOUR_MS),
     uploadDeadlineMs,
-    uploadTimeoutMs: within(
-      'uploadTimeoutMs',
-      options.uploadTimeoutMs ?? (uploadDeadlineMs * 3) / 4,
-      1,
-      uploadDeadlineMs,
-    ),
+    uploadTimeoutMs:
+      uploadTimeoutMs === undefined
+        ? undefined
+        : within('uploadTimeoutMs', uploadTimeoutMs, 1, uploadDeadlineMs),
     maxUploads,
     openTimeoutMs: within('openTimeoutMs', options.openTimeoutMs ?? 60_000, 1, HOUR_MS),
     filter: {

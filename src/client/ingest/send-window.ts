@@ -2,8 +2,15 @@
  * Keeps the writes of a backlog from sharing a thin link, timing out together, and starting again together.
  *
  * Until something times out, a full link looks like a slow connection or a hung request, so writes wait only for `maxUploads`. After a
- * timeout, that stream's writes of at least half the size are *paced*: they begin in order, while their load fits the *window*. All
- * streams share the window, as they share the link. It follows the bytes that the store acknowledges.
+ * timeout, the writes of that stream are *paced*: they begin while their load fits the *window*. All streams share the window, as they
+ * share the link. It follows the bytes that the store acknowledges.
+ *
+ * Invariants:
+ * 1. At most `runningMax` writes run. A free slot goes to the write that arrived first, unless that write waits for the window.
+ * 2. A stream without a recent timeout never waits for the window.
+ * 3. Only a write of less than half its size overtakes the oldest paced write.
+ * 4. The oldest paced write needs no room in the window if no paced write of about its size runs. Every wait therefore ends.
+ * 5. Only a timeout narrows the window, and only the success of a paced write widens it.
  */
 import { abortable } from '../../shared/abort.js';
 import type { Clock } from '../../shared/clock.js';
@@ -38,8 +45,8 @@ export class SendWindow {
   readonly #queues: Record<number, Set<Write>> = {};
   readonly #unpaced = new Set<Write>();
   readonly #paced = new Set<Write>();
-  /** The size of the smallest write that has timed out, by incarnation. */
-  readonly #timedOutBytes = new Map<number, number>();
+  /** The streams that have had a timeout. */
+  readonly #pacedIncarnations = new Set<number>();
   /** When a write last timed out, or arrived while others waited. */
   #troubleMs = -Infinity;
   /** The last load of several writes that the link did not carry in time. */
@@ -52,6 +59,10 @@ export class SendWindow {
     this.#runningMax = runningMax;
   }
 
+  get waitingCount(): number {
+    return this.#waiting().reduce((sum, { size }) => sum + size, 0);
+  }
+
   /** Calls `send` once, when its turn has come. Until then it can reject with TOO_MANY_REQUESTS, or with the reason of `signal`. */
   async run<T>(
     incarnation: number,
@@ -60,11 +71,11 @@ export class SendWindow {
     send: () => Promise<T>,
   ): Promise<T> {
     const arrivedMs = this.#clock.monotonicMs();
-    const count = this.#waiting().reduce((sum, { size }) => sum + size, 0);
+    const count = this.waitingCount;
     if (count >= WAITING_WRITES_MAX)
       throw new SextonError('TOO_MANY_REQUESTS', `${count} writes wait already; wait for one to end`);
     if (count > 0) this.#troubleMs = arrivedMs;
-    else if (this.#isForgotten(this.#troubleMs)) this.#timedOutBytes.clear();
+    else if (this.#isForgotten(this.#troubleMs)) this.#pacedIncarnations.clear();
     const { promise, resolve: begin, reject: refuse } = deferred<number | undefined>();
     const bytes = REQUEST_BYTES + bodyBytes;
     const write: Write = { incarnation, bytes, arrivedMs, begin, refuse, carriedBytes: 0 };
@@ -105,23 +116,26 @@ export class SendWindow {
     return [this.#arrivals, ...Object.values(this.#queues)];
   }
 
+  /** The queues come first, because each of their writes is older than every arrival. */
   #admit(): void {
-    const isFull = (): boolean => this.#unpaced.size + this.#paced.size >= this.#runningMax;
-    for (const write of this.#arrivals) {
-      if (isFull()) return;
-      this.#arrivals.delete(write);
-      const isPaced = 2 * write.bytes >= (this.#timedOutBytes.get(write.incarnation) ?? Infinity);
-      (isPaced ? (this.#queues[Math.floor(Math.log2(write.bytes))] ??= new Set()) : this.#unpaced).add(write);
-      if (!isPaced) write.begin(undefined);
-    }
-    for (let write; !isFull() && (write = this.#nextPaced()) !== undefined;) {
+    while (this.#unpaced.size + this.#paced.size < this.#runningMax) {
+      const paced = this.#nextPaced();
+      const [write] = paced === undefined ? this.#arrivals : [paced];
+      if (write === undefined) return;
       for (const queue of this.#waiting()) queue.delete(write);
-      this.#paced.add(write);
-      write.begin(this.#loadFor(write));
+      if (write === paced) {
+        this.#paced.add(write);
+        write.begin(this.#loadFor(write));
+      } else if (this.#pacedIncarnations.has(write.incarnation)) {
+        (this.#queues[Math.floor(Math.log2(write.bytes))] ??= new Set()).add(write);
+      } else {
+        this.#unpaced.add(write);
+        write.begin(undefined);
+      }
     }
   }
 
-  /** The oldest write, or else a much smaller one. One write of about each size may run even if it does not fit, so none is starved. */
+  /** Keeps the invariants 3 and 4. */
   #nextPaced(): Write | undefined {
     const heads = Object.values(this.#queues).flatMap(([head]) => head ?? []);
     const [oldest] = heads.toSorted((a, b) => a.arrivedMs - b.arrivedMs);
@@ -147,11 +161,8 @@ export class SendWindow {
   #onTimeout(write: Write, startMs: number): void {
     const { incarnation, bytes, carriedBytes } = write;
     this.#troubleMs = this.#clock.monotonicMs();
-    this.#timedOutBytes.set(incarnation, Math.min(bytes, this.#timedOutBytes.get(incarnation) ?? Infinity));
+    this.#pacedIncarnations.add(incarnation);
     this.#windowBytes = (2 / 3) * carriedBytes;
-    // If many fail while a few lucky ones fill the link, each failure must narrow the window further.
-    if (this.#paced.has(write))
-      for (const other of this.#paced) other.carriedBytes -= Math.min(bytes, other.bytes);
     // Of the writes that time out together, only the first sees the whole load.
     const loadBytes = this.#loadFor(write);
     if (loadBytes > Math.max(1.5 * bytes, carriedBytes) && startMs >= this.#overload.atMs)

@@ -23,6 +23,7 @@ import { durationMs, wireDuration, wireTimestamp } from '../../rpc/plain-values.
 import { toSession } from '../../generated/to-plain.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { LeaseKeeper, type KeeperDeps } from './keeper.js';
+import { UPLOAD_DEADLINE_DEFAULT_MS } from './options.js';
 import type { Lifetime, Scope } from '../calls/lifetime.js';
 import { within } from '../options.js';
 import type { Session } from '../types.js';
@@ -39,7 +40,7 @@ export interface SessionLeaseOptions {
   readonly nodeId: string;
   /** Default 30 s. 5 s to 1 hour. A resumed session keeps its original value. */
   readonly ttlMs?: number;
-  /** Default 60 s. 1 s to 1 hour. A resumed session keeps its original value. */
+  /** Default 10 minutes. 1 s to 1 hour. A resumed session keeps its original value. */
   readonly uploadDeadlineMs?: number;
   /** Continue the node's newest OPEN session, if there is one. Default false. */
   readonly resume?: boolean;
@@ -178,7 +179,12 @@ export async function holdSession(
     if (newest !== undefined) return new SessionLease(timed, options, newest, true, sentMs);
   }
   const ttl = within('ttlMs', options.ttlMs ?? 30_000, 5_000, HOUR_MS);
-  const uploadDeadline = within('uploadDeadlineMs', options.uploadDeadlineMs ?? 60_000, 1_000, HOUR_MS);
+  const uploadDeadline = within(
+    'uploadDeadlineMs',
+    options.uploadDeadlineMs ?? UPLOAD_DEADLINE_DEFAULT_MS,
+    1_000,
+    HOUR_MS,
+  );
   const request = {
     nodeId,
     ttl: wireDuration(ttl),

@@ -45,6 +45,8 @@ export interface RunningUploadDeps {
   readonly signal: AbortSignal | undefined;
   /** Called when the signal of the upload is aborted, for any reason. */
   readonly onStopped: () => void;
+  /** Called if the reason for that is the timeout. */
+  readonly onTimeout: () => void;
   /** Called once, when the upload function has ended. */
   readonly onFinished: (outcome: UploadOutcome) => void;
 }
@@ -61,6 +63,7 @@ export class RunningUpload {
   readonly #nowMs: () => number;
   readonly #startMs: number;
   readonly #forget: () => void;
+  readonly #timers: Timer[] = [];
 
   constructor(deps: RunningUploadDeps) {
     this.#deps = deps;
@@ -74,6 +77,11 @@ export class RunningUpload {
     this.#scope.abort(reason);
   }
 
+  /** Aborts the upload unless it ends within `delayMs`. */
+  abortAfter(delayMs: number, reason: SextonError): void {
+    this.#timers.push(this.#deps.clock.setTimer(delayMs, () => this.abort(reason)));
+  }
+
   /** True if `error` is the reason for which the upload was aborted, and not an error of the upload function. */
   wasAbortedFor(error: unknown): error is SextonError {
     return error instanceof SextonError && error === this.#scope.signal.reason;
@@ -83,18 +91,20 @@ export class RunningUpload {
   run<T>(upload: Upload<T>): Promise<T> {
     const { clock, timeoutMs, deadlineMs, stream } = this.#deps;
     return new Promise((resolve, reject) => {
-      const timers: Timer[] = [];
       const end = (outcome: UploadOutcome): void => {
-        for (const timer of timers) timer.cancel();
+        for (const timer of this.#timers) timer.cancel();
         this.#forget();
         this.#scope.end();
         this.#deps.onFinished(outcome);
       };
-      timers.push(
-        clock.setTimer(timeoutMs, () => this.abort(tookTooLong(stream, timeoutMs))),
+      const { signal } = this.#scope;
+      this.#timers.push(
+        clock.setTimer(timeoutMs, () => {
+          if (!signal.aborted) this.#deps.onTimeout();
+          this.abort(tookTooLong(stream, timeoutMs));
+        }),
         clock.setTimer(deadlineMs, () => reject(tookTooLong(stream, deadlineMs))),
       );
-      const { signal } = this.#scope;
       const context: UploadContext = {
         stream,
         expiresInMs: () => Math.max(0, this.#startMs + deadlineMs * (1 - EXPIRY_MARGIN) - this.#nowMs()),

@@ -16,6 +16,12 @@ export interface S3ClientLike {
   send(command: never): unknown;
 }
 
+/** The options of {@link guardS3}. */
+export interface GuardS3Options {
+  /** Another name of the cluster's bucket that writes may use as their `Bucket`, such as an access point. */
+  readonly bucketAlias?: string | undefined;
+}
+
 type Callback = (error: unknown, output?: unknown) => void;
 
 /**
@@ -24,19 +30,23 @@ type Callback = (error: unknown, output?: unknown) => void;
  *
  * Every attempt of a request that can write runs in its own {@link IngestSession.guard}, stops at the guard's signal, and expires at the
  * store. It waits only for `maxUploads`, or for room on the link after a write of its stream has timed out. Reads and the abort of a
- * multipart upload need no guard, and do not wait. The abort fails with OUTCOME_UNKNOWN if the store does not answer within the upload
- * deadline.
+ * multipart upload need no guard, and do not wait. The abort fails with OUTCOME_UNKNOWN if the store does not answer within a minute.
  *
  * A write rejects with:
  * - the errors of `guard`, such as STREAM_NOT_FOUND. Only OUTCOME_UNKNOWN is retried first, until the write has had three attempts
  *   more than the client's `maxAttempts`;
  * - TOO_MANY_REQUESTS if 100,000 writes of the session wait already;
- * - INVALID_ARGUMENT, before anything is sent: the key is not below the stream's prefix, the body is a stream (use `Upload` of
- *   `@aws-sdk/lib-storage`), or the request cannot be presigned with Signature Version 4;
+ * - INVALID_ARGUMENT, before anything is sent: the bucket is not the cluster's, the key is not below the stream's prefix, the body is
+ *   a stream (use `Upload` of `@aws-sdk/lib-storage`), or the request cannot be presigned with Signature Version 4;
  * - {@link UploadNotApplied} if every attempt was certainly refused. Its `cause` is the SDK's error;
  * - otherwise the SDK's error.
  */
-export function guardS3<S3 extends S3ClientLike>(session: IngestSession, stream: Stream, s3: S3): S3 {
+export function guardS3<S3 extends S3ClientLike>(
+  session: IngestSession,
+  stream: Stream,
+  s3: S3,
+  { bucketAlias }: GuardS3Options = {},
+): S3 {
   requireUsable(session, stream, s3);
   const client = s3 as unknown as Client;
   const middlewareStack = client.middlewareStack.clone();
@@ -48,6 +58,7 @@ export function guardS3<S3 extends S3ClientLike>(session: IngestSession, stream:
   const deps: GuardedCommandDeps = {
     session,
     stream,
+    bucketAlias,
     config: client.config,
     send: (command, options) => client.send.call(guarded, command, options),
   };

@@ -13,7 +13,7 @@ import type { IngestSession } from '../ingest/ingest-session.js';
 import { UploadNotApplied, type UploadContext } from '../ingest/upload.js';
 import type { Stream } from '../types.js';
 import { backdatingMs, takeOverSigning, type Presign } from './presign.js';
-import { bodyBytesOf, kindOf, requireBelow, type RequestKind } from './requests.js';
+import { bodyBytesOf, kindOf, requireBelow, requireBucket, type RequestKind } from './requests.js';
 import type { Command, Config, Handler, HandlerArguments, HandlerContext, SendOptions } from './sdk.js';
 
 /** The name and the place of the first middleware. It replaces the one that the guarded client has there. */
@@ -28,9 +28,13 @@ const CLOCK_NOISE_MS = 2_000;
 /** A backlog can lose this many attempts before the send window has found the link's rate. They are added to `maxAttempts`. */
 const EXTRA_ATTEMPTS = 3;
 
+/** The abort of a multipart upload has no body, so a slow link does not need the whole upload deadline for it. */
+const ABORT_LIMIT_MS = 60_000;
+
 export interface GuardedCommandDeps {
   readonly session: IngestSession;
   readonly stream: Stream;
+  readonly bucketAlias: string | undefined;
   readonly config: Config;
   readonly send: (command: Command, options: SendOptions) => Promise<unknown>;
 }
@@ -87,7 +91,7 @@ export class GuardedCommand {
         return await this.#sendThroughSdk(command);
       } catch (error) {
         if (!this.#isCausedByGuard(error)) throw error;
-        const attemptsMax = (await this.#deps.config.maxAttempts()) + EXTRA_ATTEMPTS;
+        const attemptsMax = (await maxAttemptsOf(this.#deps.config)) + EXTRA_ATTEMPTS;
         if (Math.max(sends, this.#attempts.length) >= attemptsMax) throw error;
         this.#guardFailure = undefined;
       }
@@ -145,6 +149,7 @@ export class GuardedCommand {
     this.#kind = kindOf(args.request);
     if (this.#kind !== 'read') requireBelow(this.#deps.stream.prefix, args);
     if (this.#kind === 'write') {
+      requireBucket(this.#deps.session.s3Bucket, this.#deps.bucketAlias, args);
       this.#bodyBytes = bodyBytesOf(args.request);
       this.#presign = await takeOverSigning(this.#deps.config, context);
     }
@@ -197,7 +202,7 @@ export class GuardedCommand {
 
   /** lib-storage reports a failed upload only after its abort, and the SDK would wait for a silent store for ever. */
   #limitAbort(next: Handler, args: HandlerArguments): Promise<unknown> {
-    const limitMs = this.#deps.session.uploadDeadlineMs;
+    const limitMs = Math.min(ABORT_LIMIT_MS, this.#deps.session.uploadDeadlineMs);
     const error = (): Error =>
       new SextonError(
         'OUTCOME_UNKNOWN',
@@ -233,6 +238,15 @@ export class GuardedCommand {
     attempt.status = answer.response.statusCode;
     return answer;
   }
+}
+
+/** Reads the limit as the SDK does: that of a retry strategy comes first, text counts as its number, and NaN allows one attempt. */
+async function maxAttemptsOf(config: Config): Promise<number> {
+  const strategy = await config.retryStrategy();
+  const limit: unknown = await (typeof strategy.maxAttempts === 'function'
+    ? strategy.maxAttempts()
+    : config.maxAttempts());
+  return Number(limit) >= 1 ? Number(limit) : 1;
 }
 
 /**

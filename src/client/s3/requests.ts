@@ -15,6 +15,15 @@ export function kindOf({ method, query = {} }: HttpRequest): RequestKind {
   return method === 'DELETE' && 'uploadId' in query ? 'abort' : 'write';
 }
 
+/** Throws INVALID_ARGUMENT if the request names another bucket than the one that the cluster purges. An empty `bucket` is unknown. */
+export function requireBucket(bucket: string, alias: string | undefined, { input }: HandlerArguments): void {
+  if (bucket === '' || input.Bucket === bucket || input.Bucket === alias) return;
+  throw invalidArgument(
+    'Bucket',
+    `is ${JSON.stringify(input.Bucket)}, but the cluster purges only "${bucket}". If both are the same bucket, pass this name as bucketAlias to guardS3`,
+  );
+}
+
 /** Throws INVALID_ARGUMENT unless everything that the request changes is below `prefix`. */
 export function requireBelow(prefix: string, args: HandlerArguments): void {
   for (const key of changedKeys(args)) {

@@ -15,6 +15,7 @@ export interface HttpRequest {
 }
 
 export interface CommandInput {
+  readonly Bucket?: unknown;
   readonly Key?: unknown;
   readonly Delete?: { readonly Objects?: readonly { readonly Key?: unknown }[] };
   readonly RestoreRequest?: { readonly OutputLocation?: unknown };
@@ -68,7 +69,9 @@ export interface SendOptions {
 export interface Config {
   /** The store's clock minus the local clock, in milliseconds, as the SDK has estimated it from earlier answers. */
   readonly systemClockOffset?: number;
-  maxAttempts(): Promise<number>;
+  /** The SDK passes on whatever its caller has set, such as the text of an environment variable. */
+  maxAttempts(): Promise<unknown>;
+  retryStrategy(): Promise<{ readonly maxAttempts?: unknown }>;
   signer(
     authScheme?: object,
   ): Promise<{ presign?(request: HttpRequest, options: object): Promise<HttpRequest> }>;

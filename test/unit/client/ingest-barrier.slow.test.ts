@@ -113,7 +113,7 @@ describe('a purge', () => {
     const { operator, stream, session } = fixture;
     const upload = hold(session, stream);
     await operator.deleteStream({ name: 'web', gracePeriodMs: 0 });
-    await upload.stopped;
+    await nodes.until(() => session.stream({ name: 'web' }) === undefined || undefined);
     upload.reject(new UploadNotApplied('never sent'));
     await untilPurged(fixture);
     const next = await operator.createStream({ name: 'next' });
@@ -130,7 +130,7 @@ describe('a purge', () => {
     const upload = hold(session, stream);
     await servers[0]!.stop(0);
     await operator.deleteStream({ name: 'web', gracePeriodMs: 0 });
-    await upload.stopped;
+    await nodes.until(() => session.stream({ name: 'web' }) === undefined || undefined);
     upload.resolve();
     await untilPurged(fixture);
     const next = await operator.createStream({ name: 'next' });

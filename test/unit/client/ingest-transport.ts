@@ -35,8 +35,10 @@ export class FakeLink {
   readonly endpoint: string;
   readonly handlers: KeepAliveHandlers;
   closed = false;
+  readonly #s3Bucket: () => string;
 
-  constructor(endpoint: string, handlers: KeepAliveHandlers) {
+  constructor(endpoint: string, handlers: KeepAliveHandlers, s3Bucket: () => string) {
+    this.#s3Bucket = s3Bucket;
     this.endpoint = endpoint;
     this.handlers = handlers;
   }
@@ -51,6 +53,7 @@ export class FakeLink {
       revision: 0,
       knowsNodeKinds: true,
       inheritedRevision: 0,
+      s3Bucket: this.#s3Bucket(),
       ...fields,
     });
   }
@@ -79,6 +82,7 @@ export class FakeIngestTransport implements ClientTransport {
   clusterId = 'c1';
   ttlSeconds = 30;
   uploadDeadlineSeconds = 60;
+  s3Bucket = 'logs';
   openDelay: Promise<void> = Promise.resolve();
   /** Called for each frame. The default answers at once and renews the whole lease. */
   onFrame: (link: FakeLink, frame: KeepAliveRequest) => void = (link, { sequence = 0 }) => {
@@ -168,7 +172,7 @@ export class FakeIngestTransport implements ClientTransport {
   }
 
   openKeepAlive(endpoint: string, handlers: KeepAliveHandlers): KeepAliveCall {
-    const link = new FakeLink(endpoint, handlers);
+    const link = new FakeLink(endpoint, handlers, () => this.s3Bucket);
     this.links.push(link);
     return {
       send: (frame) => {
@@ -191,6 +195,7 @@ export class FakeIngestTransport implements ClientTransport {
       case 'OpenSession':
         await this.openDelay;
         return {
+          s3Bucket: this.s3Bucket,
           session: {
             sessionId: '9',
             nodeId: 'ingest-1',

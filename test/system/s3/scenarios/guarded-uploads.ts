@@ -50,6 +50,12 @@ async function uploadsArrive(stage: Stage, client: SextonClient): Promise<void> 
   stage.must(Metadata?.['node'] === 'steady', 'its metadata arrives');
   await s3.deleteObject(small);
 
+  const refusal = await s3.putObject({ ...small, Bucket: `${Bucket}-2`, Body: 'hello' }).catch(String);
+  stage.must(
+    typeof refusal === 'string' && refusal.includes('the cluster purges only'),
+    'a write to another bucket is refused',
+  );
+
   const large = { Bucket, Key: `${stream.prefix}large` };
   const body = randomBytes(FILE_BYTES);
   await new Upload({ client: s3, params: { ...large, Body: Readable.from([body]) } }).done();

@@ -21,6 +21,8 @@ const WEB = { name: 'web', incarnation: 7 };
 /** 30 s, shortened by the margin for clocks that run at different speeds. */
 const LEASE_MS = 30_000 * (31 / 32);
 const DEADLINE_MS = 60_000;
+/** How long an upload may continue after a delete. */
+const FINISH_MS = 10_000;
 
 const clients: SextonClient[] = [];
 
@@ -110,6 +112,12 @@ describe('opening', () => {
     expect(session).toMatchObject({ sessionId: '9', openedRevision: 12, uploadDeadlineMs: 60_000 });
     expect(session.status()).toMatchObject({ viewRevision: 12, drainedRevision: 12, activeStreams: 2 });
     expect(await session.guard(WEB, async (_, { stream }) => stream.prefix)).toBe('app/7/');
+  });
+
+  it('asks for an upload deadline of ten minutes by default', async () => {
+    const { transport, open } = cluster();
+    await open();
+    expect(transport.requests('OpenSession')).toMatchObject([{ uploadDeadline: { seconds: 600 } }]);
   });
 
   it('counts the lease from when the request was sent, not from the answer', async () => {
@@ -233,11 +241,11 @@ describe('a view that is behind the cluster', () => {
     ['undeleted', { ...ACTIVE, revision: 12 }],
     ['created again', wireStream({ name: 'web', incarnation: 12, revision: 12 })],
   ])('says to repeat an upload that a tombstone aborts, if the stream was %s', async (_, present) => {
-    const { transport, session } = await behind();
+    const { clock, transport, session } = await behind();
     const running = upload(session);
     transport.event(DEAD, 11);
     transport.streams = [present];
-    await settle();
+    await clock.advance(FINISH_MS + 1);
     await running.reject();
     expect(await reasonOf(running.result)).toBe('OUTCOME_UNKNOWN');
   });
@@ -285,18 +293,20 @@ describe('guard', () => {
     expect(session.stream({ name: 'nope' })).toBeUndefined();
   });
 
-  it('aborts an upload at the tombstone, and reports it as drained after its deadline', async () => {
+  it('aborts an upload 10 s after the tombstone, and reports it as drained after its deadline', async () => {
     const { clock, transport, drained, open } = cluster();
     const session = await open();
     const running = upload(session);
     await clock.advance(5_000);
     transport.event(DEAD, 11);
     await clock.advance(FRAME_GAP_MS);
-    expect(running.stoppedFor).toBe('STREAM_NOT_FOUND');
+    expect(running.stoppedFor).toBeUndefined();
     expect(await reasonOf(session.guard(WEB, never))).toBe('STREAM_NOT_FOUND');
+    await clock.advance(FINISH_MS);
+    expect(running.stoppedFor).toBe('STREAM_NOT_FOUND');
     await running.reject();
     expect(await reasonOf(running.result)).toBe('STREAM_NOT_FOUND');
-    await clock.advance(DEADLINE_MS - 5_000 - FRAME_GAP_MS - 1);
+    await clock.advance(DEADLINE_MS - 5_000 - FRAME_GAP_MS - FINISH_MS - 1);
     expect(drained()).toBe(10);
     expect(session.status()).toMatchObject({ viewRevision: 11, drainedRevision: 10 });
     await clock.advance(1);
@@ -495,7 +505,7 @@ describe('the view', () => {
     transport.streams = [wireStream({ name: 'new', incarnation: 40, revision: 40 })];
     transport.revision = 50;
     transport.breakWatch(new SextonError('REVISION_COMPACTED', 'too old'));
-    await clock.advance(1_000);
+    await clock.advance(1_000 + FINISH_MS);
     expect(running.stoppedFor).toBe('STREAM_NOT_FOUND');
     expect(session.stream({ name: 'new' })?.incarnation).toBe(40);
     expect(session.status()).toMatchObject({ viewRevision: 50, drainedRevision: 10 });

@@ -24,6 +24,7 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 const MB = 1_000_000;
 const ZEROS = Buffer.alloc(100 * MB);
+/** Most scenes have a tenth of the default deadline, so that they reach a timeout with a tenth of the data. */
 const TIMEOUT_MS = 45_000;
 const Bucket = 'logs';
 
@@ -49,6 +50,7 @@ interface Scene extends Link {
   readonly isLost?: (nth: number, path: string) => boolean;
   readonly maxAttempts?: number;
   readonly maxUploads?: number;
+  readonly deadlineSeconds?: number;
 }
 
 /** Five tiny writes a second. */
@@ -87,6 +89,7 @@ async function setUp(scene: Scene) {
   const clock = new VirtualClock();
   const transport = new FakeIngestTransport(() => clock.monotonicMs());
   transport.streams = [WEB, APP];
+  transport.uploadDeadlineSeconds = scene.deadlineSeconds ?? 60;
   const client = new SextonClient({ endpoints: 'a:1', transport, clock });
   onTestFinished(() => client.close());
   const session = await clock.run(
@@ -295,6 +298,19 @@ describe('a backlog that the plain client stores is stored', () => {
   });
 });
 
+it.each<[string, Scene]>([
+  ['a backlog of 20 minutes', { files: times(50, 50 * MB), mbits: 16 }],
+  ['files that each need more than half the timeout', { files: times(40, 100 * MB), mbits: 3 }],
+])('with the default deadline, %s is stored in three attempts', async (_, scene) => {
+  const { plain, guarded } = await expectSameAsPlain({
+    ...scene,
+    partBytes: 100 * MB,
+    maxAttempts: 3,
+    deadlineSeconds: 600,
+  });
+  expect(guarded.seconds / plain.seconds).toBeLessThan(1.5);
+});
+
 describe('after a timeout', () => {
   // A file takes 35 s, so the writer keeps up only with four at once.
   const writers = [{ sizeBytes: 50 * MB, everySeconds: 10, count: 360 }];
@@ -435,6 +451,19 @@ describe('after a timeout', () => {
     expect(store.requestCount).toBe(runningCount);
   });
 
+  it('a write gets its turn although the workers of another stream want more than maxUploads', async () => {
+    const { clock, store, web, app } = await setUp({ maxUploads: 8, answerMs: 1_000 });
+    store.ignores = (path) => path.includes('/web/') && store.abortCount === 0;
+    let isWorking = true;
+    const write = web.putObject({ Bucket, Key: 'web/7/a', Body: 'x' });
+    const workers = times(12, 0).map(async (_, at) => {
+      while (isWorking) await app.putObject({ Bucket, Key: `app/8/${at}`, Body: 'x' });
+    });
+    await clock.run(write, TIMEOUT_MS + 5_000).finally(() => (isWorking = false));
+    expect(store.abortCount).toBe(1);
+    await clock.run(Promise.all(workers));
+  });
+
   it('a write that is never answered fails after maxAttempts and three more, and holds up no small write', async () => {
     const { clock, store, web } = await setUp({});
     store.ignores = (path) => path.endsWith('lost');
@@ -501,6 +530,11 @@ describe('a write that waits', () => {
       expect(await world.clock.run(world.put(20), 100)).toBe(reason);
       expect(world.store.requestCount).toBe(0);
     }
+  });
+
+  it('is counted in the status, and so are the timeouts', async () => {
+    const { session } = await blocked();
+    expect(session.status()).toMatchObject({ uploadsInFlight: 1, uploadsWaiting: 20, uploadTimeouts: 21 });
   });
 
   it('shares one read with the others to confirm a delete, and leaves other streams alone', async () => {

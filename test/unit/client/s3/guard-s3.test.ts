@@ -44,10 +44,11 @@ const STUBBORN = {
   recordSuccess: () => undefined,
 };
 
-async function setUp(config: ClientS3.S3ClientConfig = {}) {
+async function setUp(config: ClientS3.S3ClientConfig = {}, deadlineMs = DEADLINE_MS) {
   const clock = new VirtualClock();
   const transport = new FakeIngestTransport(() => clock.monotonicMs());
   transport.streams = [WEB, APP];
+  transport.uploadDeadlineSeconds = deadlineMs / 1_000;
   const client = new SextonClient({ endpoints: 'a:1', transport, clock });
   const session = await clock.run(client.openIngestSession({ nodeId: 'n' }));
   const stream = session.stream({ name: 'web' })!;
@@ -75,6 +76,7 @@ async function setUp(config: ClientS3.S3ClientConfig = {}) {
   });
   return {
     clock,
+    transport,
     session,
     stream,
     store,
@@ -86,11 +88,12 @@ async function setUp(config: ClientS3.S3ClientConfig = {}) {
     guards: vi.spyOn(session, 'guard'),
     /** True if no purge has to wait for a request. */
     isSettled: async () => (await clock.run(session.close({ waitMs: 0 }))).settled,
-    async deleteStream() {
+    /** By default, running requests also use up the time that they have to finish. */
+    async deleteStream(thenMs = 10_001) {
       const dead = { ...WEB, state: 'STREAM_STATE_DELETED' } as const;
       transport.streams = [dead, APP];
       transport.event(dead);
-      await clock.advance(1);
+      await clock.advance(thenMs);
     },
     /** Resolves when the store has received its next request, which it never answers. */
     silence() {
@@ -209,15 +212,32 @@ describe('a failed attempt', () => {
     expect(requests.map(({ query }) => query.get('X-Amz-Expires'))).toEqual(['58', '58']);
   });
 
-  it('is OUTCOME_UNKNOWN if the last attempt times out', async () => {
-    const { s3, silence, clock } = await setUp({ maxAttempts: 1 });
-    const arrivals = Array.from({ length: 1 + 3 }, silence);
+  it.each<[string, object, number]>([
+    ['a number', { maxAttempts: 1 }, 1],
+    ['text', { maxAttempts: '2' }, 2],
+    ['NaN', { maxAttempts: NaN }, 1],
+    ['that of a retry strategy', { retryStrategy: { ...STUBBORN, maxAttempts: async () => 1 } }, 1],
+  ])('is OUTCOME_UNKNOWN if the last attempt times out, and maxAttempts is %s', async (_, config, limit) => {
+    const { s3, silence, clock, session } = await setUp(config);
+    const arrivals = Array.from({ length: limit + 3 }, silence);
     const put = failureOf(s3.putObject(PUT));
     for (const arrived of arrivals) {
       await arrived;
       await clock.advance(45_000);
     }
     expect(await put).toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
+    expect(session.status().uploadTimeouts).toBe(limit + 3);
+  });
+
+  it("is retried after the SDK's own idle timeout", async () => {
+    const { s3, actions, requests, session } = await setUp({
+      requestHandler: { socketTimeout: 1_000 },
+      maxAttempts: 10,
+    });
+    actions.push({ kind: 'silence' });
+    await s3.putObject(PUT);
+    expect(requests.length).toBeGreaterThan(1);
+    expect(session.status().uploadTimeouts).toBe(0);
   });
 
   it('is UploadNotApplied if the store refuses it, and no purge waits', async () => {
@@ -354,6 +374,13 @@ describe('after a delete', () => {
     expect(requests).toHaveLength(1);
   });
 
+  it('a running write may finish, so that no purge waits for its deadline', async () => {
+    const { s3, actions, deleteStream, isSettled } = await setUp();
+    actions.push(() => deleteStream(9_000).then(() => undefined));
+    await s3.putObject(PUT);
+    expect(await isSettled()).toBe(true);
+  });
+
   it('reads still work, also outside the prefix', async () => {
     const { s3, plain, deleteStream, guards } = await setUp();
     await plain.putObject({ ...PUT, Key: 'other' });
@@ -426,7 +453,11 @@ describe('nothing is sent', () => {
       /lib-storage/,
       (s3) => s3.putObject({ ...PUT, Body: Readable.from(['a']), ContentLength: 1 }),
     ],
-    ['a directory bucket', /S3 Express/, (s3) => s3.putObject({ ...PUT, Bucket: 'logs--use1-az4--x-s3' })],
+    [
+      'another bucket',
+      /Bucket: is "logs-2", .* only "logs"/,
+      (s3) => s3.putObject({ ...PUT, Bucket: 'logs-2' }),
+    ],
   ])('for %s', async (_, message, write) => {
     const { s3, store, isSettled } = await setUp();
     const error = await failureOf(write(s3));
@@ -436,6 +467,14 @@ describe('nothing is sent', () => {
     });
     expect(store.requestCount).toBe(0);
     expect(await isSettled()).toBe(true);
+  });
+
+  it('for a directory bucket', async () => {
+    const { session, stream, plain, store } = await setUp();
+    const bucketAlias = 'logs--use1-az4--x-s3';
+    const s3 = guardS3(session, stream, plain, { bucketAlias });
+    await expect(s3.putObject({ ...PUT, Bucket: bucketAlias })).rejects.toThrow('S3 Express');
+    expect(store.requestCount).toBe(0);
   });
 
   const unchanged = async <T>(request: T) => request;
@@ -478,6 +517,38 @@ describe('nothing is sent', () => {
     expect(() => guardS3(session, stream, {} as never)).toThrow('s3: must be a client');
     expect(() => guardS3(session, stream, s3)).toThrow('guarded already');
     expect(() => guardS3(hasty, stream, plain)).toThrow('uploadDeadlineMs: ');
+  });
+});
+
+describe('another bucket', () => {
+  const OTHER = { ...PUT, Bucket: 'other' };
+
+  it('can be read, and written if it is the alias', async () => {
+    const { s3, session, stream, plain, store } = await setUp();
+    store.createBucket('other');
+    const aliased = guardS3(session, stream, plain, { bucketAlias: 'other' });
+    await aliased.putObject(OTHER);
+    expect(await s3.headObject({ Bucket: 'other', Key })).toMatchObject({ ContentLength: 5 });
+    await expect(aliased.putObject({ ...PUT, Bucket: 'third' })).rejects.toThrow('Bucket: ');
+  });
+
+  it('replaces the old one when the cluster has moved', async () => {
+    const { s3, store, transport, clock } = await setUp();
+    const other = store.createBucket('other');
+    transport.s3Bucket = 'other';
+    await clock.advance(15_000);
+    await expect(s3.putObject(PUT)).rejects.toThrow('Bucket: ');
+    await s3.putObject(OTHER);
+    expect(other.current(Key)).toBeDefined();
+  });
+
+  it('is accepted if the cluster names none, like version 1.7.1', async () => {
+    const { s3, store, transport, clock } = await setUp();
+    const other = store.createBucket('other');
+    transport.s3Bucket = '';
+    await clock.advance(15_000);
+    await s3.putObject(OTHER);
+    expect(other.current(Key)).toBeDefined();
   });
 });
 
@@ -535,14 +606,14 @@ describe("the caller's client", () => {
   });
 });
 
-it('gives up on an abort that the store never answers', async () => {
-  const { s3, clock, silence, requests } = await setUp();
+it('gives up after a minute on an abort that the store never answers', async () => {
+  const { s3, clock, silence, requests } = await setUp({}, 600_000);
   const timers = vi.spyOn(systemClock, 'setTimer').mockImplementation((ms, fire) => clock.setTimer(ms, fire));
   onTestFinished(() => timers.mockRestore());
   const arrived = silence();
   const abort = failureOf(s3.abortMultipartUpload({ Bucket, Key, UploadId: 'u' }));
   await arrived;
-  await clock.advance(DEADLINE_MS);
+  await clock.advance(60_000);
   expect(await abort).toMatchObject({ reason: 'OUTCOME_UNKNOWN' });
   expect(requests).toHaveLength(1);
 });
