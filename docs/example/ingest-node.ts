@@ -1,7 +1,7 @@
 /**
  * An ingest node. It uploads each file SPOOL/STREAM/FILE to its stream, and removes the file once the store has confirmed it. After
  * any error the file stays and is tried again, so the program may be killed at any time. docs/client.md explains the settings.
- * Only this file uses Sexton. The folder ingest-node/ has the spool, its pacing and the store.
+ * Only this file calls Sexton. The folder ingest-node/ has the spool, its pacing and the store.
  */
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
@@ -16,7 +16,7 @@ import {
   SEXTON_TLS_CA_FILE,
   SEXTON_TOKEN_FILE,
 } from './ingest-node/settings.ts';
-import { discard } from './ingest-node/spool.ts';
+import { discard, isOlderThan } from './ingest-node/spool.ts';
 import { copyToDirectory, openS3, uploadToS3 } from './ingest-node/store.ts';
 
 const s3 = await openS3();
@@ -62,8 +62,9 @@ async function runSession(client: SextonClient): Promise<void> {
 /** If this rejects, for whatever reason, the file stays in the spool and is tried again. */
 async function ingest(session: IngestSession, name: string, file: string): Promise<void> {
   const stream = await session.lookUp({ name });
-  if (stream === undefined) return discard(name, file); // The cluster has confirmed that no such stream is ACTIVE.
+  if (stream === undefined) return discard(name, file, 'no such stream is ACTIVE'); // The cluster has confirmed it.
   const path = join(INGEST_SPOOL, name, file);
+  if (await isOlderThan(stream, path)) return discard(name, file, 'it is older than the stream');
   const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
   if (s3 === undefined) await session.guard(stream, (signal) => copyToDirectory(path, key, signal));
   else await uploadToS3(guardS3(session, stream, s3), path, key);

@@ -7,7 +7,6 @@ This file shows the use of Sexton, and docs/client.md explains its settings. It 
     sexton_session.py   the protocol, which your own program can import
     ingest_s3.py        requests to S3 that can be cancelled, and that expire
     ingest_spool.py     which file is tried when
-    ingest_link.py      fewer requests at once on a slow link
 """
 
 import asyncio
@@ -23,7 +22,6 @@ from pathlib import Path
 
 # Compiles the .proto files on PYTHONPATH when they are imported, so it must come before the files below.
 import grpc_tools.protoc  # type: ignore[import-untyped]  # noqa: F401
-from ingest_link import Link
 from ingest_s3 import S3Bucket
 from ingest_spool import Spool
 from sexton.v1.stream_pb2 import Stream
@@ -38,11 +36,34 @@ SETTINGS = Settings(
 SPOOL = Path(os.getenv("INGEST_SPOOL", "sexton-data/spool"))
 BUCKET = os.getenv("INGEST_BUCKET", "sexton-data/bucket")
 PART_BYTES = 5 * 1024 * 1024  # The smallest part that S3 allows.
+CLOCK_SLACK_S = 2  # The clocks of this machine and of the cluster may differ this much.
 
 log = logging.getLogger("ingest")
 
 Upload = Callable[[Session, str, Path], Awaitable[str]]
 """Stores a file in the stream of this name, and returns its key."""
+
+
+class OlderFileError(NotAppliedError):
+    """The file may have been written for an earlier stream of this name, whose data must not return."""
+
+
+def is_older_than(stream: Stream, modified_s: float) -> bool:
+    # After a restore, a stream that is adopted keeps the default prefix of its old incarnation.
+    # It is older than its `create_time`.
+    default = re.fullmatch(rf"{re.escape(stream.name)}/([0-9]+)/", stream.prefix)
+    if default and int(default[1]) < stream.incarnation:
+        return False
+    return modified_s < stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
+
+
+@asynccontextmanager
+async def first_permit(session: Session, name: str, path: Path) -> AsyncIterator[tuple[Stream, float]]:
+    modified_s = path.stat().st_mtime
+    async with session.permit(name) as (stream, deadline_s):
+        if is_older_than(stream, modified_s):
+            raise OlderFileError
+        yield stream, deadline_s
 
 
 def key_of(stream: Stream, path: Path) -> str:
@@ -52,20 +73,19 @@ def key_of(stream: Stream, path: Path) -> str:
 class S3Store:
     def __init__(self, bucket: str) -> None:
         self._bucket = S3Bucket(bucket)
-        self._link = Link()
 
     async def upload(self, session: Session, name: str, path: Path) -> str:
         if path.stat().st_size > PART_BYTES:
             return await self._upload_in_parts(session, name, path)
         body = await asyncio.to_thread(path.read_bytes)
-        async with self._link.carry(body), session.permit(name) as (stream, deadline_s):
+        async with first_permit(session, name, path) as (stream, deadline_s):
             key = key_of(stream, path)
             await self._bucket.put(key, body, deadline_s)
         return key
 
     async def _upload_in_parts(self, session: Session, name: str, path: Path) -> str:
         """Each request has its own permit. The deadline therefore limits a part, not the file."""
-        async with session.permit(name) as (first, deadline_s):
+        async with first_permit(session, name, path) as (first, deadline_s):
             upload = await self._bucket.begin(key_of(first, path), deadline_s)
 
         @asynccontextmanager
@@ -78,7 +98,7 @@ class S3Store:
         try:
             with path.open("rb") as file:
                 while body := await asyncio.to_thread(file.read, PART_BYTES):
-                    async with self._link.carry(body), next_permit() as deadline_s:
+                    async with next_permit() as deadline_s:
                         await self._bucket.put_part(upload, body, deadline_s)
             async with next_permit() as deadline_s:
                 await self._bucket.complete(upload, deadline_s)
@@ -96,20 +116,27 @@ async def copy_to_directory(session: Session, name: str, path: Path) -> str:
         with shutil.copyfile(path, target).open("rb+") as file:
             os.fsync(file)
 
-    async with session.permit(name) as (stream, _):
+    async with first_permit(session, name, path) as (stream, _):
         await asyncio.to_thread(copy, Path(BUCKET, key_of(stream, path)))
     return key_of(stream, path)
+
+
+def discard(name: str, path: Path, why: str) -> None:
+    """Moves the file aside, because a person may still create or undelete its stream."""
+    folder = SPOOL / ".discarded" / name
+    folder.mkdir(parents=True, exist_ok=True)
+    path.rename(folder / path.name)
+    advice = "to upload it, touch it and move it back"
+    log.warning("moved %s/%s to %s: %s; %s", name, path.name, folder, why, advice)
 
 
 async def ingest(upload: Upload, session: Session, name: str, path: Path) -> None:
     try:
         key = await upload(session, name, path)
-    except StreamGoneError:  # The file moves aside: a person may still create or undelete its stream.
-        folder = SPOOL / ".discarded" / name
-        folder.mkdir(parents=True, exist_ok=True)
-        path.rename(folder / path.name)
-        advice = "move it back after an undelete"
-        log.warning("no stream %s is ACTIVE: moved %s to %s; %s", name, path.name, folder, advice)
+    except StreamGoneError:
+        discard(name, path, "no such stream is ACTIVE")
+    except OlderFileError:
+        discard(name, path, "it is older than the stream")
     else:
         path.unlink()
         log.info("stored %s", key)

@@ -11,13 +11,14 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 from time import monotonic
 
-from ingest_link import LARGE_FILE_BYTES, SLOW_BATCH_S
 from sexton_session import Session
 
 PAUSE_S = 1
 FILES_PER_PAUSE = 100
 BATCHES_AT_ONCE_MAX = 4
 BATCH_FILES_MAX = 8
+LARGE_FILE_BYTES = 1024 * 1024
+SLOW_BATCH_S = 15
 
 log = logging.getLogger("ingest")
 
@@ -93,7 +94,7 @@ class Spool:
                 start_s = monotonic()
                 batch = [self._root / name / files.popleft() for _ in range(min(count, len(files)))]
                 results = await asyncio.gather(*(self._try(session, name, path) for path in batch))
-            # On a slow link, too many uploads at once would all time out, and none would be stored.
+            # On a slow link, a large batch would make the other streams wait for long.
             is_slow = monotonic() - start_s > SLOW_BATCH_S
             count = math.ceil(count / 2) if is_slow else min(count + 1, BATCH_FILES_MAX)
             if not any(results):

@@ -37,6 +37,7 @@ CALL_TIMEOUT_S = 5
 FRAME_GAP_S = 0.1
 PAUSE_S = 1
 STOP_WAIT_S = 10
+UPLOAD_DEADLINE_S = 600  # Rule 10.
 UID_HEADER = "sexton-cluster-uid"
 LASTING = {"INVALID_ARGUMENT", "PERMISSION_DENIED"}
 SAME_ON_EVERY_NODE = {"STREAM_NOT_FOUND", "SESSION_NOT_READY", *LASTING}
@@ -129,6 +130,7 @@ class Session:
     async def open(self) -> None:
         """Rules 1 and 2. Tries for as long as it takes, because a restore can last hours."""
         request = OpenSessionRequest(node_id=self._settings.node_id, request_id=str(uuid.uuid4()))
+        request.upload_deadline.FromSeconds(UPLOAD_DEADLINE_S)
         while not self._opened.session_id and self.may_continue():
             try:
                 with self._node() as (channel, headers):

@@ -1,12 +1,15 @@
 /** The files that wait in SPOOL/STREAM/. */
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { mkdir, readdir, rename } from 'node:fs/promises';
+import { mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import type { Stream } from 'sexton';
 import { INGEST_SPOOL } from './settings.ts';
 
 const CLAIMED = /^[\da-f]{16}_/;
+/** The clocks of this machine and of the cluster may differ this much. */
+const CLOCK_SLACK_MS = 2_000;
 
 export async function streamNames(): Promise<string[]> {
   // The spool may be the root of a volume.
@@ -33,12 +36,20 @@ export async function claim(name: string, file: string): Promise<string> {
   return claimed;
 }
 
+/** Such a file may have been written for an earlier stream of this name, whose data must not return. */
+export async function isOlderThan(stream: Stream, path: string): Promise<boolean> {
+  // After a restore, a stream that is adopted keeps the default prefix of its old incarnation. It is older than its `createTimeMs`.
+  const [, folder, number] = /^(.*)\/(\d+)\/$/.exec(stream.prefix) ?? [];
+  if (folder === stream.name && Number(number) < stream.incarnation) return false;
+  return (await stat(path)).mtimeMs < stream.createTimeMs - CLOCK_SLACK_MS;
+}
+
 /** Moves the file aside, because a person may still create or undelete its stream. */
-export async function discard(name: string, file: string): Promise<void> {
+export async function discard(name: string, file: string, why: string): Promise<void> {
   const folder = join(INGEST_SPOOL, '.discarded', name);
   await mkdir(folder, { recursive: true });
   await rename(join(INGEST_SPOOL, name, file), join(folder, file));
-  console.error(`no stream ${name} is ACTIVE: moved ${file} to ${folder}; move it back after an undelete`);
+  console.error(`moved ${name}/${file} to ${folder}: ${why}; to upload it, touch it and move it back`);
 }
 
 /** Skips names that begin with a dot: a producer writes a file under such a name, and renames it when it is complete. */

@@ -1,12 +1,11 @@
 /** The example ingest node as a real process: it loses no file to a failing store or to a restore. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { deferred } from '../../../src/shared/deferred.js';
 import { startProcess } from '../../support/run-process.js';
@@ -61,9 +60,10 @@ function startExample(
     ran,
     waiting: async (folder: string) =>
       (await readdir(join(spool, folder))).map((file) => file.split('_').at(-1)),
-    async add(stream: string, file: string, body: string | Buffer) {
+    async add(stream: string, file: string, body: string | Buffer, modified?: Date) {
       await mkdir(join(spool, stream), { recursive: true });
       await writeFile(join(spool, stream, '.new'), body);
+      if (modified !== undefined) await utimes(join(spool, stream, '.new'), modified, modified);
       await rename(join(spool, stream, '.new'), join(spool, stream, file));
     },
   };
@@ -201,40 +201,29 @@ it.each(EXAMPLES)('$name serves the other streams while an upload takes long', a
   expect(slowTries).toBe(1);
 });
 
-// In TypeScript, this is the task of guardS3.
-it.each(EXAMPLES.filter((example) => example !== TYPESCRIPT))(
-  '$name sends fewer large files at once after they have timed out, and small ones beside them',
-  async (language) => {
-    const running = await oneMember();
-    running.cluster.start();
-    const names = ['a', 'b', 'c', 'd'];
-    for (const name of names) await running.client.createStream({ name });
-    const [failure, answer] = [deferred<Action>(), deferred<undefined>()];
-    let largeTries = 0;
-    const s3 = await S3Endpoint.start({
-      onRequest: ({ key }) => {
-        if (!key.endsWith('large')) return undefined;
-        return ++largeTries <= names.length ? failure.promise : answer.promise;
-      },
-    });
-    onTestFinished(() => s3.stop());
-    s3.createBucket('logs');
-    const env = { INGEST_BUCKET: 's3://logs', AWS_ENDPOINT_URL: s3.url, ...s3.environment };
-    const example = startExample(running, env, language);
-    for (const name of names) await example.add(name, 'large', Buffer.alloc(1024 * 1024));
-    await expect.poll(() => largeTries).toBe(4);
-    await sleep(15_100); // An earlier failure says nothing about the link.
-    failure.resolve({ kind: 'error', status: 400, code: 'RequestTimeout' });
-    await expect.poll(() => largeTries).toBeGreaterThan(4);
+it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside', async (language) => {
+  const running = await oneMember();
+  running.cluster.start();
+  const { client, directory } = running;
+  const { prefix } = await client.createStream({ name: 'web' });
+  await client.createStream({ name: 'chosen', prefix: 'data/' });
+  // As after a restore, it continues the folder of a lower incarnation.
+  await client.createStream({ name: 'adopted', prefix: 'adopted/1/' });
+  const bucket = join(directory, 'bucket');
+  const example = startExample(running, { INGEST_BUCKET: bucket }, language);
+  const names = ['web', 'chosen', 'adopted'];
+  for (const name of names) {
+    await example.add(name, 'old', 'old', new Date(Date.now() - 3_600_000));
+    await example.add(name, 'new', 'new');
+  }
 
-    for (const name of names) await example.add(name, 'small', 'x');
-    for (const name of names) await expect.poll(() => example.waiting(name)).toEqual(['large']);
-    expect(largeTries).toBe(5);
-
-    answer.resolve(undefined);
-    for (const name of names) await expect.poll(() => example.waiting(name)).toEqual([]);
-  },
-);
+  for (const name of names) await expect.poll(() => example.waiting(name)).toEqual([]);
+  expect(await textsIn(join(bucket, prefix))).toEqual(['new']);
+  expect(await textsIn(join(bucket, 'data'))).toEqual(['new']);
+  expect((await textsIn(join(bucket, 'adopted/1'))).sort()).toEqual(['new', 'old']);
+  for (const name of ['web', 'chosen']) expect(await example.waiting(`.discarded/${name}`)).toEqual(['old']);
+  expect((await client.sessions.listPage()).sessions).toMatchObject([{ uploadDeadlineMs: 600_000 }]);
+});
 
 it('ends at SIGTERM although the store is frozen, and keeps the file', async () => {
   const running = await oneMember();
