@@ -52,7 +52,7 @@ def is_older_than(stream: Stream, modified_s: float) -> bool:
     # After a restore, a stream that is adopted keeps the default prefix of its old incarnation.
     # It is older than its `create_time`.
     default = re.fullmatch(rf"{re.escape(stream.name)}/([0-9]+)/", stream.prefix)
-    if default and int(default[1]) < stream.incarnation:
+    if default and int(default[1]) != stream.incarnation:
         return False
     return modified_s < stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
 

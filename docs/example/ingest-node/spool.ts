@@ -40,8 +40,8 @@ export async function claim(name: string, file: string): Promise<string> {
 export async function isOlderThan(stream: Stream, path: string): Promise<boolean> {
   // After a restore, a stream that is adopted keeps the default prefix of its old incarnation. It is older than its `createTimeMs`.
   const [, folder, number] = /^(.*)\/(\d+)\/$/.exec(stream.prefix) ?? [];
-  if (folder === stream.name && Number(number) < stream.incarnation) return false;
-  return (await stat(path)).mtimeMs < stream.createTimeMs - CLOCK_SLACK_MS;
+  if (folder === stream.name && Number(number) !== stream.incarnation) return false;
+  return (await stat(path)).mtimeMs < (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;
 }
 
 /** Moves the file aside, because a person may still create or undelete its stream. */

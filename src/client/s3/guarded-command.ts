@@ -243,7 +243,7 @@ export class GuardedCommand {
 /** Reads the limit as the SDK does: that of a retry strategy comes first, text counts as its number, and NaN allows one attempt. */
 async function maxAttemptsOf(config: Config): Promise<number> {
   const strategy = await config.retryStrategy();
-  const limit: unknown = await (typeof strategy.maxAttempts === 'function'
+  const limit = await (typeof strategy.maxAttempts === 'function'
     ? strategy.maxAttempts()
     : config.maxAttempts());
   return Number(limit) >= 1 ? Number(limit) : 1;

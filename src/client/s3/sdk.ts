@@ -71,7 +71,7 @@ export interface Config {
   readonly systemClockOffset?: number;
   /** The SDK passes on whatever its caller has set, such as the text of an environment variable. */
   maxAttempts(): Promise<unknown>;
-  retryStrategy(): Promise<{ readonly maxAttempts?: unknown }>;
+  retryStrategy(): Promise<{ readonly maxAttempts?: number | (() => Promise<unknown>) }>;
   signer(
     authScheme?: object,
   ): Promise<{ presign?(request: HttpRequest, options: object): Promise<HttpRequest> }>;

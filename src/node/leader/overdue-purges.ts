@@ -6,7 +6,6 @@
  */
 import type { SessionRecord } from '../../catalog/types.js';
 import type { PurgeStatus, StalledWork } from '../../purge/purge-status.js';
-import { holderOf } from '../../shared/session-holders.js';
 import { qualifiedName } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { AlarmView } from '../api/alarm.js';
@@ -102,7 +101,7 @@ function lateSession(sessions: readonly Awaited[], waitedMs: number): Cause | un
 function abandonedGateway({ leases, nowMs }: WaitFacts, sessions: readonly Awaited[]): Cause | undefined {
   if (sessions.some(({ isStalled }) => isStalled)) return undefined;
   const [last] = sessions
-    .filter(({ isAbandoned, record }) => isAbandoned && holderOf(record) === 'gateway')
+    .filter(({ isAbandoned }) => isAbandoned)
     .map(({ record: { id, nodeId } }) => ({ nodeId, endsInMs: leases.goneInMs(id, nowMs) }))
     .sort((a, b) => b.endsInMs - a.endsInMs);
   return last && { nodeId: last.nodeId, text: abandonedText(last.endsInMs) };

@@ -207,7 +207,7 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   const { client, directory } = running;
   const { prefix } = await client.createStream({ name: 'web' });
   await client.createStream({ name: 'chosen', prefix: 'data/' });
-  // As after a restore, it continues the folder of a lower incarnation.
+  // As after a restore, it continues the folder of another incarnation.
   await client.createStream({ name: 'adopted', prefix: 'adopted/1/' });
   const bucket = join(directory, 'bucket');
   const example = startExample(running, { INGEST_BUCKET: bucket }, language);
