@@ -173,6 +173,8 @@ export interface ObjectStore {
   readonly description: string;
   /** The absolute path of a local store. Symbolic links in it are not resolved. */
   readonly directory?: string | undefined;
+  /** The bucket's name, if the store is S3. */
+  readonly s3Bucket?: string;
   /**
    * Finds out what the store supports, with scratch keys below `.sexton/probe/`, which it removes again.
    * Throws ObjectStoreError that names the problem: unreachable, no such bucket, access denied.

@@ -59,7 +59,7 @@ export interface SessionCondition {
   readonly isInherited?: boolean;
   /** It is open but cannot work, and an alarm says so. */
   readonly isStalled: boolean;
-  /** Its holder has gone without closing it. */
+  /** Its holder is a gateway, and has gone without closing it. */
   readonly isAbandoned: boolean;
   /** From its last report. */
   readonly objection: string | undefined;

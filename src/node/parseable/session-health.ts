@@ -141,8 +141,8 @@ export class SessionHealth {
   conditionOf(record: SessionRecord, stream: StreamRecord, nowMs: number): SessionCondition {
     const health = this.#open.get(record.id);
     if (health === undefined) {
-      // A release leaves an expired session behind on purpose, and a gateway's orderly stop leaves one with the shortest TTL.
-      const isAbandoned = holderOf(record) !== 'helper' && record.ttlMs > SESSION_TTL_MS_MIN;
+      // A gateway's orderly stop leaves an expired session with the shortest TTL.
+      const isAbandoned = holderOf(record) === 'gateway' && record.ttlMs > SESSION_TTL_MS_MIN;
       return { workingMs: 0, isStalled: false, isAbandoned, objection: undefined, whyUnconfirmed: undefined };
     }
     const { fault, problem, report, heardMs, recoveredMs } = health;

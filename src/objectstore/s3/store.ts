@@ -65,6 +65,7 @@ export interface S3StoreDeps {
 
 export class S3Store implements ObjectStore {
   readonly description: string;
+  readonly s3Bucket: string;
   readonly #config: S3Config;
   readonly #deps: S3StoreDeps;
   readonly #transport: S3Transport;
@@ -89,6 +90,7 @@ export class S3Store implements ObjectStore {
       presigned: true,
     };
     this.description = describe(config);
+    this.s3Bucket = config.bucket;
   }
 
   async probe(call: CallOptions): Promise<Capabilities> {
