@@ -36,6 +36,11 @@ interface Write {
   carriedBytes: number;
 }
 
+/** S3 gives up on a body that stalls for about half a minute, as it does if too many connections share the link. */
+function isStoreTimeout(error: unknown): boolean {
+  return error instanceof Error && (error.name === 'RequestTimeout' || isStoreTimeout(error.cause));
+}
+
 export class SendWindow {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
@@ -93,7 +98,8 @@ export class SendWindow {
       return answer;
     } catch (error) {
       // The timer of the timeout can fire slightly early.
-      if (this.#clock.monotonicMs() - startMs >= 0.99 * this.#timeoutMs) this.#onTimeout(write, startMs);
+      const isLate = this.#clock.monotonicMs() - startMs >= 0.99 * this.#timeoutMs;
+      if (isLate || isStoreTimeout(error)) this.#onTimeout(write, startMs);
       throw error;
     } finally {
       for (const writes of [...this.#waiting(), this.#unpaced, this.#paced]) writes.delete(write);

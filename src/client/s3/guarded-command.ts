@@ -180,7 +180,7 @@ export class GuardedCommand {
         if (signal.aborted) throw signal.reason;
         sdkError = error;
         if (isRefusal(attempt, error)) attempt.mayBeApplied = false;
-        throw attempt.mayBeApplied ? error : new UploadNotApplied();
+        throw attempt.mayBeApplied ? error : new UploadNotApplied(undefined, { cause: error });
       }
     };
     try {

@@ -240,6 +240,20 @@ describe('a failed attempt', () => {
     expect(session.status().uploadTimeouts).toBe(0);
   });
 
+  it.each([
+    ['RequestTimeout', 2],
+    ['BadDigest', 0],
+  ])('with the error %s makes %i of three later writes wait', async (code, uploadsWaiting) => {
+    const { s3, actions, silence, session } = await setUp({ maxAttempts: 1 });
+    actions.push({ kind: 'error', status: 400, code });
+    await failureOf(s3.putObject(PUT));
+    const arrivals = [silence(), silence(), silence()];
+    void Promise.allSettled(arrivals.map(() => s3.putObject(PUT)));
+    await expect
+      .poll(() => session.status())
+      .toMatchObject({ uploadsWaiting, uploadsInFlight: 3 - uploadsWaiting });
+  });
+
   it('is UploadNotApplied if the store refuses it, and no purge waits', async () => {
     const { s3, actions, isSettled } = await setUp();
     actions.push(DENIED);
