@@ -40,7 +40,7 @@ const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife c
   listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown countsDeletesUpTo libraryLevel objection nodeProblem
-  nodeKind nodeFault forgotten occupied refusedEvents keepsNoData nodeVersion`;
+  nodeKind nodeFault forgotten occupied refusedEvents keepsNoData nodeVersion safeHolds retentionProblem`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));
