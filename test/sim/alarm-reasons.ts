@@ -52,7 +52,6 @@ export const UNDECIDED_DELETES: Reasons = {
   PURGES_AWAIT_APPROVAL: hasDeletedStream,
   GRACE_PERIOD_SHORT: hasDeletedStream,
   GRACE_PERIOD_RAISED: hasDeletedStream,
-  EVENTS_REFUSED: hasDeletedStream,
   PURGES_STOPPED: ({ leader }) => summaryOf(leader).purgesPaused,
 };
 

@@ -212,7 +212,7 @@ export const LAYERS = {
   parseable: {
     values: ['client', 'shared', 'bucket-layout'],
     types: [],
-    packages: ['httpxy', 'undici'],
+    packages: ['undici'],
     builtins: true,
   },
   demo: { values: ['client', 'shared', 'objectstore'], types: [], packages: [], builtins: true },

@@ -17,7 +17,8 @@ import { gatewayView } from './gateway-status.js';
 const HELP = `
 A reverse proxy in front of a Parseable deployment, for its console, its API and its clients. It sends events to the ingest
 nodes, and everything else to the query node. A delete through the gateway is a delete in the catalog: the stream can be
-undeleted during the grace period and receives no more events. Its objects are removed after every node has forgotten it.
+undeleted during the grace period. Lists and queries do not show it, but its events are stored until the purge begins.
+If clients keep sending, the purge asks you first. Its objects are removed after every node has forgotten it.
 A held stream can neither be deleted nor get a retention.
 Run 'sexton parseable sync' as well, and make sure that deletes can reach the nodes only through the gateway.
 

@@ -3,7 +3,7 @@
  * node's health what it has seen. Every event passes through this file. Measure a change with `npm run bench -- gateway`.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import { errors, type Dispatcher } from 'undici';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
@@ -28,10 +28,12 @@ export interface AttemptOptions {
   /** From the start of the forwarding to the head of the answer, even if data is flowing. */
   readonly totalTimeoutMs?: number | undefined;
   /** Return the answer instead of streaming it to the client, up to this many bytes. */
-  readonly answerBytesMax?: number;
+  readonly answerBytesMax?: number | undefined;
   readonly hasEvents?: boolean;
-  /** Called once for each request. */
-  readonly onSettled?: (outcome: 'answered' | 'broken') => void;
+  /** Ask the node for a WebSocket. */
+  readonly isWebSocket?: boolean;
+  /** Called once for each request, before the client gets the answer. `status`: of the node's answer, if there is one. */
+  readonly onSettled?: (outcome: 'answered' | 'broken', status?: number) => void;
 }
 
 export interface WholeAnswer {
@@ -41,10 +43,18 @@ export interface WholeAnswer {
   readonly body: Buffer;
 }
 
+/** The node has agreed to a WebSocket. The receiver must close the socket. */
+export interface UpgradedAnswer {
+  readonly kind: 'upgraded';
+  readonly headers: HeaderValues;
+  readonly socket: Duplex;
+}
+
 export type Forwarded =
   /** The answer is being streamed to the client. `isEndless`: it consists of server-sent events. */
   | { readonly kind: 'passed'; readonly isEndless: boolean }
   | WholeAnswer
+  | UpgradedAnswer
   /** The client has received nothing yet. */
   | { readonly kind: 'failed'; readonly refusal: Refusal }
   /** The client is gone. */
@@ -102,6 +112,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
       body: (this.#body ?? null) as Readable | null,
       // Against request smuggling: if the node reads the chunks differently, no other request follows on that connection.
       ...(bodyBytesOf(req.headers) === Infinity ? { reset: true } : {}),
+      ...(options.isWebSocket === true ? { upgrade: 'websocket' } : {}),
       // Without a constant name, undici opens a new TLS connection whenever the Host header changes.
       servername: upstream.address.hostname,
     };
@@ -145,7 +156,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     }
     if (status < 500) this.#verdict = status < 300 ? 'accepted' : 'none';
     this.#leave('answered');
-    this.#options.onSettled?.('answered');
+    this.#options.onSettled?.('answered', status);
     this.#lastByteMs = this.#settings.clock.monotonicMs();
     // Parseable may refuse a request without reading its body. It then closes the connection unannounced, under the next request.
     if (status >= 400 && this.#body !== undefined) this.#connection.isClosedByNode = true;
@@ -157,6 +168,19 @@ export class Attempt implements Dispatcher.DispatchHandler {
     else this.#whole = { status, headers: headersForClient(headers), chunks: [], bytes: 0 };
     // These answers never have a body, but undici treats one that states a length as incomplete.
     if ((status === 204 || status === 304) && (bodyBytesOf(headers) ?? 0) > 0) this.#finishAnswer('cut');
+  }
+
+  onRequestUpgrade(_controller: Controller, _status: number, headers: HeaderValues, socket: Duplex): void {
+    const { clock } = this.#settings;
+    // undici has removed its own listener. The socket closes after an error.
+    socket.on('error', () => undefined);
+    socket.once('close', () =>
+      this.#upstream.connections.release(this.#connection, false, clock.monotonicMs()),
+    );
+    this.#leave('over');
+    this.#options.onSettled?.('answered');
+    this.#upstream.requestPassed(this.#sentAtMs, clock.monotonicMs());
+    this.#resolve({ kind: 'upgraded', headers, socket });
   }
 
   #passOn(status: number, headers: HeaderValues): void {

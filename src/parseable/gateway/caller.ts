@@ -9,10 +9,11 @@ import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
 import { hasTenants, IMPOSSIBLE_NAME, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { ONLY_RELEASED, type Refusal } from './refusal.js';
+import { FIREHOSE_HEADER } from './route.js';
 import type { UpstreamPool } from './upstreams.js';
 
 /** All headers by which Parseable identifies a caller. */
-const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant'];
+const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant', FIREHOSE_HEADER];
 
 const ANSWER_BYTES_MAX = 65_536;
 
@@ -65,10 +66,31 @@ export class Caller {
   /** Whether Parseable accepts the credentials of this client, and the request is for this stream. */
   async isUser(stream: StreamKey, headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
     const tenant = await this.#checkTenant(stream, headers, signal);
-    if (tenant.kind !== 'allowed') return tenant;
+    return tenant.kind === 'allowed' ? this.mayRead(headers, signal) : tenant;
+  }
+
+  /** Whether this client has a login that may do more than send events. Parseable denies a wrong login and a shipper's alike. */
+  async mayRead(headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
     const answer = await this.#call('GET', '/api/v1/about', headers, signal);
     if ('reason' in answer) return refused(answer);
     return answer.status === 200 ? { kind: 'allowed' } : notAllowed('whether it knows the caller', answer);
+  }
+
+  /**
+   * Whether this client may send events to the stream. `pool`: the nodes that accept events. The request has no body, so a node refuses
+   * it right after the check of the permission, and does not load the stream.
+   */
+  async maySendEvents(
+    stream: StreamKey,
+    pool: UpstreamPool,
+    headers: IncomingHttpHeaders,
+    signal: AbortSignal,
+  ): Promise<Allowed> {
+    const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}`;
+    const answer = await this.#call('POST', path, headers, signal, pool);
+    if ('reason' in answer) return refused(answer);
+    const isAllowed = answer.status < 500 && !isDenial(answer);
+    return isAllowed ? { kind: 'allowed' } : notAllowed('whether the caller may send events', answer);
   }
 
   /**
@@ -103,12 +125,13 @@ export class Caller {
   }
 
   async #call(
-    method: 'GET' | 'DELETE',
+    method: 'GET' | 'POST' | 'DELETE',
     path: string,
     from: IncomingHttpHeaders,
     signal: AbortSignal,
+    pool = this.#deps.pool,
   ): Promise<HttpAnswer | Refusal> {
-    const { http, pool, clock, logger, timeoutMs } = this.#deps;
+    const { http, clock, logger, timeoutMs } = this.#deps;
     const upstream = pool.next(clock.monotonicMs());
     if (upstream === undefined) return ONLY_RELEASED;
     const headers: Record<string, string> = {};
@@ -131,9 +154,13 @@ export class Caller {
   }
 }
 
+/** Parseable answers 401 without a login, and 403 for a wrong one. It refuses a wrong tenant before either. */
+function isDenial({ status, body }: HttpAnswer): boolean {
+  return status === 401 || status === 403 || (status === 400 && /tenant/i.test(body));
+}
+
 function notAllowed(what: string, answer: HttpAnswer): Allowed {
-  const isDenied = answer.status === 401 || answer.status === 403;
-  return isDenied ? { kind: 'denied', answer } : refused(unusable(what, answer));
+  return isDenial(answer) ? { kind: 'denied', answer } : refused(unusable(what, answer));
 }
 
 function unusable(what: string, { status }: HttpAnswer): Refusal {

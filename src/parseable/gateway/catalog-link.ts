@@ -7,7 +7,7 @@
  * - Events may also begin while the state is unknown. They are counted in the same way, and the session never reports
  *   more than the watch has shown. Purges therefore wait for them as long as the session lasts, but not beyond that.
  * - A change of the catalog is applied to the writes in flight in the same turn of the event loop. No write can
- *   therefore begin between the arrival of a tombstone and the report that it has drained.
+ *   therefore begin between the arrival of a point of no return and the report that the stream has drained.
  * - The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
  *   lease and one upload deadline. By then every write has ended or timed out.
  */
@@ -29,7 +29,7 @@ import {
 } from '../session-keeper.js';
 import { keyOf, type StreamKey } from '../stream-key.js';
 import type { Knowledge } from './decide.js';
-import { RecentRefusals } from './recent-refusals.js';
+import { LateEvents } from './late-events.js';
 import { StreamStates } from './stream-states.js';
 import { WritesInFlight, type Write } from './writes-in-flight.js';
 
@@ -70,7 +70,8 @@ export function gatewaySessions(
       nodeId,
       ...times,
       nodeKind: holder.nodeKind,
-      countsDeletes: true,
+      // A DELETED stream still gets events.
+      countsDeletes: false,
       reportEveryMs: REPORT_EVERY_MS,
       drainedRevision: (reportedRevision) => holder.drainedRevision(reportedRevision),
       problems: () => holder.problems(),
@@ -99,7 +100,7 @@ export class CatalogLink {
   readonly #keeper: SessionKeeper;
   readonly #follower: CatalogFollower;
   readonly #progressIntervalMs: number;
-  readonly #refusals = new RecentRefusals();
+  readonly #lateEvents: LateEvents;
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
   /** Where the first session began. A restored cluster opens none before its catalog has been repaired. */
@@ -113,6 +114,7 @@ export class CatalogLink {
     this.#options = options;
     const { entriesMax, keepsActive, brokenWriteMs, namesMax, nodeId, backoff } = options;
     this.states = new StreamStates({ entriesMax, keepsActive });
+    this.#lateEvents = new LateEvents(this.states);
     this.#writes = new WritesInFlight({ brokenWriteMs, namesMax });
     const { client, clock, random, logger } = deps;
     const progressIntervalMs = Math.max(100, Math.min(5_000, Math.floor(options.staleAfterMs / 4)));
@@ -142,9 +144,9 @@ export class CatalogLink {
       }),
       problems: () => {
         const problem = deps.nodeProblem?.();
-        const refusedEvents = this.#refusals.report(clock.monotonicMs());
-        const refused = refusedEvents.length === 0 ? {} : { refusedEvents };
-        return problem === undefined ? refused : { ...refused, nodeProblem: `${nodeId} ${problem}` };
+        const events = this.#lateEvents.report(clock.monotonicMs());
+        const late = events.length === 0 ? {} : { refusedEvents: events };
+        return problem === undefined ? late : { ...late, nodeProblem: `${nodeId} ${problem}` };
       },
     });
   }
@@ -219,12 +221,12 @@ export class CatalogLink {
     if (this.#writes.holdsBack) this.#onChange();
   }
 
-  /** Events for these streams were refused. The session reports the DELETED ones, because their delete may be a mistake. */
-  refusedEvents(streams: readonly StreamKey[]): void {
-    for (const stream of streams) {
-      const known = this.states.get(stream);
-      if (known?.state === 'DELETED') this.#refusals.note(known.incarnation, this.#deps.clock.monotonicMs());
-    }
+  /** A node has accepted events for these streams. The session reports the DELETED ones, so that their purge asks a person. */
+  acceptedEvents(streams: readonly StreamKey[]): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    // The grace period may end before the next regular report.
+    for (const stream of streams)
+      if (this.#lateEvents.note(stream, nowMs) > REPORT_EVERY_MS) this.#held?.nudge();
   }
 
   /** Resolves when the watch has reached `revision`, or after `waitMs`. */
@@ -323,7 +325,7 @@ export class CatalogLink {
   #take(item: Timed<WatchItem>): void {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
-    for (const { key, revision } of this.states.apply(item)) this.#writes.tombstoned(key, revision);
+    for (const { key, revision } of this.states.apply(item)) this.#writes.closed(key, revision);
     if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;

@@ -117,6 +117,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     settings,
     pools,
     link,
+    caller,
     deletes: { ...shared, gracePeriodMs },
     creates: shared,
     crossOrigin: new CrossOrigin({

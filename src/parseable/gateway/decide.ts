@@ -1,7 +1,10 @@
 /**
  * Decides how to handle a request, from its route and the known state of its streams. Pure.
  *
- * - A name that is DELETED or PURGING accepts no events and no changes (410), and its details are not found (404).
+ * - A name that is DELETED or PURGING accepts no changes (410), its details are not found (404), and queries do not find it.
+ * - A DELETED name accepts events, because an undelete must find them. From the point of no return on it does not (410). While its
+ *   state is unknown, it may have passed that point, and the client must keep its events (503).
+ * - A refusal that depends on the state of a name is only for a caller with a login.
  * - While the state of names is unknown, creates, deletes and other changes are refused (503), and reads pass. Events are
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
  * - Before the first session, events are never refused for good (503, not 410): the catalog may come from an unfinished restore.
@@ -15,13 +18,15 @@
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import { streamWord } from '../../shared/text.js';
 import type { StreamList } from './list-filter.js';
+import type { QueryCall } from './query-filter.js';
 import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
 import type { Route } from './route.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 
 export type Decision =
-  | { readonly kind: 'refuse'; readonly refusal: Refusal }
+  /** `revealsState`: another name might get another answer. */
+  | { readonly kind: 'refuse'; readonly refusal: Refusal; readonly revealsState?: true }
   /** `counts`: the streams that the request writes to. Their purges wait until it is answered. */
   | { readonly kind: 'forward'; readonly to: 'ingest' | 'query'; readonly counts: readonly StreamKey[] }
   | { readonly kind: 'create'; readonly stream: StreamKey }
@@ -30,7 +35,11 @@ export type Decision =
   | { readonly kind: 'retention'; readonly stream: StreamKey }
   /** Forwarded. Dead streams are removed from the answer. */
   | { readonly kind: 'list'; readonly list: StreamList }
+  /** Forwarded. The node does not get the names of dead streams. */
+  | { readonly kind: 'query'; readonly call: QueryCall }
   | { readonly kind: 'own'; readonly path: string };
+
+export type Refused = Extract<Decision, { kind: 'refuse' }>;
 
 export interface Knowledge {
   /** Why the state of names is unknown at the moment; undefined = it is known. */
@@ -81,6 +90,7 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
         error: 'calls between Parseable nodes must not pass through the gateway',
       });
     case 'list':
+    case 'query':
       return knowledge.hasDead ? route : { kind: 'forward', to: 'query', counts: [] };
     case 'events':
       return events(route.streams, knowledge, rules);
@@ -121,13 +131,18 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
   for (const stream of streams) {
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;
-    const refused = unwritable(stream, knowledge);
-    if (refused !== undefined) return knowledge.isAdmitted ? refused : (stale ?? refused);
     const state = knowledge.stateOf(stream)?.state;
+    if (state === 'DELETED') {
+      if (stale === undefined) continue;
+      return reveal(stale.refusal);
+    }
+    const refused = unwritable(stream, knowledge);
+    if (refused !== undefined)
+      return knowledge.isAdmitted || stale === undefined ? refused : reveal(stale.refusal);
     if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
       const error = `stream ${nameOf(stream)} is not in the catalog; create it first: PUT /api/v1/logstream/${stream.name}`;
       // The stream may have been created meanwhile. A client repeats its events after 503, and drops them after 404.
-      return stale ?? refuse({ status: 404, reason: 'STREAM_UNKNOWN', error, stream });
+      return reveal(stale?.refusal ?? { status: 404, reason: 'STREAM_UNKNOWN', error, stream });
     }
   }
   return pass;
@@ -146,10 +161,10 @@ function retention(stream: StreamKey, knowledge: Knowledge, rules: Rules): Decis
 function detail(stream: StreamKey, knowledge: Knowledge): Decision {
   const known = knowledge.stateOf(stream);
   const dead = known === undefined ? undefined : deadRefusal(stream, known, 404, knowledge.clusterTimeMs);
-  return dead === undefined ? { kind: 'forward', to: 'query', counts: [] } : refuse(dead);
+  return dead === undefined ? { kind: 'forward', to: 'query', counts: [] } : reveal(dead);
 }
 
-function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Decision | undefined {
+function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Refused | undefined {
   if (unknownBecause === undefined) return undefined;
   return refuse({
     status: 503,
@@ -166,16 +181,16 @@ function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefin
   const dead = deadRefusal(stream, known, 410, knowledge.clusterTimeMs);
   if (dead !== undefined) {
     const isInherited = (known.tombstoneRevision ?? Infinity) <= (knowledge.inheritedRevision ?? 0);
-    return refuse(isInherited ? untilRecovery(stream, dead) : dead);
+    return reveal(isInherited ? untilRecovery(stream, dead) : dead);
   }
   return known.state === 'PURGED'
-    ? refuse(fencedRefusal(stream, known, 503, knowledge.clusterTimeMs))
+    ? reveal(fencedRefusal(stream, known, 503, knowledge.clusterTimeMs))
     : undefined;
 }
 
 /** A client repeats its events after 503, and drops them after 410. */
 function untilRecovery(stream: StreamKey, { facts: _deadline, ...dead }: Refusal): Refusal {
-  const error = `stream ${nameOf(stream)} is deleted in a catalog that may be outdated; keep the events until it is undeleted or the delete is certain; 'sexton status' says more`;
+  const error = `stream ${nameOf(stream)} is deleted in a catalog that may be outdated; try again when the delete is certain; 'sexton status' says more`;
   return { ...dead, status: 503, error, retryAfterMs: STATE_UNKNOWN_RETRY_MS };
 }
 
@@ -245,6 +260,10 @@ function unproved(stream: StreamKey, { trustsTenantHeader }: Rules): Decision | 
   });
 }
 
-function refuse(refusal: Refusal): Decision {
+function refuse(refusal: Refusal): Refused {
   return { kind: 'refuse', refusal };
+}
+
+function reveal(refusal: Refusal): Refused {
+  return { kind: 'refuse', refusal, revealsState: true };
 }

@@ -9,8 +9,7 @@
  *   sent. BROKEN: a node may have received a part of the request and has not answered.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
-import { createProxyServer } from 'httpxy';
+import { Readable } from 'node:stream';
 import { Attempt, type AttemptOptions, type AttemptSettings, type Forwarded } from './attempt.js';
 import { bodyBytesOf } from './headers.js';
 import { lateBodyRefusal, ONLY_RELEASED, type Refusal, UNREACHABLE } from './refusal.js';
@@ -25,14 +24,14 @@ export interface ForwardOptions extends AttemptOptions {
   readonly pool: UpstreamPool;
   /** The client sends its body only after `100 Continue`. */
   readonly expectsContinue: boolean;
+  /** Sent instead of the client's body, without an encoding. */
+  readonly body?: Buffer | undefined;
 }
 
 const FIRST_LOOKUP_MS_MAX = 15_000;
 
 export class Forwarder {
   readonly #settings: ForwarderSettings;
-  /** Only for WebSockets. The library would add too much CPU time to each event. */
-  readonly #webSockets = createProxyServer({ xfwd: false });
 
   constructor(settings: ForwarderSettings) {
     this.#settings = settings;
@@ -42,11 +41,12 @@ export class Forwarder {
     const settings = this.#settings;
     const { pool } = options;
     const startMs = settings.clock.monotonicMs();
-    const body = (bodyBytesOf(req.headers) ?? 0) === 0 ? undefined : new RequestBody(req);
+    const body = bodyOf(req, options.body);
     if (options.expectsContinue) res.writeContinue();
     // Node first parses what has arrived together with the head. Most requests then need no timer.
     await Promise.resolve();
-    const mustWait = body !== undefined && req.readableLength === 0 && !res.destroyed;
+    const isFromClient = body !== undefined && options.body === undefined;
+    const mustWait = isFromClient && req.readableLength === 0 && !res.destroyed;
     const late = mustWait ? await this.#waitForBody(body, res, options) : undefined;
     // The time limit for a connection is too short for a slow first lookup. The node keeps half of the time that is left.
     if (late === undefined && pool.isCold) {
@@ -88,17 +88,16 @@ export class Forwarder {
       body.start(end);
     });
   }
+}
 
-  /** Forwards until the socket is closed. There is no retry, because WebSocket clients reconnect themselves. */
-  upgrade(req: IncomingMessage, socket: Socket, head: Buffer, pool: UpstreamPool): boolean {
-    const { clock, connectTimeoutMs } = this.#settings;
-    const upstream = pool.next(clock.monotonicMs());
-    if (upstream === undefined) return false;
-    const target = { ...upstream.address, ...(upstream.ca === undefined ? {} : { ca: upstream.ca }) };
-    const options = { target, upgradeTimeout: connectTimeoutMs };
-    this.#webSockets.ws(req, socket, options, head).catch(() => {
-      socket.destroy();
-    });
-    return true;
+/** Changes the headers so that they describe a `replacement`. */
+function bodyOf(req: IncomingMessage, replacement: Buffer | undefined): RequestBody | undefined {
+  const { headers } = req;
+  if (replacement !== undefined) {
+    delete headers['transfer-encoding'];
+    delete headers['content-encoding'];
+    headers['content-length'] = String(replacement.length);
   }
+  if ((bodyBytesOf(headers) ?? 0) === 0) return undefined;
+  return new RequestBody(replacement === undefined ? req : Readable.from([replacement]));
 }

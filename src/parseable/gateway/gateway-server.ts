@@ -19,15 +19,15 @@ import { afterDeleteLines } from '../field-statistics.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { Answers } from './answers.js';
 import type { Forwarded } from './attempt.js';
-import type { Declined } from './caller.js';
+import type { Caller, Declined } from './caller.js';
 import type { CatalogLink } from './catalog-link.js';
 import { ClientConnections } from './client-connections.js';
 import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
-import { decide, notReadyBecause, type Decision } from './decide.js';
+import { decide, notReadyBecause, type Decision, type Refused } from './decide.js';
 import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
-import { Forwarder } from './forward.js';
+import { Forwarder, type ForwardOptions } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
 import { withoutDead, type StreamList } from './list-filter.js';
@@ -38,14 +38,18 @@ import {
   type GatewaySettings,
   type Pools,
 } from './options.js';
-import type { Refusal, RefusalReason } from './refusal.js';
+import { hasSmallBody, QueryBodies } from './query-bodies.js';
+import { maskQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
+import { retryLater, type Refusal } from './refusal.js';
 import { maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
+import { answerOn, tunnel } from './web-socket.js';
 
 export interface GatewayServerDeps {
   readonly settings: GatewaySettings;
   readonly pools: Pools;
   readonly link: CatalogLink;
+  readonly caller: Caller;
   readonly deletes: DeleteStreamDeps;
   readonly creates: CreateStreamDeps;
   readonly crossOrigin: CrossOrigin;
@@ -59,10 +63,14 @@ interface Exchange {
   readonly req: IncomingMessage;
   readonly res: ServerResponse;
   readonly route: Route;
-  readonly expectsContinue: boolean;
+  readonly wish: Wish;
 }
 
-const CREATE_ANSWER_BYTES_MAX = 1_048_576;
+/** What the head of a request asks for, beyond an answer. */
+type Wish = 'nothing' | 'continue' | 'webSocket' | 'unknownExpectation';
+
+/** For the answers to a create and to a query of a dead stream, and for the refusal of a WebSocket. */
+const SHORT_ANSWER_BYTES_MAX = 1_048_576;
 const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than the timeout of common load balancers. They must close first. */
 const KEEP_ALIVE_MS = 65_000;
@@ -73,6 +81,7 @@ export class GatewayServer {
   readonly #answers: Answers;
   readonly #server: Server;
   readonly #connections: ClientConnections;
+  readonly #queryBodies: QueryBodies;
   #inFlight = 0;
   #isStopping = false;
 
@@ -82,6 +91,7 @@ export class GatewayServer {
     const { connectTimeoutMs, idleTimeoutMs } = settings;
     this.#answers = new Answers(metrics, deps.crossOrigin);
     this.#connections = new ClientConnections(clock);
+    this.#queryBodies = new QueryBodies(clock, idleTimeoutMs);
     this.#forwarder = new Forwarder({
       clock,
       connectTimeoutMs,
@@ -92,6 +102,8 @@ export class GatewayServer {
     });
     const options: ServerOptions & { readonly shouldUpgradeCallback: typeof isWebSocket } = {
       shouldUpgradeCallback: isWebSocket,
+      // Every answer must pass through `ClientConnections`, so Node may not write any by itself.
+      requireHostHeader: false,
       maxHeaderSize: settings.headerBytesMax,
       headersTimeout: HEADERS_TIMEOUT_MS,
       // An upload may last as long as data flows. The idle timeout cuts it otherwise.
@@ -104,10 +116,10 @@ export class GatewayServer {
     this.#server.timeout = idleTimeoutMs + HEADERS_TIMEOUT_MS;
     this.#server.maxConnections = settings.requestsMax * 2;
     this.#server.on('connection', (socket: Socket) => this.#connections.add(socket));
-    this.#server.on('request', (req: IncomingMessage, res: ServerResponse) => this.#take(req, res, false));
-    this.#server.on('checkContinue', (req: IncomingMessage, res: ServerResponse) =>
-      this.#take(req, res, true),
-    );
+    const taking = (wish: Wish) => (req: IncomingMessage, res: ServerResponse) => this.#take(req, res, wish);
+    this.#server.on('request', taking('nothing'));
+    this.#server.on('checkContinue', taking('continue'));
+    this.#server.on('checkExpectation', taking('unknownExpectation'));
     this.#server.on('upgrade', (req: IncomingMessage, socket: Socket, head: Buffer) =>
       this.#upgrade(req, socket, head),
     );
@@ -122,7 +134,10 @@ export class GatewayServer {
     const { listen } = this.#deps.settings;
     const { host, port } = parseListen(listen);
     return new Promise((resolve, reject) => {
-      this.#server.once('error', (cause) => reject(bindError('HTTP', '--listen', listen, cause)));
+      this.#server.on('error', (cause) => {
+        if (this.#server.listening) this.#deps.logger.warn({ err: cause }, 'cannot accept a connection');
+        else reject(bindError('HTTP', '--listen', listen, cause));
+      });
       this.#server.listen(port, host, () => resolve((this.#server.address() as AddressInfo).port));
     });
   }
@@ -139,22 +154,32 @@ export class GatewayServer {
 
   // ------------------------------------------------------------------------------------- requests
 
-  #take(req: IncomingMessage, res: ServerResponse, expectsContinue: boolean): void {
+  #take(req: IncomingMessage, res: ServerResponse, wish: Wish): void {
+    const { socket } = req;
+    this.#connections.inTurn(socket, res, () => this.#serve(socket, req, res, wish));
+  }
+
+  #serve(socket: Socket, req: IncomingMessage, res: ServerResponse, wish: Wish): void {
     const { clock, metrics, logger } = this.#deps;
     const startMs = clock.monotonicMs();
+    const flaw = flawOf(req, wish);
     normalizeHead(req);
     removeHopByHop(req.headers);
     addForwarded(req);
-    const { method = '', url: target = '', headers, socket } = req;
+    const { method = '', url: target = '', headers } = req;
     const route = routeOf({ method, target, headers });
     this.#inFlight += 1;
-    this.#connections.requestBegan(socket, res);
     res.on('close', () => {
       this.#inFlight -= 1;
       this.#connections.requestEnded(socket, res);
       metrics.answered(route.kind, res.writableFinished ? res.statusCode : 0, clock.monotonicMs() - startMs);
     });
-    const exchange = { req, res, route, expectsContinue };
+    const exchange = { req, res, route, wish };
+    if (flaw !== undefined) {
+      res.shouldKeepAlive = false;
+      this.#refuse(exchange, flaw);
+      return;
+    }
     this.#execute(exchange).catch((error: unknown) => {
       if (res.destroyed) return;
       logger.error({ err: error, method, target }, 'unexpected error in a request');
@@ -190,13 +215,12 @@ export class GatewayServer {
       this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping'));
     else if (this.#inFlight > requestsMax)
       this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
-    else if (decision.kind === 'refuse') {
-      if (route.kind === 'events') link.refusedEvents(route.streams);
-      this.#refuse(exchange, decision.refusal);
-    } else if (decision.kind === 'forward') {
+    else if (decision.kind === 'refuse') await this.#refuseAfterLogin(exchange, decision);
+    else if (decision.kind === 'forward') {
       if (route.kind === 'events' && knowledge.unknownBecause !== undefined) metrics.forwardedUnchecked();
       await this.#forward(exchange, decision);
     } else if (decision.kind === 'list') await this.#list(exchange, decision.list);
+    else if (decision.kind === 'query') await this.#query(exchange, decision.call);
     else if (decision.kind === 'delete') await this.#delete(exchange, decision.stream);
     else if (decision.kind === 'retention') await this.#retention(exchange, decision.stream);
     else await this.#create(exchange, decision.stream);
@@ -211,6 +235,28 @@ export class GatewayServer {
     this.#answers.refuse(res, failsEvents ? { ...refusal, status: 503 } : refusal);
   }
 
+  async #refuseAfterLogin(exchange: Exchange, { refusal, revealsState }: Refused): Promise<void> {
+    if (revealsState !== true || (await this.#hasLogin(exchange, refusal.stream)))
+      this.#refuse(exchange, refusal);
+  }
+
+  /**
+   * False: the request has been answered. A caller whom Parseable denies gets Parseable's own answer to the request, as for a live
+   * stream. The node does not get the body, so nothing is stored even if it should decide differently this time.
+   */
+  async #hasLogin(exchange: Exchange, stream?: StreamKey): Promise<boolean> {
+    const { caller, pools } = this.#deps;
+    const { req, res, route } = exchange;
+    const hasEvents = route.kind === 'events' && stream !== undefined;
+    const allowed = await (hasEvents
+      ? caller.maySendEvents(stream, pools.ingest, req.headers, goneSignal(res))
+      : caller.mayRead(req.headers, goneSignal(res)));
+    if (allowed.kind === 'refused') this.#refuse(exchange, allowed.refusal);
+    else if (allowed.kind === 'denied')
+      await this.#forward(exchange, { to: hasEvents ? 'ingest' : 'query', counts: [] }, Buffer.alloc(0));
+    return allowed.kind === 'allowed';
+  }
+
   #decline({ res }: Exchange, declined: Declined): void {
     if (declined.kind === 'denied') this.#answers.deny(res, declined.answer);
     else this.#answers.refuse(res, declined.refusal);
@@ -222,21 +268,33 @@ export class GatewayServer {
 
   // --------------------------------------------------------------------------------------- events
 
-  async #forward(exchange: Exchange, { to, counts }: Extract<Decision, { kind: 'forward' }>): Promise<void> {
+  /** `body`: replaces that of the client. */
+  async #forward(
+    exchange: Exchange,
+    { to, counts }: Omit<Extract<Decision, { kind: 'forward' }>, 'kind'>,
+    body?: Buffer,
+  ): Promise<void> {
     const { pools, settings } = this.#deps;
-    const pool = pools[to];
-    const totalTimeoutMs = counts.length > 0 ? settings.writeTimeoutMs : undefined;
+    const { req, res, route, wish } = exchange;
+    const isWebSocket = wish === 'webSocket';
     const result = await this.#counted(exchange, counts, (onSettled) =>
-      this.#forwarder.forward(exchange.req, exchange.res, {
-        pool,
-        expectsContinue: exchange.expectsContinue,
+      this.#forwarder.forward(req, res, {
+        pool: pools[to],
+        expectsContinue: wish === 'continue',
+        body,
         onSettled,
-        totalTimeoutMs,
-        hasEvents: exchange.route.kind === 'events',
+        totalTimeoutMs: counts.length > 0 ? settings.writeTimeoutMs : undefined,
+        hasEvents: route.kind === 'events',
+        isWebSocket,
+        answerBytesMax: isWebSocket ? SHORT_ANSWER_BYTES_MAX : undefined,
       }),
     );
     if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);
-    else if (result?.kind === 'passed' && result.isEndless)
+    else if (result?.kind === 'whole') this.#answers.pass(res, result);
+    else if (result?.kind === 'upgraded') {
+      this.#connections.markEndless(req.socket);
+      tunnel(req.socket, result, settings.idleTimeoutMs);
+    } else if (result?.kind === 'passed' && result.isEndless)
       this.#connections.markEndless(exchange.req.socket);
   }
 
@@ -244,7 +302,7 @@ export class GatewayServer {
   async #counted(
     exchange: Exchange,
     counts: readonly StreamKey[],
-    run: (onSettled: (outcome: 'answered' | 'broken') => void) => Promise<Forwarded>,
+    run: (onSettled: NonNullable<ForwardOptions['onSettled']>) => Promise<Forwarded>,
   ): Promise<Forwarded | undefined> {
     const { link } = this.#deps;
     const write = link.begin(counts);
@@ -253,7 +311,10 @@ export class GatewayServer {
       return undefined;
     }
     try {
-      return await run((outcome) => link.end(write, outcome));
+      return await run((outcome, status = Infinity) => {
+        if (status < 300 && exchange.route.kind === 'events') link.acceptedEvents(counts);
+        link.end(write, outcome);
+      });
     } catch (error) {
       link.end(write, 'broken');
       throw error;
@@ -282,7 +343,7 @@ export class GatewayServer {
     const allowed = await maySetRetention(this.#deps.deletes, stream, req.headers, goneSignal(res));
     if (allowed.kind !== 'allowed') this.#decline(exchange, allowed);
     else if (!this.#refuseIfUnwritable(exchange, stream))
-      await this.#forward(exchange, { kind: 'forward', to: 'query', counts: [stream] });
+      await this.#forward(exchange, { to: 'query', counts: [stream] });
   }
 
   /** During the calls to the catalog the stream may have been deleted, or the watch may have been lost. */
@@ -294,7 +355,7 @@ export class GatewayServer {
 
   async #create(exchange: Exchange, stream: StreamKey): Promise<void> {
     const { creates, link, pools, settings } = this.#deps;
-    const { req, res, expectsContinue } = exchange;
+    const { req, res, wish } = exchange;
     const outcome = await createStream(creates, stream, req.headers, goneSignal(res));
     if (outcome.kind !== 'ready') {
       this.#decline(exchange, outcome);
@@ -306,9 +367,9 @@ export class GatewayServer {
       this.#forwarder.forward(req, res, {
         pool: pools.query,
         totalTimeoutMs: settings.writeTimeoutMs,
-        expectsContinue,
+        expectsContinue: wish === 'continue',
         onSettled,
-        answerBytesMax: CREATE_ANSWER_BYTES_MAX,
+        answerBytesMax: SHORT_ANSWER_BYTES_MAX,
       }),
     );
     if (result?.kind === 'failed') {
@@ -319,63 +380,86 @@ export class GatewayServer {
       this.#answers.pass(res, result, { 'x-sexton-stream-state': 'ACTIVE' });
   }
 
+  // ---------------------------------------------------------------------------------------- reads
+
   async #list(exchange: Exchange, list: StreamList): Promise<void> {
-    const { link, pools } = this.#deps;
-    const { req, res, expectsContinue } = exchange;
+    const isDead = (name: string): boolean => this.#isDead(exchange, name);
+    await this.#forwardAndEdit(exchange, { answerBytesMax: LIST_BYTES_MAX }, (body, status) =>
+      status === 200 ? withoutDead(list, body, isDead) : undefined,
+    );
+  }
+
+  async #query(asked: Exchange, call: QueryCall): Promise<void> {
+    const { req, res, wish } = asked;
+    // Events wait while the gateway examines a body, so a stranger may not make it examine a large one.
+    if (!hasSmallBody(req) && !(await this.#hasLogin(asked))) return;
+    if (wish === 'continue') res.writeContinue();
+    const exchange = { ...asked, wish: 'nothing' } as const;
+    const body = await this.#queryBodies.read(req, res);
+    if (!Buffer.isBuffer(body)) {
+      if (body !== undefined) this.#refuse(exchange, body);
+      return;
+    }
+    const masked = maskQuery(call, body.toString('utf8'), (name) => this.#isDead(exchange, name));
+    if (masked === undefined) await this.#forward(exchange, { to: 'query', counts: [] }, body);
+    else {
+      const options = { body: Buffer.from(masked.body), answerBytesMax: SHORT_ANSWER_BYTES_MAX };
+      await this.#forwardAndEdit(exchange, options, (answer) => unmaskAnswer(masked, answer));
+    }
+  }
+
+  /** `edit` returns undefined to leave the answer as it is. */
+  async #forwardAndEdit(
+    exchange: Exchange,
+    options: Pick<ForwardOptions, 'body' | 'answerBytesMax'>,
+    edit: (body: string, status: number) => string | undefined,
+  ): Promise<void> {
+    const { req, res, wish } = exchange;
     // The gateway must read the answer, and cannot read a compressed one.
     req.headers['accept-encoding'] = 'identity';
     const result = await this.#forwarder.forward(req, res, {
-      pool: pools.query,
-      expectsContinue,
-      answerBytesMax: LIST_BYTES_MAX,
+      ...options,
+      pool: this.#deps.pools.query,
+      expectsContinue: wish === 'continue',
     });
     if (result.kind === 'failed') this.#refuse(exchange, result.refusal);
     if (result.kind !== 'whole') return;
+    const edited = edit(result.body.toString('utf8'), result.status);
+    this.#answers.pass(res, edited === undefined ? result : { ...result, body: Buffer.from(edited) });
+  }
+
+  #isDead({ req }: Exchange, name: string): boolean {
     const tenant = typeof req.headers['x-p-tenant'] === 'string' ? req.headers['x-p-tenant'] : '';
-    const isDead = (name: string): boolean => {
-      const state = link.states.get({ tenant, name })?.state;
-      return state === 'DELETED' || state === 'PURGING';
-    };
-    const filtered =
-      result.status === 200 ? withoutDead(list, result.body.toString('utf8'), isDead) : undefined;
-    this.#answers.pass(res, filtered === undefined ? result : { ...result, body: Buffer.from(filtered) });
+    const state = this.#deps.link.states.get({ tenant, name })?.state;
+    return state === 'DELETED' || state === 'PURGING';
   }
 
   // ------------------------------------------------------------------------------------- upgrades
 
   #upgrade(req: IncomingMessage, socket: Socket, head: Buffer): void {
-    if (!isWebSocket(req)) {
+    // Node has let go of the connection, and cannot finish the answers to earlier requests on it.
+    if (!this.#connections.isFree(socket)) socket.destroy();
+    else if (isWebSocket(req)) {
+      socket.unshift(head);
+      this.#take(req, answerOn(req, socket, this.#server.timeout), 'webSocket');
+    } else {
       // Node asks `shouldUpgradeCallback` only from 24.9 on. The same request enters the server again without the offer.
       socket.unshift(Buffer.concat([headWithoutOffer(req), head]));
       this.#server.emit('connection', socket);
-      return;
     }
-    const { pools, settings, metrics } = this.#deps;
-    normalizeHead(req);
-    addForwarded(req);
-    const { method = '', url: target = '', headers } = req;
-    const decision = this.#decide(routeOf({ method, target, headers }));
-    const mayPass = decision.kind === 'forward' && decision.counts.length === 0;
-    if (!mayPass || this.#isStopping || this.#inFlight >= settings.requestsMax) {
-      metrics.refused(mayPass ? 'TOO_MANY_REQUESTS' : 'AMBIGUOUS_PATH');
-      socket.end(
-        `HTTP/1.1 ${mayPass ? '503 Service Unavailable' : '400 Bad Request'}\r\nconnection: close\r\n\r\n`,
-      );
-      return;
-    }
-    this.#inFlight += 1;
-    this.#connections.markEndless(socket);
-    socket.once('close', () => (this.#inFlight -= 1));
-    if (!this.#forwarder.upgrade(req, socket, head, pools.query)) socket.destroy();
   }
+}
+
+/** What Node would refuse by default. */
+function flawOf({ headers, httpVersion }: IncomingMessage, wish: Wish): Refusal | undefined {
+  if (headers.host === undefined && httpVersion === '1.1')
+    return { status: 400, reason: 'INVALID_ARGUMENT', error: 'the request has no header Host' };
+  if (wish !== 'unknownExpectation') return undefined;
+  return { status: 417, reason: 'INVALID_ARGUMENT', error: 'the header Expect can only be 100-continue' };
 }
 
 function isChange(route: Route): boolean {
   return route.kind === 'create' || route.kind === 'delete' || (route.kind === 'detail' && route.writes);
-}
-
-function retryLater(reason: RefusalReason, error: string): Refusal {
-  return { status: 503, reason, error, retryAfterMs: 1_000 };
 }
 
 /** Aborts when the client disconnects. */

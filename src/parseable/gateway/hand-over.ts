@@ -3,8 +3,8 @@
  *
  * A session that is closed as unsettled delays all purges for its TTL and its upload deadline, seven minutes by default. A node
  * can work on a broken write only for `brokenWriteMs`. The gateway therefore leaves a second session with that deadline behind.
- * The second session delays the purge of every stream that is deleted after it has opened. If none of the streams with a broken
- * write was deleted before then, the first session is no longer needed.
+ * The second session delays the purge of every stream that begins to drain after it has opened. If none of the streams with a broken
+ * write has begun before then, the first session is no longer needed.
  */
 import type { SextonClient } from '../../client/index.js';
 import type { StreamKey } from '../stream-key.js';
@@ -28,13 +28,13 @@ export async function handOver(
     nodeId,
     ttlMs: TTL_MS,
     uploadDeadlineMs: brokenWriteMs,
-    countsDeletes: true,
+    countsDeletes: false,
     drainedRevision: () => undefined,
     signal,
   });
   short.leave();
   await client.sessions.close(short.sessionId, { settled: false, signal });
-  // These reads are linearizable, and therefore show every delete from before the second session.
+  // These reads are linearizable, and therefore show every drain from before the second session.
   const found = await Promise.all(streams.map((stream) => currentIncarnation(client, stream, signal)));
-  return found.every((each) => each === undefined || each.stream.state === 'ACTIVE');
+  return found.every((each) => each === undefined || ['ACTIVE', 'DELETED'].includes(each.stream.state));
 }

@@ -105,7 +105,8 @@ export function headersForClient(headers: HeaderValues): HeaderValues {
  * some clients begin every plain connection.
  */
 export function isWebSocket({ method, headers }: IncomingMessage): boolean {
-  return method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket';
+  const hasBody = (bodyBytesOf(headers) ?? 0) > 0;
+  return method === 'GET' && !hasBody && headers.upgrade?.toLowerCase() === 'websocket';
 }
 
 /** The head of a request without its offer of another protocol, as bytes on the wire. */

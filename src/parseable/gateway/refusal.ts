@@ -51,6 +51,10 @@ export const ONLY_RELEASED: Refusal = {
   error: 'every Parseable node is unreachable or released',
 };
 
+export function retryLater(reason: RefusalReason, error: string): Refusal {
+  return { status: 503, reason, error, retryAfterMs: 1_000 };
+}
+
 export function lateBodyRefusal(what: string, status: number): Refusal {
   const error = `the body of the request did not arrive in time: there was ${what}`;
   return { status, reason: 'NODE_TIMEOUT', error };

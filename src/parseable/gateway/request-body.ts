@@ -3,21 +3,21 @@
  * the stream of a request that fails, and the client must still get an answer. And with a stream, every request stays in memory until
  * the next full garbage collection, which doubles the gateway's memory.
  */
-import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 
 type Step = IteratorResult<Buffer, undefined>;
 
 export class RequestBody implements AsyncIterableIterator<Buffer> {
   /** undici has taken the end of the body. */
   isSent = false;
-  readonly #req: IncomingMessage;
+  readonly #req: Readable;
   /** At most one chunk and the end, because the request is paused meanwhile. */
   readonly #steps: Step[] = [];
   #take: ((step: Step) => void) | undefined;
   #isDiscarded = false;
   #onProgress: (() => void) | undefined;
 
-  constructor(req: IncomingMessage) {
+  constructor(req: Readable) {
     this.#req = req;
   }
 

@@ -16,6 +16,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseJson } from '../node-answers.js';
 import { listAt, type StreamList } from './list-filter.js';
+import { queryCallAt, type QueryCall } from './query-filter.js';
 import type { StreamKey } from '../stream-key.js';
 
 export type Route =
@@ -27,6 +28,8 @@ export type Route =
   | { readonly kind: 'internal' }
   /** Several streams, for the API or the console. */
   | { readonly kind: 'list'; readonly list: StreamList }
+  /** A read of the streams that the body names. */
+  | { readonly kind: 'query'; readonly call: QueryCall }
   /** Schema, statistics, retention and so on of one stream. */
   | {
       readonly kind: 'detail';
@@ -52,7 +55,7 @@ export interface RequestHead {
   readonly headers: IncomingHttpHeaders;
 }
 
-const FIREHOSE_HEADER = 'x-amz-firehose-common-attributes';
+export const FIREHOSE_HEADER = 'x-amz-firehose-common-attributes';
 const OTEL_SIGNALS = new Set(['logs', 'metrics', 'traces']);
 const HEALTH_PAGES = new Set(['liveness', 'readiness']);
 /**
@@ -88,6 +91,8 @@ export function routeOf(head: RequestHead): Route {
     return ambiguous(
       'the path can be read in more than one way; write it as in the documentation of Parseable',
     );
+  const call = queryCallAt(head.method, segments);
+  if (call !== undefined) return { kind: 'query', call };
   const namesStream = head.headers['x-p-stream'] !== undefined;
   return namesStream && !isQueryNodeCall(segments) ? eventsByHeader(head) : OTHER;
 }

@@ -1,5 +1,5 @@
 /**
- * The names that accept no writes, as the catalog has reported them. Pure.
+ * The names that are deleted or fenced, as the catalog has reported them. Pure.
  *
  * - If a name has several incarnations, the one with Parseable's prefix counts until its fence has ended. Otherwise the ACTIVE one
  *   counts, or else the latest one.
@@ -26,14 +26,16 @@ export interface NameState {
   readonly incarnation: number;
   /** Undefined: an older server does not send it, or the incarnation is ACTIVE. */
   readonly tombstoneRevision?: number | undefined;
+  /** From PURGING on: the point of no return. An older server does not send it. */
+  readonly drainRevision?: number | undefined;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
   /** For PURGED: another incarnation may own the prefix from then on. */
   readonly reusableAfterMs: number | undefined;
 }
 
-/** A name that accepts no writes any more. */
-export interface Tombstoned {
+/** A name that has passed its point of no return at this revision, and accepts no events any more. */
+export interface Closed {
   readonly key: string;
   readonly revision: number;
 }
@@ -96,7 +98,7 @@ export class StreamStates {
   }
 
   /** Applies the next item of the watch. Items must come in order. */
-  apply(item: Timed<WatchItem>): readonly Tombstoned[] {
+  apply(item: Timed<WatchItem>): readonly Closed[] {
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, item.clusterTimeMs ?? 0);
     switch (item.kind) {
       case 'progress':
@@ -121,46 +123,43 @@ export class StreamStates {
     for (const [key, entry] of this.#entries) if (this.#isIdle(entry)) this.#entries.delete(key);
   }
 
-  #takeListing(listing: Map<string, Entry>, revision: number): readonly Tombstoned[] {
+  #takeListing(listing: Map<string, Entry>, revision: number): readonly Closed[] {
     this.#dropIfIdle(listing, this.#listedKey);
-    const tombstoned: Tombstoned[] = [];
+    const closed: Closed[] = [];
     for (const [key, entry] of listing) {
-      // An older server does not send the revision of the tombstone. This is the earliest possible one.
-      tombstoned.push(...this.#tombstoned(key, this.#entries.get(key), entry, this.#revision + 1));
+      // An older server does not send the revision of the drain. This is the earliest possible one.
+      closed.push(...this.#closed(key, this.#entries.get(key), entry, this.#revision + 1));
     }
     this.#entries = listing;
     this.#listing = undefined;
     this.#isListed = true;
     this.#overflowed = this.#listingOverflowed;
     this.#revision = Math.max(this.#revision, revision);
-    return tombstoned;
+    return closed;
   }
 
-  #takeEvent({ stream, type, revision }: StreamEvent): readonly Tombstoned[] {
+  #takeEvent({ stream, type, revision }: StreamEvent): readonly Closed[] {
     const key = keyOf(stream);
     const before = this.#entries.get(key);
     const isKnown = before?.some(({ incarnation }) => incarnation === stream.incarnation) ?? false;
     // The event concerns an incarnation that had already ended.
     if (!isKnown && stream.state === 'PURGED' && type !== 'PURGED') return [];
-    return this.#tombstoned(key, before, this.#take(this.#entries, stream), revision);
+    return this.#closed(key, before, this.#take(this.#entries, stream), revision);
   }
 
-  /** The tombstone of the incarnation that counts now, unless it counted before. */
-  #tombstoned(key: string, before: Entry | undefined, after: Entry, revision: number): readonly Tombstoned[] {
+  /** The drain of the incarnation that counts now, unless it was known before. */
+  #closed(key: string, before: Entry | undefined, after: Entry, revision: number): readonly Closed[] {
     const stream = countingIncarnation(after, this.#clusterTimeMs);
-    if (stream === undefined || !isDead(stream)) return [];
+    if (stream?.state !== 'PURGING') return [];
     const known = countingIncarnation(before ?? [], this.#clusterTimeMs);
-    const isKnown =
-      known?.incarnation === stream.incarnation &&
-      isDead(known) &&
-      known.tombstoneRevision === stream.tombstoneRevision;
-    return isKnown ? [] : [{ key, revision: stream.tombstoneRevision ?? revision }];
+    const isKnown = known?.incarnation === stream.incarnation && known.state === 'PURGING';
+    return isKnown ? [] : [{ key, revision: stream.drainRevision ?? revision }];
   }
 
   #take(entries: Map<string, Entry>, stream: Stream): Entry {
     const key = keyOf(stream);
-    const { tenant, name, prefix, incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision } =
-      stream;
+    const { tenant, name, prefix, incarnation, state } = stream;
+    const { purgeAfterMs, reusableAfterMs, tombstoneRevision, drainRevision } = stream;
     // If a node does not report the time, the time of the latest purge is a lower bound.
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
     const folder = prefixOfParseableStream(tenant, name);
@@ -170,7 +169,17 @@ export class StreamStates {
       ...(entries.get(key) ?? []).filter((record) => record.incarnation !== incarnation),
       ...(isIgnored
         ? []
-        : [{ incarnation, state, purgeAfterMs, reusableAfterMs, tombstoneRevision, hasParseablePrefix }]),
+        : [
+            {
+              incarnation,
+              state,
+              purgeAfterMs,
+              reusableAfterMs,
+              tombstoneRevision,
+              drainRevision,
+              hasParseablePrefix,
+            },
+          ]),
     ].filter((record) => !hasFenceEnded(record, this.#clusterTimeMs));
     this.#keep(entries, key, entry);
     return entry;
@@ -221,8 +230,4 @@ function countingIncarnation(entry: Entry, clusterTimeMs: number): Incarnation |
 
 function hasFenceEnded({ state, reusableAfterMs }: Incarnation, clusterTimeMs: number): boolean {
   return state === 'PURGED' && (reusableAfterMs ?? 0) <= clusterTimeMs;
-}
-
-function isDead({ state }: Incarnation): boolean {
-  return state === 'DELETED' || state === 'PURGING';
 }

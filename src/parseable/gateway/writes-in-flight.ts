@@ -4,10 +4,10 @@
  *
  * - A write counts from the moment at which the state of its stream was read until the node's answer. A write that
  *   broke without an answer counts for `brokenWriteMs` longer, because the node may still be processing it.
- * - The drained revision lies below the tombstone of every name with such a write, and never above what the catalog
+ * - The drained revision lies below the drain of every name with such a write, and never above what the catalog
  *   has shown. No purge therefore begins before these writes have ended, on any node.
- * - A write counts for the period in which it began. If a name is undeleted and written to without a pause, it does
- *   not delay the purges of streams that were deleted in between.
+ * - A write counts for the period in which it began. A period ends at the point of no return. Until then a stream may get
+ *   writes without a pause, and delays no purge.
  *
  * Writes are counted by name and not by incarnation, unlike in the ledger of an ingest session. Streams that the
  * catalog does not know yet also receive writes, and may be adopted and deleted while a write is in flight.
@@ -20,12 +20,12 @@ export interface WritesInFlightOptions {
   readonly namesMax: number;
 }
 
-/** The period of one name from its first write to its tombstone. */
+/** The period of one name from its first write to its point of no return. */
 interface Spell {
   readonly key: string;
   count: number;
   brokenUntilMs: number;
-  tombstoneRevision: number;
+  drainRevision: number;
 }
 
 /** The handle of one write. */
@@ -37,7 +37,7 @@ export interface Write {
 export class WritesInFlight {
   readonly #options: WritesInFlightOptions;
   readonly #spells = new Map<string, Spell>();
-  /** Periods that ended with a tombstone and still have writes in flight. */
+  /** Periods that have ended and still have writes in flight. */
   readonly #ended = new Set<Spell>();
   #count = 0;
 
@@ -49,7 +49,7 @@ export class WritesInFlight {
     return this.#count;
   }
 
-  /** Whether a tombstone waits for writes, as of the last call of {@link drainedRevision}. */
+  /** Whether a drain waits for writes, as of the last call of {@link drainedRevision}. */
   get holdsBack(): boolean {
     return this.#ended.size > 0;
   }
@@ -76,12 +76,12 @@ export class WritesInFlight {
     }
   }
 
-  /** The name was marked deleted at `revision`. No more writes begin. */
-  tombstoned(key: string, revision: number): void {
+  /** The name has passed its point of no return at `revision`. No more writes begin. */
+  closed(key: string, revision: number): void {
     const spell = this.#spells.get(key);
     if (spell === undefined) return;
     this.#spells.delete(key);
-    spell.tombstoneRevision = revision;
+    spell.drainRevision = revision;
     this.#ended.add(spell);
   }
 
@@ -89,7 +89,7 @@ export class WritesInFlight {
     let drained = seenRevision;
     for (const spell of this.#ended) {
       if (isSettled(spell, nowMs)) this.#ended.delete(spell);
-      else drained = Math.min(drained, spell.tombstoneRevision - 1);
+      else drained = Math.min(drained, spell.drainRevision - 1);
     }
     return drained;
   }
@@ -109,7 +109,7 @@ export class WritesInFlight {
     return this.#spells.size === 0 && [...this.#ended].every((spell) => isSettled(spell, nowMs));
   }
 
-  /** The names with a broken write that still counts. Undefined: a write is in flight, or a tombstone waits for one. */
+  /** The names with a broken write that still counts. Undefined: a write is in flight, or a drain waits for one. */
   brokenKeys(nowMs: number): readonly string[] | undefined {
     this.#prune(nowMs);
     const isOnlyBroken = this.#count === 0 && [...this.#ended].every((spell) => isSettled(spell, nowMs));
@@ -119,7 +119,7 @@ export class WritesInFlight {
   #spellOf(key: string): Spell {
     let spell = this.#spells.get(key);
     if (spell === undefined) {
-      spell = { key, count: 0, brokenUntilMs: -Infinity, tombstoneRevision: Infinity };
+      spell = { key, count: 0, brokenUntilMs: -Infinity, drainRevision: Infinity };
       this.#spells.set(key, spell);
     }
     spell.count += 1;

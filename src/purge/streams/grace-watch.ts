@@ -15,6 +15,7 @@ import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import type { HeldBackStreams } from './held-back-streams.js';
 import { lastLook } from './last-look.js';
+import { lateEventText } from './late-event.js';
 import { PurgeAttempt } from './purge-attempt.js';
 
 const ROUND_PAUSE_MS = 5 * MINUTE_MS;
@@ -51,7 +52,8 @@ async function watchOne(
   heldBack: HeldBackStreams,
 ): Promise<void> {
   try {
-    if (!(await hasEventsAfterDelete(env, stream))) heldBack.forget(stream.incarnation);
+    const isInUse = lateEventText(env, stream) !== undefined || (await hasEventsAfterDelete(env, stream));
+    if (!isInUse) heldBack.forget(stream.incarnation);
     else if (!heldBack.all.has(stream.incarnation)) await lookEarly(env, stream, heldBack);
   } catch (error) {
     if (isUnrecoverable(error) || env.leading.aborted) throw error;

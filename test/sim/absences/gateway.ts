@@ -74,11 +74,12 @@ export class Gateway {
     if (decision.kind !== 'forward' || !this.uses(node)) return undefined;
     const write = this.#link.begin(decision.counts)!;
     const answer = await this.#post(node, '/api/v1/ingest');
+    if (answer?.status === 200) this.#link.acceptedEvents(decision.counts);
     this.#link.end(write, answer === undefined ? 'broken' : 'answered');
     return answer?.status === 200 ? Number(answer.body) : undefined;
   }
 
-  /** The gateway does not read SQL, so a query passes in every state. Returns true if the node knows the stream. */
+  /** A query passes in every state, as one does that bypasses the gateway. Returns true if the node knows the stream. */
   async query(node: ParseableNode): Promise<boolean> {
     return this.uses(node) && (await this.#post(node, '/api/v1/query'))?.status === 200;
   }

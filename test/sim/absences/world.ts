@@ -207,7 +207,7 @@ export class AbsenceWorld {
   }
 
   /**
-   * The one return that needs an operator. A node that was frozen with an event in its socket files that event under the minute of its
+   * An operator is needed if a client keeps sending, and after one kind of return. A node that was frozen with an event in its socket files that event under the minute of its
    * return. The last look cannot tell that from a client that still uses the stream.
    */
   async #decideAboutLateEvents(): Promise<void> {

@@ -1,7 +1,8 @@
 /**
  * What a gateway promises about events. It is judged by the catalog as of the revision that it has seen.
  *
- * - It forwards no event to a stream that it knows to be deleted or fenced, whatever other incarnations the name has.
+ * - It forwards no event to a stream that it knows to be PURGING or fenced, whatever other incarnations the name has. Nor does it
+ *   forward one to a DELETED stream while it cannot follow the catalog.
  * - It refuses no other event, unless it is strict and cannot follow the catalog. A fence that it knows ends without the catalog.
  * - No purge begins while an event to its prefix is in flight, if the gateway knew the state when the event began, or if the
  *   session that it had then is still open (P3).
@@ -56,10 +57,10 @@ export class EventOracle {
   forwards(request: Request, view: View): () => void {
     const nowMs = this.#deps.wallMs();
     for (const { prefix, state, reusableAfterMs = 0 } of this.#incarnations(request, view)) {
-      const isClosed = state === 'PURGED' ? nowMs < reusableAfterMs : state !== 'ACTIVE';
+      const isClosed = state === 'PURGED' ? nowMs < reusableAfterMs : isClosedIn(state, view);
       if (prefix === prefixOf(request) && isClosed)
         this.#violated(
-          'a deleted stream gets no events',
+          'a stream gets no events after its point of no return',
           `${describe(request)} is forwarded, although ${prefix} is ${state}`,
         );
     }
@@ -75,7 +76,9 @@ export class EventOracle {
     // Without the catalog, the gateway counts a fence at half speed.
     const isJustified = this.#incarnations(request, view).some(
       ({ state, purgeTimeMs = 0, reusableAfterMs = 0 }) =>
-        state === 'PURGED' ? nowMs < 2 * reusableAfterMs - purgeTimeMs + 2 * OLD_TIME_MS : state !== 'ACTIVE',
+        state === 'PURGED'
+          ? nowMs < 2 * reusableAfterMs - purgeTimeMs + 2 * OLD_TIME_MS
+          : isClosedIn(state, view),
     );
     if (!isJustified)
       this.#violated(
@@ -99,7 +102,7 @@ export class EventOracle {
     else if (session !== undefined) this.#sessions.delete(session.id);
     if (after === undefined || before?.purge.phase !== 'DRAINING' || after.purge.phase === 'DRAINING') return;
     for (const { request, isChecked, session: id = Infinity } of this.#flights) {
-      const isAwaited = isChecked || (this.#sessions.has(id) && id < (after.tombstoneRevision ?? 0));
+      const isAwaited = isChecked || (this.#sessions.has(id) && id < (after.drainRevision ?? 0));
       if (isAwaited && request.name === after.name && prefixOf(request) === after.prefix)
         this.#violated(
           'a purge waits for forwarded events',
@@ -111,6 +114,10 @@ export class EventOracle {
   #violated(invariant: string, what: string): void {
     this.#deps.violated(new Violation(invariant, what));
   }
+}
+
+function isClosedIn(state: StreamRecord['state'], { isStateKnown }: View): boolean {
+  return state === 'PURGING' || (state === 'DELETED' && !isStateKnown);
 }
 
 /** For events, Parseable takes the tenant from the header. */

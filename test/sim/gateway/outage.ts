@@ -66,13 +66,13 @@ export class Outage {
   async #prepare(): Promise<void> {
     const { admin, parseable, streams, clock } = this.#deps;
     const tenant = this.#tenant;
-    await this.#insist(() => admin.resumePurges('cluster'));
+    await insist(this.#deps.clock, () => admin.resumePurges('cluster'));
     for (const { tenant: owner, name, incarnation, hold } of streams())
       if (hold !== undefined)
-        await this.#insist(() => admin.guards.release({ tenant: owner, name, incarnation }));
+        await insist(this.#deps.clock, () => admin.guards.release({ tenant: owner, name, incarnation }));
     for (const name of KNOWN_NAMES) {
       const folder = parseable.folderOf(EDITOR, name);
-      await this.#insist(() => admin.createStream({ tenant, name, prefix: `${folder}/` }));
+      await insist(this.#deps.clock, () => admin.createStream({ tenant, name, prefix: `${folder}/` }));
       parseable.create(folder);
     }
     // The helper cannot tell a stream that is deleted right after its creation from a later one.
@@ -86,7 +86,8 @@ export class Outage {
     const { members, network, admin, clock, random, startGateway } = this.#deps;
     const { kind, lengthMs } = this.#plan;
     const hosts = kind === 'cut off' ? [...this.#gateways.map(({ host }) => host), LATE_HOST] : members;
-    const undelete = () => this.#insist(() => admin.undeleteStream({ tenant: this.#tenant, name: 'spared' }));
+    const undelete = () =>
+      insist(this.#deps.clock, () => admin.undeleteStream({ tenant: this.#tenant, name: 'spared' }));
     for (const host of hosts)
       for (const member of members.filter((each) => each !== host)) {
         network.cut(host, member);
@@ -157,20 +158,20 @@ export class Outage {
   #delete(name: string, gracePeriodMs: number): Promise<void> {
     const { admin, streams, oracle } = this.#deps;
     oracle.permits(streams().find((stream) => stream.name === name)?.incarnation);
-    return this.#insist(() => admin.deleteStream({ tenant: this.#tenant, name, gracePeriodMs }));
+    return insist(this.#deps.clock, () => admin.deleteStream({ tenant: this.#tenant, name, gracePeriodMs }));
   }
+}
 
-  /** Repeats a call until the catalog has answered it. A refusal counts: an earlier try may have been executed. */
-  async #insist(call: () => Promise<unknown>): Promise<void> {
-    for (;;) {
-      try {
-        await call();
-        return;
-      } catch (error) {
-        if (!(error instanceof SextonError)) throw error;
-        if (error.advice === 'never' && !UNANSWERED.has(error.reason)) return;
-        await delay(this.#deps.clock, 500);
-      }
+/** Repeats a call until the catalog has answered it. A refusal counts: an earlier try may have been executed. */
+export async function insist(clock: Clock, call: () => Promise<unknown>): Promise<void> {
+  for (;;) {
+    try {
+      await call();
+      return;
+    } catch (error) {
+      if (!(error instanceof SextonError)) throw error;
+      if (error.advice === 'never' && !UNANSWERED.has(error.reason)) return;
+      await delay(clock, 500);
     }
   }
 }

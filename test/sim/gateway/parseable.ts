@@ -98,10 +98,12 @@ export class GuardedParseable {
   }
 
   /** Events create a stream that the node does not have. */
-  receiveEvents(name: string, headers: Headers): void {
+  receiveEvents(name: string, headers: Headers): boolean {
     const user = this.userOf(headers);
     const isOwnTenant = !this.#deps.hasTenants || headers['x-p-tenant'] === user?.tenant;
-    if (user?.isEditor === true && isOwnTenant) this.create(this.folderOf(user, name));
+    if (user?.isEditor !== true || !isOwnTenant) return false;
+    this.create(this.folderOf(user, name));
+    return true;
   }
 
   /** The node neither holds nor lists the stream any more, as if it had been started with another bucket. */

@@ -13,6 +13,8 @@ export interface GatewayPlan extends GuardedPlan {
   readonly hasStrictGateway: boolean;
   /** Follows the other faults. */
   readonly outage: OutagePlan | undefined;
+  /** See `late-event.ts`. */
+  readonly hasLateEvent: boolean;
 }
 
 export interface OutagePlan {
@@ -44,5 +46,6 @@ export function gatewayPlanOf(seed: number): GatewayPlan {
     ingressFailure: random.pick([0, 0.05, 0.2]),
     hasStrictGateway: random.chance(0.3),
     outage: random.chance(0.5) ? random.pick(OUTAGES) : undefined,
+    hasLateEvent: random.chance(0.15),
   };
 }

@@ -48,6 +48,8 @@ export class Gateway {
   readonly host: string;
   /** It has an explicit `--stale-after`. */
   readonly isStrict: boolean;
+  /** The names for which it has acknowledged events. */
+  readonly acknowledged = new Set<string>();
   readonly #deps: ProgramDeps;
   readonly #writeRandom: Prng;
   readonly #link: CatalogLink;
@@ -116,14 +118,17 @@ export class Gateway {
     const write = this.#link.begin(streams);
     if (write === undefined) throw new Error('writes to too many streams are in flight');
     const landed = eventOracle.forwards(request, this.#view());
-    const arrive = (): void => {
+    const arrive = (): boolean => {
       landed();
-      parseable.receiveEvents(request.name, request.headers);
+      return parseable.receiveEvents(request.name, request.headers);
     };
     const isBroken = random.chance(0.2);
     clock.setTimer(random.between(1, random.pick([20, WRITE_TIMEOUT_MS])), () => {
       if (isBroken) clock.setTimer(BROKEN_WRITE_MS - 1, arrive);
-      else arrive();
+      else if (arrive()) {
+        this.#link.acceptedEvents(streams);
+        this.acknowledged.add(request.name);
+      }
       this.#link.end(write, isBroken ? 'broken' : 'answered');
     });
   }

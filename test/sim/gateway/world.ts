@@ -16,9 +16,11 @@ import { ProcessScope } from '../process-scope.js';
 import { QuietOracle } from '../quiet-oracle.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import { Turns } from '../turns.js';
+import type { Violation } from '../violation.js';
 import { uuid } from '../workload.js';
 import type { RunOptions, RunResult } from '../world.js';
 import { EventOracle } from './event-oracle.js';
+import { sendLateEvent } from './late-event.js';
 import { GatewayOracle } from './oracle.js';
 import { Outage } from './outage.js';
 import { EDITOR, GuardedParseable } from './parseable.js';
@@ -141,14 +143,22 @@ export class GatewayWorld {
     await loop.done(people.useNormally(), 2 * ANSWER_WITHIN_MS, 'a create and a delete through the gateway');
     this.#count('deletes followed', helper.status().comparison?.followedTotal ?? 0);
 
+    const scene = {
+      ...admin,
+      admin: admin.client,
+      gateways,
+      streams,
+      send: people.sendTo.bind(people),
+      violated: (violation: Violation) => loop.violated(violation),
+    };
+    if (this.#plan.hasLateEvent) await loop.done(sendLateEvent(scene), 3 * ANSWER_WITHIN_MS, 'a late event');
+
     if (this.#plan.outage === undefined) return;
     const { kind, lengthMs } = this.#plan.outage;
     trace.write('world', `--- outage: ${kind} ---`);
     const outage = new Outage(this.#plan.outage, {
-      ...admin,
-      admin: admin.client,
+      ...scene,
       random: admin.random.fork('outage'),
-      gateways,
       startGateway: (host) => {
         const gateway = gatewayAt(host);
         gateway.run().catch((error: unknown) => loop.surprised(error));
@@ -156,9 +166,6 @@ export class GatewayWorld {
       },
       members: machines.map(({ host }) => host),
       network: this.#deps.network,
-      streams,
-      send: (gateway, request) => people.sendTo(gateway, request),
-      violated: (violation) => loop.violated(violation),
     });
     await loop.done(outage.run(), lengthMs + 3 * ANSWER_WITHIN_MS, 'gateways that follow the catalog again');
     this.#count(`outage: ${kind}`, 1);

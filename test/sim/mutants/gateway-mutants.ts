@@ -123,12 +123,44 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   },
   {
     name: 'gateway-forgets-deletes-without-the-catalog',
-    about: 'During an outage of Sexton, streams that the gateway knows to be deleted get events again.',
+    about:
+      'During an outage of Sexton, streams that the gateway knows to be past their point of no return get events again.',
     edits: [
       {
         file: DECIDE,
         find: 'const refused = unwritable(stream, knowledge);',
         replace: 'const refused = stale === undefined ? unwritable(stream, knowledge) : undefined;',
+      },
+    ],
+  },
+  {
+    name: 'gateway-refuses-events-of-a-deleted-stream',
+    about: 'Shippers drop their events during the grace period, and an undelete leaves a hole.',
+    edits: [{ file: DECIDE, find: "if (state === 'DELETED') {", replace: 'if (false) {' }],
+  },
+  {
+    name: 'gateway-trusts-an-old-grace-period',
+    about: 'Without the catalog, the gateway acknowledges events for a stream whose purge may have begun.',
+    edits: [{ file: DECIDE, find: 'if (stale === undefined) continue;', replace: 'if (true) continue;' }],
+  },
+  {
+    name: 'gateway-reports-deletes-as-drained',
+    about: 'A purge does not wait for the events that were forwarded during the grace period (P3).',
+    edits: [{ file: LINK, find: 'countsDeletes: false', replace: 'countsDeletes: true' }],
+  },
+  {
+    name: 'gateway-does-not-report-late-events',
+    about: 'An event that no node has uploaded yet is purged without a decision (P14).',
+    edits: [{ file: LINK, find: 'events.length === 0 ?', replace: 'true ?' }],
+  },
+  {
+    name: 'last-look-ignores-the-gateways',
+    about: 'The last look relies on the bucket alone, and misses events that are still staged (P14).',
+    edits: [
+      {
+        file: 'src/purge/streams/late-event.ts',
+        find: 'env.cluster.lateEventAgoMs(stream)',
+        replace: 'Infinity',
       },
     ],
   },

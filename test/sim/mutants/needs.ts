@@ -178,6 +178,8 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     (plan) => plan.ingressFailure > 0.1 && plan.outage === undefined,
   ),
   'gateway-ignores-stale-after': gateway((plan) => plan.hasStrictGateway && plan.outage !== undefined),
+  'gateway-does-not-report-late-events': gateway((plan) => plan.hasLateEvent),
+  'last-look-ignores-the-gateways': gateway((plan) => plan.hasLateEvent),
   'gateway-ends-a-fence-early-without-the-catalog': gateway((plan) => plan.outage !== undefined),
 
   'old-answer-is-consent': OLD_ANSWER,

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Deployment } from '../parseable/deployment/deployment.js';
 import type { Machine } from '../parseable/deployment/machine.js';
+import { untilTrue } from '../parseable/waiting.js';
 import type { World } from '../parseable/world.js';
 import type { Traffic } from './traffic.js';
 
@@ -29,6 +30,7 @@ const OUTAGE_MS = 15_000;
 const LONG_OUTAGE_MS = 390_000;
 /** Longer than the gateway trusts its last view of the catalog. */
 const NO_MAJORITY_MS = 45_000;
+const DRAINING_WITHIN_MS = 60_000;
 /** Every shipper sends a batch within this time. */
 const FLUSHED_WITHIN_MS = 5_000;
 /** On a busy machine, Fluentd can work on one portion of a backlog for 40 s before it reads the next. */
@@ -57,7 +59,7 @@ async function crash(world: World, _deleted: readonly string[], traffic: Traffic
   return { acknowledgedBeforeKill };
 }
 
-/** One outage with a backlog, a rotation and a restart of the shippers, beside a deleted stream. */
+/** One outage with a backlog, a rotation and a restart of the shippers, beside a stream whose events get 410. */
 async function realLogs(world: World, deleted: readonly string[], traffic: Traffic): Promise<void> {
   const { log } = traffic;
   const trickle = async (quietMs = READERS_QUIET_MS.trickle): Promise<void> => {
@@ -66,7 +68,7 @@ async function realLogs(world: World, deleted: readonly string[], traffic: Traff
     log.stopTrickle();
     await log.untilReadersRest(quietMs);
   };
-  await remove(world, deleted);
+  await passPointOfNoReturn(world, deleted);
   await lastIngestNode(world).stop();
   await trickle();
   log.writeBacklog();
@@ -83,6 +85,19 @@ async function realLogs(world: World, deleted: readonly string[], traffic: Traff
 
 async function remove({ client }: World, streams: readonly string[]): Promise<void> {
   await Promise.all(streams.map((name) => client.deleteStream({ name })));
+}
+
+/** The streams stay PURGING. */
+async function passPointOfNoReturn({ client }: World, streams: readonly string[]): Promise<void> {
+  await Promise.all(
+    streams.map(async (name) => {
+      await client.deleteStream({ name, gracePeriodMs: 0 });
+      await untilTrue(`${name} is PURGING`, DRAINING_WITHIN_MS, async () => {
+        return (await client.getStream({ name })).stream.state === 'PURGING';
+      });
+      await client.pausePurges({ name });
+    }),
+  );
 }
 
 async function undeleteLater({ client }: World, streams: readonly string[]): Promise<void> {

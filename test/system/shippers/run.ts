@@ -58,9 +58,6 @@ function rowsOf(
         .filter((stream) => arrived.has(stream))
         .map((stream, at): Row => {
           const isDeleted = at > 0;
-          // During a recovery, a shipper that keeps retrying must lose nothing.
-          const isKept =
-            incident.prepare !== undefined && (tuning === 'manual' || shipper.retriesForMs === Infinity);
           const givesUp = tuning === 'default' && gatewayAwayMs > shipper.retriesForMs;
           const away = givesUp
             ? `the gateway was away for ${Math.round(gatewayAwayMs / 1_000)} s`
@@ -73,7 +70,7 @@ function rowsOf(
             sent,
             direct: incident.isHeavy ? undefined : count(stream.replace('gateway', 'direct')),
             gateway: count(stream),
-            excuse: isDeleted && !isKept ? 'its stream was deleted' : away,
+            excuse: away,
           };
         }),
     );

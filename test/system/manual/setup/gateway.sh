@@ -1,6 +1,6 @@
 sexton stream create web --prefix web/
 sexton stream delete web --yes
-# A refused event reaches no node, but the gateway is ready only while one answers.
+# The gateway asks a node about the caller, and is ready only while one answers.
 "$NODE" -e '
   const server = http.createServer((request, response) => response.end());
   server.listen(0, "127.0.0.1", () => console.log(String(server.address().port)));' >node.port &

@@ -9,6 +9,8 @@ import {
   outsideAscii,
 } from './catalog-and-parseable.js';
 import { checkDangling, checkHostname, checkUnderIngest } from './check.js';
+import { deletedInUse } from './deleted-in-use.js';
+import { deletedIsHidden } from './deleted-is-hidden.js';
 import { firstLook } from './first-look.js';
 import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './gateway.js';
 import { gatewayHold, guardScenario } from './guards.js';
@@ -50,6 +52,8 @@ export const SCENARIOS: readonly Scenario[] = [
   firstLook,
   healthyDelete,
   undeleteTooLate,
+  deletedInUse('distributed'),
+  deletedInUse('standalone'),
   nameAgain,
   heldRetention('standalone'),
   heldRetention('distributed'),
@@ -72,4 +76,5 @@ export const SCENARIOS: readonly Scenario[] = [
   guardScenario('standalone', 'hold'),
   guardScenario('standalone', 'pause'),
   gatewayAtRest,
+  deletedIsHidden,
 ];

@@ -1,4 +1,4 @@
-/** Parseable behind the gateway: streams are created and deleted through it, and dead names are refused. */
+/** Parseable behind the gateway: streams are created and deleted through it, and names are refused during their purge. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { ParseableNode } from '../parseable-node.js';
@@ -40,6 +40,8 @@ async function run(stage: Stage): Promise<void> {
     deleted !== undefined && deleted.state !== 'ACTIVE',
     `DELETE through the gateway must mark ${stream.name} deleted; it is ${deleted?.state ?? 'unknown'}`,
   );
+  await stream.send(node, 1);
+  await stage.untilDraining(stream);
   await untilTrue('the gateway refuses events with 410', REFUSED_WITHIN_MS, async () => {
     return (await node.ingest(stream.name, eventsOf(stream.name, 1))) === GONE;
   });
@@ -50,7 +52,7 @@ async function run(stage: Stage): Promise<void> {
     late === NOT_YET,
     `events for a name whose prefix is not free yet must be refused with 503; the gateway answers ${late}`,
   );
-  stage.note('410 for the deleted name, 503 for the purged one, 0 objects');
+  stage.note('200 in the grace period, 410 after it, 503 for the purged name, 0 objects');
 
   const again = await until('PUT creates the name again', REUSABLE_WITHIN_MS, async () => {
     const status = await node.create(stream.name);
@@ -116,7 +118,7 @@ async function withoutMajority(stage: Stage): Promise<void> {
         ready: 200,
         create: NOT_YET,
         delete: NOT_YET,
-        deleted: GONE,
+        deleted: NOT_YET,
         unknown: 200,
       }),
       `without a majority the gateway answers ${JSON.stringify(answers)}`,
@@ -165,7 +167,7 @@ async function consoleLists(stage: Stage): Promise<void> {
 
 export const gateway: Scenario = {
   name: 'gateway',
-  about: 'through the gateway deleted names are refused, and PUT and DELETE reach the catalog',
+  about: 'through the gateway names are refused during their purge, and PUT and DELETE reach the catalog',
   kind: 'distributed',
   turn: 'beside others',
   run,

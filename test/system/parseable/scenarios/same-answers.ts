@@ -220,7 +220,7 @@ async function deleteInBrowser(stage: Stage, sender: Sender, path: string): Prom
   for (const [call, status] of [
     [{ method: 'DELETE', path }, 200],
     [preflight, (await sender.send(query.url, preflight, how)).status],
-    [{ method: 'POST', path, body: EVENT }, 410],
+    [{ method: 'GET', path: `${path}/info` }, 404],
     [hotTier, hotTierStatus],
   ] as const) {
     const answer = await sender.send(gateway.node.url, call, how);

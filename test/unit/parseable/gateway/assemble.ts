@@ -28,6 +28,7 @@ export interface World {
   readonly closings: readonly object[];
   /** What the gateway has logged about nodes. */
   readonly warnings: readonly LogFields[];
+  readonly errors: readonly LogFields[];
   /** What the gateway asks of the catalog; each test brings what it needs. */
   readonly calls: Partial<CatalogClient>;
 }
@@ -73,7 +74,12 @@ export async function assembleGateway(
   };
   const closings: object[] = [];
   const warnings: LogFields[] = [];
-  const logger = { ...silentLogger, warn: (fields: LogFields) => void warnings.push(fields) };
+  const errors: LogFields[] = [];
+  const logger = {
+    ...silentLogger,
+    warn: (fields: LogFields) => void warnings.push(fields),
+    error: (fields: LogFields) => void errors.push(fields),
+  };
   const pools = poolsOf(all, logger);
   // In place of the first liveness check.
   for (const upstream of pools.ingest.upstreams) upstream.checkPassed(0);
@@ -103,13 +109,14 @@ export async function assembleGateway(
     pool: pools.query,
     clock: systemClock,
     logger: silentLogger,
-    timeoutMs: 10_000,
+    timeoutMs: all.idleTimeoutMs,
   });
   const shared = { client, caller, adoptTimeoutMs: 10_000 };
   const server: GatewayServer = new GatewayServer({
     settings: all,
     pools,
     link,
+    caller,
     deletes: { ...shared, gracePeriodMs: all.gracePeriodMs },
     creates: shared,
     crossOrigin: new CrossOrigin({ http, pool: pools.query, clock: systemClock, logger, timeoutMs: 10_000 }),
@@ -139,5 +146,5 @@ export async function assembleGateway(
     pools.ingest.close();
     pools.query.close();
   };
-  return { catalog, sessions, link, pools, server, port, calls, closings, warnings, stop };
+  return { catalog, sessions, link, pools, server, port, calls, closings, warnings, errors, stop };
 }

@@ -58,22 +58,18 @@ describe('decide', () => {
     [NOW_MS, 'until 1970-01-01T00:16:40.001Z it can be undeleted'],
     [NOW_MS + 1, 'until its purge begins it can be undeleted'],
   ])('names the end of the grace period only while it lies ahead: %d', (clusterTimeMs, text) => {
-    const decision = decide(
-      { kind: 'events', streams: [WEB] },
-      { ...knowing('DELETED'), clusterTimeMs },
-      RULES,
-    );
+    const decision = decide(ROUTES['change']!, { ...knowing('DELETED'), clusterTimeMs }, RULES);
     expect(decision).toMatchObject({ refusal: { error: expect.stringContaining(text) as string } });
     expect(JSON.stringify(decision).includes('undeletable_until')).toBe(clusterTimeMs === NOW_MS);
   });
 
   it.each([
-    [9, '503 STREAM_DELETED'],
-    [8, '410 STREAM_DELETED'],
+    [9, '503 STREAM_PURGING'],
+    [8, '410 STREAM_PURGING'],
   ])(
     'lets clients keep their events only for a delete that a recovery has inherited (%i)',
     (inheritedRevision, answer) => {
-      expect(shown(decide(ROUTES['events']!, { ...knowing('DELETED'), inheritedRevision }, RULES))).toBe(
+      expect(shown(decide(ROUTES['events']!, { ...knowing('PURGING'), inheritedRevision }, RULES))).toBe(
         answer,
       );
     },
@@ -92,7 +88,7 @@ describe('decide', () => {
     // What, state unknown, no entry, DELETED, PURGING, PURGED and fenced
     ['removal', 'to query', 'to query', 'to query', 'to query', 'to query'],
     ['hotTier', '503 STATE_UNKNOWN', 'to query', 'to query', '410 STREAM_PURGING', '503 STREAM_FENCED'],
-    ['events', 'to ingest', 'to ingest', '410 STREAM_DELETED', '410 STREAM_PURGING', '503 STREAM_FENCED'],
+    ['events', 'to ingest', 'to ingest', 'to ingest', '410 STREAM_PURGING', '503 STREAM_FENCED'],
     ['create', '503 STATE_UNKNOWN', 'create', 'create', 'create', 'create'],
     [
       'update',
@@ -135,10 +131,10 @@ describe('decide', () => {
 
   it.each<readonly [Partial<Rules>, readonly string[]]>([
     // No entry, ACTIVE, DELETED, PURGED and fenced
-    [{}, ['to ingest', 'to ingest', '410 STREAM_DELETED', '503 STREAM_FENCED']],
+    [{}, ['to ingest', 'to ingest', '503 STATE_UNKNOWN', '503 STREAM_FENCED']],
     [
       { unknownStreams: 'refuse' },
-      ['503 STATE_UNKNOWN', 'to ingest', '410 STREAM_DELETED', '503 STREAM_FENCED'],
+      ['503 STATE_UNKNOWN', 'to ingest', '503 STATE_UNKNOWN', '503 STREAM_FENCED'],
     ],
     [{ refusesWhenStale: true }, Array<string>(4).fill('503 STATE_UNKNOWN')],
   ])('events while the state is unknown, with %j', (rules, expected) => {
@@ -158,12 +154,12 @@ describe('decide', () => {
     expect(notReadyBecause(knowledge, { ...RULES, ...rules })).toBe(expected);
   });
 
-  it('counts a write for each stream that it names, and refuses it if any of them is dead', () => {
+  it('counts a write for each stream that it names, and refuses it if any of them is being purged', () => {
     const two: Route = { kind: 'events', streams: [WEB, { tenant: '', name: 'hose' }] };
     expect(decide(two, knowing(undefined), RULES)).toMatchObject({ counts: [WEB, { name: 'hose' }] });
     const knowledge: Knowledge = {
       ...knowing(undefined),
-      stateOf: ({ name }) => (name === 'hose' ? knowing('DELETED').stateOf(WEB) : undefined),
+      stateOf: ({ name }) => (name === 'hose' ? knowing('PURGING').stateOf(WEB) : undefined),
     };
     expect(decide(two, knowledge, RULES)).toMatchObject({
       refusal: { status: 410, stream: { name: 'hose' } },

@@ -212,12 +212,12 @@ describe('sexton parseable gateway', () => {
       status: 200,
       body: expect.stringMatching(/^log stream web deleted\n/),
     });
-    expect(await post(port)).toMatchObject({ status: 410 });
+    expect(await post(port)).toMatchObject({ status: 200 });
     expect(await change(port, 'DELETE')).toMatchObject({ status: 200 });
     expect(await change(port, 'PUT')).toMatchObject({ status: 409 });
     expect(node.streams.has('web')).toBe(true);
     await client.undeleteStream({ name: 'web' });
-    await cluster.until(async () => ((await post(port)).status === 200 ? true : undefined));
+    expect(node.events).toHaveLength(2);
   });
 
   it('adopts a stream that only Parseable knows, and empties its prefix', async () => {
@@ -278,14 +278,17 @@ describe('sexton parseable gateway', () => {
 
   it.each([
     ['only --broken-write if its stream lives', false, [60_000]],
-    ['the whole deadline if its stream is already deleted', true, [120_000]],
+    ['the whole deadline if its stream is past its point of no return', true, [120_000]],
   ])('lets purges wait after a stop with a broken write: %s', async (_what, isDeleted, deadlinesMs) => {
     const { port, stop } = await start();
     fill();
     await change(port, 'PUT');
     node.handler = ({ method, socket }) => method === 'POST' && socket.destroy().destroyed;
     expect(await post(port)).toMatchObject({ status: 503 });
-    if (isDeleted) await change(port, 'DELETE');
+    if (isDeleted) {
+      await change(port, 'DELETE');
+      await cluster.until(async () => ((await stateOf()) === 'PURGING' ? true : undefined));
+    }
     await stop();
     const left: number[] = [];
     for await (const { uploadDeadlineMs } of client.sessions.list()) left.push(uploadDeadlineMs);

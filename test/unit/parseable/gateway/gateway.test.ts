@@ -65,9 +65,7 @@ describe('forwarding', () => {
 
   it('removes the headers of one connection before it reads the others', async () => {
     const node = await fakeNode();
-    const world = await gateway({ node: node.url }, (catalog) =>
-      catalog.change('DELETED', { name: 'web', ...DELETED }),
-    );
+    const world = await gateway({ node: node.url }, (catalog) => catalog.drain('web'));
     await untilReady(world);
     const headers = {
       ...auth,
@@ -207,7 +205,7 @@ describe('forwarding', () => {
     // It is not the fault of the node.
     expect(world.warnings).toEqual([]);
     // The node may be busy with it still: a purge of the stream waits.
-    const revision = world.catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 101 });
+    const revision = world.catalog.drain('web');
     await until(() => world.link.states.revision === revision);
     expect(world.sessions.drained(NODE_ID)).toBe(revision - 1);
   });
@@ -293,9 +291,7 @@ describe('forwarding', () => {
 
   it('sends 100 Continue only for a request that it forwards', async () => {
     const node = await fakeNode();
-    const world = await gateway({ node: node.url }, (catalog) =>
-      catalog.change('DELETED', { name: 'dead', ...DELETED }),
-    );
+    const world = await gateway({ node: node.url }, (catalog) => catalog.drain('dead'));
     await untilReady(world);
     const expecting = (name: string): Promise<readonly [boolean, number]> =>
       new Promise((resolve, reject) => {
@@ -326,31 +322,38 @@ describe('forwarding', () => {
 });
 
 describe('refusals', () => {
-  it('reports refused events to the cluster, but no refused reads', async () => {
-    const world = await gateway({ node: (await fakeNode()).url }, (catalog) => {
+  it('forwards events for a DELETED stream, and reports those that the node has accepted', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url }, (catalog) => {
       catalog.change('DELETED', { name: 'dead', ...DELETED });
     });
     await untilReady(world);
     const [holder] = world.sessions.holders.values();
-    await call(world.port, 'GET', '/api/v1/logstream/dead/schema');
+    const post = async (headers: http.OutgoingHttpHeaders) =>
+      (await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' })).status;
+    expect(await post({ 'x-p-stream': 'dead' })).toBe(401);
+    expect(await post({ ...auth, 'x-p-stream': 'web' })).toBe(200);
     expect(holder?.problems()).toEqual({});
-    await call(world.port, 'POST', '/api/v1/logstream/dead');
-    expect(holder?.problems().refusedEvents).toHaveLength(1);
+    expect(await post({ ...auth, 'x-p-stream': 'dead' })).toBe(200);
+    expect(holder?.problems().refusedEvents).toMatchObject([{ incarnation: 7 }]);
+    expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'dead']);
   });
 
-  it('refuses events for dead names, and reports until when they can be undeleted', async () => {
+  it('refuses events from the point of no return on, and says until when a stream can be undeleted', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url }, (catalog) => {
       catalog.change('DELETED', { name: 'dead', ...DELETED });
-      catalog.change('PURGE_STARTED', { name: 'dying', state: 'PURGING', tombstoneRevision: 91 });
-      catalog.change('CREATED', { name: 'web' });
+      catalog.drain('dying');
     });
     await untilReady(world);
-    const post = (name: string) =>
-      call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': name }, body: '{}' });
-    const refused = await post('dead');
-    expect(refused).toMatchObject({ status: 410, headers: { 'content-type': 'application/json' } });
-    expect(JSON.parse(refused.body)).toEqual({
+    for (const path of ['/api/v1/ingest', '/v1/logs', '/api/v1/logstream/dying'])
+      expect(
+        await call(world.port, 'POST', path, { headers: { ...auth, 'x-p-stream': 'dying' }, body: '{}' }),
+      ).toMatchObject({ status: 410, headers: { 'content-type': 'application/json' } });
+    expect(node.events).toEqual([]);
+    const info = await call(world.port, 'GET', '/api/v1/logstream/dead/info', { headers: auth });
+    expect(info.status).toBe(404);
+    expect(JSON.parse(info.body)).toEqual({
       error:
         'stream dead is deleted; until 2099-01-01T00:00:00.000Z it can be undeleted: sexton stream undelete dead --incarnation 7',
       reason: 'STREAM_DELETED',
@@ -358,25 +361,8 @@ describe('refusals', () => {
       state: 'DELETED',
       undeletable_until: '2099-01-01T00:00:00.000Z',
     });
-    expect(await post('dying')).toMatchObject({ status: 410 });
-    expect(await post('web')).toMatchObject({ status: 200 });
-    expect(await post('never-heard-of')).toMatchObject({ status: 200 });
-    expect(
-      await call(world.port, 'POST', '/v1/logs', { headers: { ...auth, 'x-p-stream': 'dead' } }),
-    ).toMatchObject({
-      status: 410,
-    });
-    expect(
-      await call(world.port, 'POST', '/api/v1/logstream/dead', { headers: auth, body: '{}' }),
-    ).toMatchObject({
-      status: 410,
-    });
-    expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'never-heard-of']);
-    const info = await call(world.port, 'GET', '/api/v1/logstream/dead/info', { headers: auth });
-    expect(info.status).toBe(404);
-    expect(JSON.parse(info.body)).toMatchObject({ stream: 'dead', state: 'DELETED' });
     const metrics = await call(world.port, 'GET', '/sexton/metrics');
-    expect(metrics.body).toContain('sexton_gateway_refusals_total{reason="STREAM_DELETED"} 4');
+    expect(metrics.body).toContain('sexton_gateway_refusals_total{reason="STREAM_PURGING"} 3');
   });
 
   it('removes dead names from the list', async () => {
@@ -418,10 +404,13 @@ describe('refusals', () => {
     });
     await until(() => world.link.unknownBecause()?.includes('could not be followed') === true);
     const send = (method: string, path: string, name = 'web') =>
-      call(world.port, method, path, { headers: { ...auth, 'x-p-stream': name } });
+      call(world.port, method, path, {
+        headers: { ...auth, 'x-p-stream': name },
+        ...(method === 'POST' && { body: '{}' }),
+      });
     for (const path of ['/api/v1/ingest', '/api/v1/logstream/web', '/v1/logs'])
       expect((await send('POST', path)).status, path).toBe(200);
-    expect((await send('POST', '/v1/logs', 'gone')).status).toBe(410);
+    expect((await send('POST', '/v1/logs', 'gone')).status).toBe(503);
     for (const [method, below] of [
       ['PUT', ''],
       ['DELETE', ''],
@@ -550,7 +539,7 @@ describe('refusals', () => {
   it('forwards events during a restore, and says that a stream is gone only afterwards', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url }, (catalog, sessions) => {
-      catalog.change('DELETED', { name: 'dead', state: 'DELETED' });
+      catalog.drain('dead');
       sessions.refuse = new SextonError('SESSION_NOT_READY', 'the restore is not finished');
     });
     const post = async (name: string) =>
@@ -721,7 +710,7 @@ describe('when a node fails', () => {
     const headers = { ...auth, 'x-p-stream': 'web' };
     const answer = call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' });
     await until(() => waiting.length === 1);
-    const revision = world.catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 101 });
+    const revision = world.catalog.drain('web');
     await until(() => world.link.states.revision === revision);
     expect(world.sessions.drained(NODE_ID)).toBe(revision - 1);
     expect(await answer).toMatchObject({ status: 503, body: expect.stringContaining('NODE_TIMEOUT') });

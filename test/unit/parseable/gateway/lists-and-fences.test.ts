@@ -38,7 +38,7 @@ it.each<readonly [string, string, (names: readonly string[]) => unknown]>([
 
 it('asks shippers to keep the events of a deleted stream until the leader has vouched for the delete', async () => {
   const world = await gateway({ node: await nodeAnswering('') }, (catalog, sessions) => {
-    catalog.change('DELETED', { name: 'dead', state: 'DELETED', tombstoneRevision: 1 });
+    catalog.drain('dead', { tombstoneRevision: 1 });
     sessions.onOpened = () => undefined;
   });
   await untilReady(world);

@@ -43,7 +43,7 @@ describe('routeOf', () => {
     ['POST', '/api/v1/logstream/query', 'events /query'],
     ['OPTIONS', '/api/v1/logstream/named', 'other'],
     ['GET', '/v1/prometheus/write', 'other'],
-    ['POST', '/api/prism/v1/dataset_stats', 'other'],
+    ['POST', '/api/prism/v1/dataset_stats', 'query'],
     ['GET', '/api/v1/liveness', 'health'],
     ['HEAD', '/api/v1/readiness', 'health'],
     ['POST', '/api/v1/logstream/named', 'events /named'],
@@ -66,7 +66,7 @@ describe('routeOf', () => {
     ['GET', '/sexton/livez', 'own /livez'],
     ['GET', '/', 'other'],
     ['GET', '/assets/index.js', 'other'],
-    ['POST', '/api/v1/query', 'other'],
+    ['POST', '/api/v1/query', 'query'],
     ['DELETE', '/api/v1/user/ada', 'other'],
     ['GET', '/logstream/named', 'other'],
   ])('reads %s %s as %s', (method, target, expected) => {

@@ -66,11 +66,11 @@ describe('StreamStates', () => {
     const view = states();
     view.apply(listing([streamIn(1, 'ACTIVE')]));
     const dead = streamIn(1, 'DELETED', { purgeAfterMs: NOW_MS + 1, tombstoneRevision: 60 });
-    expect(view.apply(event('DELETED', dead))).toEqual([{ key: '/web', revision: 60 }]);
+    expect(view.apply(event('DELETED', dead))).toEqual([]);
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', purgeAfterMs: NOW_MS + 1 });
-    expect(view.apply(event('PURGE_STARTED', streamIn(1, 'PURGING', { tombstoneRevision: 60 }), 61))).toEqual(
-      [],
-    );
+    expect(view.apply(event('PURGE_STARTED', streamIn(1, 'PURGING', { drainRevision: 61 }), 61))).toEqual([
+      { key: '/web', revision: 61 },
+    ]);
     expect(view.get(WEB)?.state).toBe('PURGING');
     view.apply(event('PURGED', streamIn(1, 'PURGED', { reusableAfterMs: NOW_MS + 10_000 }), 62));
     expect(view.get(WEB)).toMatchObject({ state: 'PURGED', reusableAfterMs: NOW_MS + 10_000 });
@@ -94,17 +94,15 @@ describe('StreamStates', () => {
     expect(view.size).toBe(1);
   });
 
-  it('reports each tombstone once, also after an undelete', () => {
+  it('reports each point of no return once, also if only a listing shows it', () => {
     const view = states();
-    view.apply(listing([streamIn(1, 'ACTIVE')]));
-    const at = (revision: number) => streamIn(1, 'DELETED', { tombstoneRevision: revision });
-    expect(view.apply(event('DELETED', at(60), 60))).toHaveLength(1);
-    expect(view.apply(listing([at(60)], 61))).toEqual([]);
-    view.apply(event('UNDELETED', streamIn(1, 'ACTIVE'), 62));
-    expect(view.get(WEB)).toBeUndefined();
-    expect(view.apply(event('DELETED', at(63), 63))).toEqual([{ key: '/web', revision: 63 }]);
-    // Undeleted and deleted again in a gap.
-    expect(view.apply(listing([at(70)], 71))).toEqual([{ key: '/web', revision: 70 }]);
+    const at = (incarnation: number, drainRevision: number) =>
+      streamIn(incarnation, 'PURGING', { drainRevision });
+    view.apply(listing([streamIn(1, 'DELETED')]));
+    expect(view.apply(listing([at(1, 55)], 56))).toEqual([{ key: '/web', revision: 55 }]);
+    expect(view.apply(event('DRAINED', at(1, 55)))).toEqual([]);
+    expect(view.apply(listing([at(1, 55)], 61))).toEqual([]);
+    expect(view.apply(listing([at(65, 70)], 71))).toEqual([{ key: '/web', revision: 70 }]);
   });
 
   it('ignores changes of an earlier incarnation elsewhere while the name lives again', () => {
@@ -151,7 +149,7 @@ describe('StreamStates', () => {
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
     view.apply(listing([streamIn(1, 'ACTIVE'), later], 70));
     expect(view.get(WEB)).toMatchObject({ state: 'ACTIVE', incarnation: 1 });
-    expect(view.apply(event('DELETED', streamIn(1, 'DELETED'), 71))).toEqual([{ key: '/web', revision: 71 }]);
+    view.apply(event('DELETED', streamIn(1, 'DELETED'), 71));
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', incarnation: 1 });
   });
 

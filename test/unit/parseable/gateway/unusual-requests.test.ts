@@ -19,7 +19,7 @@ const ORIGIN = 'https://console.example';
 async function start(settings: Parameters<typeof gateway>[0] = {}) {
   const [node, other] = [await fakeNode(), await fakeNode()];
   const world = await gateway({ ingest: [node.url, other.url], query: node.url, ...settings }, (catalog) =>
-    catalog.change('DELETED', { name: 'dead', state: 'DELETED', tombstoneRevision: 90 }),
+    catalog.drain('dead'),
   );
   await untilReady(world);
   const post = async (headers: http.OutgoingHttpHeaders, target = INGEST): Promise<number> =>
@@ -57,11 +57,7 @@ describe('a body that begins after its head', () => {
   it('delays a purge until its client leaves', async () => {
     const { world, sendHead } = await start();
     const sent = await sendHead();
-    const revision = world.catalog.change('DELETED', {
-      name: 'web',
-      state: 'DELETED',
-      tombstoneRevision: 102,
-    });
+    const revision = world.catalog.drain('web');
     await until(() => world.link.states.revision === revision);
     expect(world.sessions.drained(NODE_ID)).toBeLessThan(revision);
     await once(sent.destroy(), 'error');
@@ -80,16 +76,17 @@ describe('the head of a request', () => {
     expect(node.requests).toMatchObject([
       { target: `${INGEST}?a=%2F`, headers: { host: new URL(other.url).host } },
     ]);
-    expect(other.requests).toEqual([]);
+    // The check of the login has the next turn.
+    expect(other.requests).toMatchObject([{ path: '/api/v1/logstream/dead', body: '' }]);
   });
 
   it('may repeat a header with one value', async () => {
     const { node, post } = await start();
-    expect(await post({ 'x-p-stream': ['dead', 'dead'] })).toBe(410);
     await post({ 'x-p-stream': ['web', 'web'], 'x-p-one': 'a, a', 'x-p-two': ['a', 'b'] });
     expect(node.requests).toMatchObject([
       { headers: { 'x-p-stream': 'web', 'x-p-one': 'a, a', 'x-p-two': 'a, b' } },
     ]);
+    expect(await post({ 'x-p-stream': ['dead', 'dead'] })).toBe(410);
   });
 });
 
@@ -123,7 +120,9 @@ describe("CORS headers on the gateway's answers", () => {
     const { node, world } = await start();
     const allowed = { 'access-control-allow-origin': ORIGIN, 'access-control-allow-credentials': 'true' };
     node.handler = ({ headers }, response) =>
-      response.writeHead(401, headers.origin === ORIGIN ? allowed : {}).end().writableEnded;
+      response
+        .writeHead(headers['content-length'] === '0' ? 400 : 401, headers.origin === ORIGIN ? allowed : {})
+        .end().writableEnded;
     const from = (origin: string, method: string) =>
       call(world.port, method, '/api/v1/logstream/dead', { headers: { origin } });
     expect(await from(ORIGIN, 'POST')).toMatchObject({ status: 410, headers: allowed });

@@ -57,7 +57,7 @@ export function call(
   port: number,
   method: string,
   target: string,
-  options: { readonly headers?: http.OutgoingHttpHeaders; readonly body?: string } = {},
+  options: { readonly headers?: http.OutgoingHttpHeaders; readonly body?: string | Buffer } = {},
 ): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const { headers = {}, body } = options;

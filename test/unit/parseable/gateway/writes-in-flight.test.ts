@@ -8,12 +8,12 @@ const writesOf = (namesMax = 10): WritesInFlight =>
   new WritesInFlight({ brokenWriteMs: BROKEN_MS, namesMax });
 
 describe('WritesInFlight', () => {
-  it('delays only the tombstone of a name with unanswered writes', () => {
+  it('delays only the drain of a name with unanswered writes', () => {
     const writes = writesOf();
     const [first, second] = [writes.begin(['/web'], 0), writes.begin(['/web', '/api'], 0)];
-    writes.tombstoned('/idle', 20);
+    writes.closed('/idle', 20);
     expect(writes.drainedRevision(30, 0)).toBe(30);
-    writes.tombstoned('/web', 31);
+    writes.closed('/web', 31);
     expect(writes.drainedRevision(40, 0)).toBe(30);
     writes.end(first!, 'answered', 1);
     expect(writes.drainedRevision(40, 1)).toBe(30);
@@ -25,7 +25,7 @@ describe('WritesInFlight', () => {
   it('counts a broken write for a while longer', () => {
     const writes = writesOf();
     const write = writes.begin(['/web'], 0)!;
-    writes.tombstoned('/web', 31);
+    writes.closed('/web', 31);
     expect(writes.nextSettlingMs(0)).toBeUndefined();
     writes.end(write, 'broken', 500);
     writes.end(write, 'answered', 501);
@@ -35,14 +35,14 @@ describe('WritesInFlight', () => {
     expect(writes.drainedRevision(40, 1_500)).toBe(40);
   });
 
-  it('is not delayed by writes after an undelete', () => {
+  it('is not delayed by writes to the next stream of the name', () => {
     const writes = writesOf();
     const before = writes.begin(['/web'], 0)!;
-    writes.tombstoned('/web', 31);
+    writes.closed('/web', 31);
     const after = writes.begin(['/web'], 1)!;
     writes.end(before, 'answered', 2);
     expect(writes.drainedRevision(40, 2)).toBe(40);
-    writes.tombstoned('/web', 45);
+    writes.closed('/web', 45);
     expect(writes.drainedRevision(50, 3)).toBe(44);
     writes.end(after, 'answered', 4);
     expect(writes.drainedRevision(50, 4)).toBe(50);
@@ -57,10 +57,10 @@ describe('WritesInFlight', () => {
     expect(writes.begin(['/b'], 1_000)).toBeDefined();
   });
 
-  it('never reports a tombstone as drained before all earlier writes have ended', () => {
+  it('never reports a drain as complete before all earlier writes have ended', () => {
     const names = ['/a', '/b'];
     const step = fc.record({
-      kind: fc.constantFrom('begin', 'answer', 'break', 'tombstone'),
+      kind: fc.constantFrom('begin', 'answer', 'break', 'drain'),
       name: fc.constantFrom(...names),
       which: fc.nat(5),
       waitMs: fc.nat(600),
@@ -72,16 +72,16 @@ describe('WritesInFlight', () => {
         let revision = 10;
         const running: { write: Write; name: string; beganAt: number; untilMs: number }[] = [];
         const over: typeof running = [];
-        const tombstones = new Map<string, number[]>(names.map((name) => [name, []]));
+        const drains = new Map<string, number[]>(names.map((name) => [name, []]));
         for (const { kind, name, which, waitMs } of steps) {
           nowMs += waitMs;
           const at = running[which];
           if (kind === 'begin')
             running.push({ write: writes.begin([name], nowMs)!, name, beganAt: revision, untilMs: Infinity });
-          else if (kind === 'tombstone') {
+          else if (kind === 'drain') {
             revision += 1;
-            writes.tombstoned(name, revision);
-            tombstones.get(name)?.push(revision);
+            writes.closed(name, revision);
+            drains.get(name)?.push(revision);
           } else if (at !== undefined) {
             writes.end(at.write, kind === 'answer' ? 'answered' : 'broken', nowMs);
             running.splice(which, 1);
@@ -89,7 +89,7 @@ describe('WritesInFlight', () => {
           }
           const drained = writes.drainedRevision(revision, nowMs);
           for (const { name: written, beganAt, untilMs } of [...running, ...over]) {
-            const next = tombstones.get(written)?.find((each) => each > beganAt) ?? Infinity;
+            const next = drains.get(written)?.find((each) => each > beganAt) ?? Infinity;
             if (untilMs > nowMs) expect(drained).toBeLessThan(next);
           }
         }
