@@ -3,7 +3,7 @@
  * like any other, since what is sent carries credentials.
  *
  * Parseable closes a connection that was idle for 5 s. A request that is written at that moment fails though the node
- * works. A GET is then sent again; nothing else is repeated. A DELETE always gets a new connection, since nobody could say
+ * works. A GET or POST, which is only a question here, is then sent again. A DELETE always gets a new connection, since nobody could say
  * whether the node has carried it out.
  *
  * The time limit covers everything from the connection to the last byte of the answer, by the injected clock. An
@@ -88,7 +88,7 @@ const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 /** By method. */
 type Agents = Readonly<Record<HttpRequest['method'], http.Agent>>;
 
-/** Connections of one node: a limited number for each method, and kept alive for GET. */
+/** Connections of one node: a limited number for each method, and kept alive for GET and POST. */
 export class HttpCaller implements HttpPort {
   readonly #clock: Clock;
   readonly #http: Agents;
@@ -102,8 +102,7 @@ export class HttpCaller implements HttpPort {
     this.#http = agentsOf(connectionsMax, (options) => new http.Agent(options));
     this.#https = agentsOf(connectionsMax, (options) => new https.Agent(options));
     this.#renewal = new Renewal(clock, () => {
-      retireConnections(this.#http.GET);
-      retireConnections(this.#https.GET);
+      for (const { GET, POST } of [this.#http, this.#https]) [GET, POST].forEach(retireConnections);
     });
   }
 
@@ -191,7 +190,7 @@ export class HttpCaller implements HttpPort {
 function agentsOf(maxSockets: number, open: (options: http.AgentOptions) => http.Agent): Agents {
   return {
     GET: open({ keepAlive: true, maxSockets }),
-    POST: open({ keepAlive: false, maxSockets }),
+    POST: open({ keepAlive: true, maxSockets }),
     PUT: open({ keepAlive: false, maxSockets }),
     DELETE: open({ keepAlive: false, maxSockets }),
   };

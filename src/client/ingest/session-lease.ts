@@ -118,7 +118,7 @@ export interface NodeProblems {
   readonly keepsNoData?: boolean | undefined;
   /** The version of the node, for `sexton doctor`. */
   readonly nodeVersion?: string | undefined;
-  /** For the alarm EVENTS_REFUSED: at most 100 deleted streams, each with the time since its last refused event. */
+  /** At most 100 DELETED streams that still get events, each with the time since the last one. Their purges ask an operator. */
   readonly refusedEvents?: readonly { readonly incarnation: number; readonly agoMs: number }[] | undefined;
   /** For a query or standalone node: the incarnations of at most 10,000 held streams that its retention spares. */
   readonly safeHolds?: readonly number[] | undefined;

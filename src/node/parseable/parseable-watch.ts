@@ -1,5 +1,5 @@
 /** The `NodeWatch` for Parseable's nodes, their helper and the gateways. It is the only entrance to this folder. */
-import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { readSummary } from '../../catalog/queries.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import type { SessionId } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
@@ -9,7 +9,7 @@ import { HoldConfirmations } from './hold-confirmations.js';
 import { HotTierAlarm } from './hot-tier-alarm.js';
 import { HotTierSettings } from './hot-tier-settings.js';
 import { NodeRoster } from './node-roster.js';
-import { refusalAlarms, sessionAlarms } from './session-alarms.js';
+import { sessionAlarms } from './session-alarms.js';
 import { SessionHealth } from './session-health.js';
 
 /** Call it once for a member: the receipts that the alarm about hot tiers has read stay valid in later terms. */
@@ -61,15 +61,11 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       }
     },
     objectionTo: (stream) => health.objectionTo(stream, nowMs()),
+    lateEventAgoMs: (stream) => health.lateEventAgoMs(stream, nowMs()),
     unconfirmed: (stream) => confirmations.missing(stream),
     verdict: (stream) => confirmations.verdict(stream),
     conditionOf: (session, stream) => health.conditionOf(session, stream, nowMs()),
     alarms: () => [
-      ...refusalAlarms(
-        health.refusedEvents(nowMs()),
-        (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
-        clock.wallMs(),
-      ),
       ...hotTier.alarms(storage.catalog, clock.wallMs()),
       ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
       ...holds.alarms(storage.catalog, nowMs()),

@@ -1,19 +1,10 @@
 /** Alarms about Parseable's nodes, their helper and the gateways. Pure. */
-import { isInScope } from '../../catalog/sessions/scope.js';
-import { tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { Incarnation, StreamRecord } from '../../catalog/types.js';
-import { REFUSAL_SHOWN_MS } from '../../shared/refused-events.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
-import { qualifiedName, quoted, shellWord, streamWord } from '../../shared/text.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
+import { shellWord } from '../../shared/text.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
-import { durationText, NAMED_MAX, some } from '../leader/alarm-text.js';
-import type { ReportedRefusal, SessionTroubles } from './session-health.js';
+import { durationText, some } from '../leader/alarm-text.js';
+import type { SessionTroubles } from './session-health.js';
 
-/** No other report shows these streams, so the alarm names more of them, without their commands. */
-const REFUSED_NAMED_MAX = 50;
-/** Events that arrive so soon after a delete may come from a shipper that is just being stopped. */
-const LAST_EVENTS_MS = MINUTE_MS;
 const START_GUIDE = 'docs/parseable/alarms.md#parseable-does-not-start';
 
 export function sessionAlarms(troubles: SessionTroubles): readonly AlarmView[] {
@@ -26,35 +17,6 @@ export function sessionAlarms(troubles: SessionTroubles): readonly AlarmView[] {
   return messages.flatMap(([kind, message]) =>
     message === undefined ? [] : [{ kind, memberId: undefined, message, raisedMs: undefined }],
   );
-}
-
-/** `nowMs`: by the clock that stamps deletes. */
-export function refusalAlarms(
-  refusals: readonly ReportedRefusal[],
-  streamOf: (incarnation: Incarnation) => StreamRecord | undefined,
-  nowMs: number,
-): readonly AlarmView[] {
-  const streams = new Map<Incarnation, StreamRecord>();
-  for (const { incarnation, agoMs, scope } of refusals) {
-    if (agoMs >= REFUSAL_SHOWN_MS || streams.has(incarnation)) continue;
-    const stream = streamOf(incarnation);
-    if (stream?.state !== 'DELETED' || !isInScope(scope, stream)) continue;
-    if (nowMs - agoMs >= tombstoneOf(stream).deleteTimeMs + LAST_EVENTS_MS) streams.set(incarnation, stream);
-  }
-  if (streams.size === 0) return [];
-  const texts = [...streams.values()]
-    .sort((a, b) => tombstoneOf(a).purgeAfterMs - tombstoneOf(b).purgeAfterMs)
-    .map((stream, at) =>
-      at >= NAMED_MAX
-        ? qualifiedName(stream)
-        : `${qualifiedName(stream)} (keep it with \`${undeleteCommand(stream)}\`)`,
-    );
-  const message =
-    `clients still send to deleted streams, and the gateway refuses their events: ${some(texts, ', ', REFUSED_NAMED_MAX)}. ` +
-    'A shipper that waits after a refusal, as syslog-ng does by default, may stall its other streams too (docs/parseable/setup.md#shippers). ' +
-    'This alarm does not delay the purge. If the delete was intended, stop the clients; ' +
-    `the alarm ends ${durationText(REFUSAL_SHOWN_MS)} after the last event`;
-  return [{ kind: 'EVENTS_REFUSED', memberId: undefined, message, raisedMs: undefined }];
 }
 
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
@@ -111,10 +73,6 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
 function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
   const problems = unusableNodes.filter(({ isGateway }) => isGateway).map(({ problem }) => problem);
   return problems.length === 0 ? undefined : some(problems);
-}
-
-function undeleteCommand(stream: StreamRecord): string {
-  return `sexton stream undelete ${quoted(streamWord(stream))} --incarnation ${stream.incarnation}`;
 }
 
 function releaseCommand(nodeIds: readonly string[]): string {

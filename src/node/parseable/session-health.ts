@@ -3,9 +3,8 @@
  * begins with the absences that its predecessor has recorded, and only a report ends one. Pure: the monotonic time is an argument.
  */
 import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
-import { isInScope, type StreamScope } from '../../catalog/sessions/scope.js';
+import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Absences, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import type { RefusedEvents } from '../../shared/refused-events.js';
 import { CONFIRMING_LIBRARY_LEVEL, faultOf, holderOf, type NodeFault } from '../../shared/session-holders.js';
 import type { SessionReport } from '../api/session-api.js';
 import type { Objection, SessionCondition } from '../leader/node-watch.js';
@@ -38,11 +37,6 @@ interface UnusableNode {
   readonly isQueryNode: boolean;
   /** A gateway reports only one problem: that its nodes do not serve its clients. */
   readonly isGateway: boolean;
-}
-
-export interface ReportedRefusal extends RefusedEvents {
-  /** Of the session that reports it. */
-  readonly scope: StreamScope | undefined;
 }
 
 /** The facts for the alarms about sessions. */
@@ -197,10 +191,15 @@ export class SessionHealth {
     };
   }
 
-  refusedEvents(nowMs: number): readonly ReportedRefusal[] {
-    return [...this.#watched.values()].flatMap(({ record: { scope }, report, heardMs }) =>
-      (report?.refusedEvents ?? []).map((each) => ({ ...each, agoMs: each.agoMs + nowMs - heardMs, scope })),
-    );
+  /** Infinity: no session reports an event for the stream. */
+  lateEventAgoMs(stream: StreamRecord, nowMs: number): number {
+    let agoMs = Infinity;
+    for (const { record, report, heardMs } of this.#watched.values()) {
+      const event = report?.refusedEvents?.find(({ incarnation }) => incarnation === stream.incarnation);
+      if (event !== undefined && isInScope(record.scope, stream))
+        agoMs = Math.min(agoMs, event.agoMs + nowMs - heardMs);
+    }
+    return agoMs;
   }
 
   /** What the next leader needs in order to continue the alarms. */
@@ -223,7 +222,7 @@ export class SessionHealth {
     const { record, report, fault, problem } = health;
     this.#open.set(record.id, health);
     const trouble = fault ?? problem ?? report?.objection ?? report?.refusedEvents?.[0];
-    if (holderOf(record) === 'helper' || trouble !== undefined) this.#watched.set(record.id, health);
+    if (holderOf(record) !== undefined || trouble !== undefined) this.#watched.set(record.id, health);
     else this.#watched.delete(record.id);
   }
 }
@@ -231,6 +230,8 @@ export class SessionHealth {
 /** P14: only a fresh report of the helper is consent. A query node that is down delays no drain, because it accepts no events. */
 function objectionOf(health: Health, nowMs: number): string | undefined {
   const { record, report, fault, problem } = health;
+  // A new leader does not know yet for which deleted streams a gateway has accepted events.
+  if (holderOf(record) === 'gateway' && report === undefined) return `waits for a report of ${record.nodeId}`;
   if (holderOf(record) !== 'helper') return report?.objection;
   if (report === undefined || isSilent(health, nowMs))
     return `waits for a report of the helper about ${record.nodeId}`;

@@ -4,7 +4,7 @@
  *
  * - A table is named after FROM, JOIN, DESCRIBE or COPY, or after a comma or an opening parenthesis among the tables of a FROM.
  * - Of a qualified name, the last part counts.
- * - A name from a WITH hides the table, from the end of its definition to the end of its query.
+ * - A name from a WITH hides the table, from the end of its definition to the end of its query. With RECURSIVE it does so within its definition too.
  */
 import { sqlTokens, type SqlToken } from './sql-tokens.js';
 
@@ -64,7 +64,6 @@ class TableFinder {
     else if (level.clause === 'with') this.#takeInWith(word);
     else if (expectsTable) this.#takeTable();
     else if (level.clause === 'start' && this.#outer.length === 0) return STATEMENTS_ABOUT_A_TABLE.has(word);
-    else if (word === 'union') this.#defineRecursion();
     else return word === 'join' || (word === 'apply' && level.clause === 'from');
     return false;
   }
@@ -90,6 +89,7 @@ class TableFinder {
     const before = this.#word(-1);
     const isDefinition = this.#level.clause === 'with' && (before === 'as' || before === 'materialized');
     const clause = expectsTable ? 'from' : FUNCTIONS_WITH_FROM.has(before) ? 'arguments' : 'start';
+    if (isDefinition && this.#level.isRecursive === true) this.#define(this.#level);
     this.#outer.push(this.#level);
     this.#level = { clause, defined: new Set(), isDefinition };
     return expectsTable;
@@ -109,12 +109,6 @@ class TableFinder {
     if (word === 'recursive' && this.#word(-1) === 'with') this.#level.isRecursive = true;
     else if (['with', 'recursive', ','].includes(this.#word(-1)))
       this.#level.defining = this.#tokens[this.#at]?.text;
-  }
-
-  /** The first half of a recursive definition still reads the table of that name. */
-  #defineRecursion(): void {
-    const outer = this.#outer.at(-1);
-    if (this.#level.isDefinition && outer?.isRecursive === true) this.#define(outer);
   }
 
   #define({ defining, defined }: Level): void {

@@ -26,6 +26,7 @@ import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { readPrefix } from '../pass/read-prefix.js';
 import { retried } from '../pass/request-retry.js';
 import { findStreamAbove } from '../pass/survey.js';
+import { lateEventText } from './late-event.js';
 
 /** A store's clock may be so far behind without delaying a purge. */
 const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
@@ -49,7 +50,10 @@ async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promis
   if (occupants.found instanceof PurgeFailure && (occupants.doubt === undefined || discardNewWrites))
     throw occupants.found;
   // One answer overrides all of these, so the operator must see all of them.
-  const use = signs.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined);
+  const use =
+    signs.use ??
+    lateEventText(env, stream) ??
+    (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined);
   const doubts = joinNotes([
     use && `it seems to be in use, because ${use}`,
     occupants.doubt,

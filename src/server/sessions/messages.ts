@@ -20,7 +20,7 @@ import { unlessEmpty } from '../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { NODE_FAULTS, NODE_KINDS } from '../../shared/enum-names.js';
 import { SUSPENSIONS_MAX } from '../../shared/held-retentions.js';
-import { REFUSED_STREAMS_MAX } from '../../shared/refused-events.js';
+import { LATE_STREAMS_MAX } from '../../shared/late-events.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
 import { decodePageToken, encodePageToken, type KeyValidator } from '../convert/page-token.js';
@@ -110,8 +110,8 @@ export function fromKeepAlive(
     violations.add('safe_holds', `has more than ${SUSPENSIONS_MAX} streams`);
   else if (safeHolds.some((incarnation) => !Number.isSafeInteger(incarnation) || incarnation < 1))
     violations.add('safe_holds', 'each incarnation must be a positive number below 2^53');
-  if (refusedEvents.length > REFUSED_STREAMS_MAX)
-    violations.add('refused_events', `has more than ${REFUSED_STREAMS_MAX} streams`);
+  if (refusedEvents.length > LATE_STREAMS_MAX)
+    violations.add('refused_events', `has more than ${LATE_STREAMS_MAX} streams`);
   else if (refusedEvents.some(({ incarnation }) => !Number.isSafeInteger(incarnation) || incarnation < 1))
     violations.add('refused_events', 'each incarnation must be a positive number below 2^53');
   if (forgotten.length + occupied.length > CONFIRMATIONS_MAX)

@@ -153,6 +153,8 @@ export abstract class ParseableModel {
       this.create(stream);
       return { status: 200, body: 'Log stream created' };
     }
+    if (method === 'POST' && headers['content-length'] === '0')
+      return { status: 400, body: 'Content type error' };
     if (this.mode === 'Distributed (Query)' && this.#isInBucket(stream)) this.streams.add(stream);
     if (!this.streams.has(stream)) return notFound(name);
     if (method === 'POST' && below === '') return this.post(stream, body);
