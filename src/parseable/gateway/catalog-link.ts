@@ -325,7 +325,10 @@ export class CatalogLink {
   #take(item: Timed<WatchItem>): void {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
-    for (const { key, revision } of this.states.apply(item)) this.#writes.closed(key, revision);
+    const closed = this.states.apply(item);
+    for (const { key, revision } of closed) this.#writes.closed(key, revision);
+    // The purge waits for this report.
+    if (closed.length > 0) this.#held?.nudge();
     if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;

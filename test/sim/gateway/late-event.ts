@@ -12,16 +12,29 @@ const SLACK_MS = 15_000;
 export async function sendLateEvent(
   deps: Pick<
     OutageDeps,
-    'plan' | 'gateways' | 'admin' | 'oracle' | 'streams' | 'send' | 'clock' | 'random' | 'violated'
+    | 'plan'
+    | 'parseable'
+    | 'gateways'
+    | 'admin'
+    | 'oracle'
+    | 'streams'
+    | 'send'
+    | 'clock'
+    | 'random'
+    | 'violated'
   >,
 ): Promise<void> {
-  const { plan, gateways, admin, oracle, streams, send, clock, random, violated } = deps;
+  const { plan, parseable, gateways, admin, oracle, streams, send, clock, random, violated } = deps;
   const tenant = plan.hasTenants ? EDITOR.tenant : '';
   const stream = { tenant, name: NAME };
   const record = () => streams().find(({ name }) => name === NAME);
-  const prefix = `${tenant && `${tenant}/`}${NAME}/`;
+  const folder = parseable.folderOf(EDITOR, NAME);
+  const prefix = `${folder}/`;
   await insist(clock, () => admin.resumePurges('cluster'));
   await insist(clock, () => admin.createStream({ ...stream, prefix }));
+  // Metadata from around the delete would stop the purge by itself.
+  parseable.create(folder);
+  await delay(clock, SLACK_MS);
   oracle.permits(record()?.incarnation);
   await insist(clock, () => admin.deleteStream({ ...stream, gracePeriodMs: EVENT_MARGIN_MS + 2 * SLACK_MS }));
   await delay(clock, EVENT_MARGIN_MS + SLACK_MS);
