@@ -150,8 +150,8 @@ async function mustWait(stage: Stage, outage: Outage, before: readonly string[])
     for (const stream of [early, late]) {
       const state = (await stream.inCatalog())?.state;
       stage.must(state === 'DELETED' || state === 'PURGING', `${stream.name} is ${state} ${when}`);
-      // An event for a DELETED stream would make its purge ask an operator.
-      if (state === 'DELETED') continue;
+      // An event for a DELETED stream would make its purge ask an operator. Without a node, nobody can check the login.
+      if (state === 'DELETED' || part === 'standalone node') continue;
       const status = await gateway.node.ingest(stream.name, eventsOf(stream.name, 1));
       stage.must(status === GONE, `the gateway answers ${status} for ${stream.name} ${when}`);
     }
