@@ -8,9 +8,9 @@ import type { Logger } from '../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
 import { hasTenants, IMPOSSIBLE_NAME, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
-import { ONLY_RELEASED, type Refusal } from './refusal.js';
+import { ONLY_RELEASED, UNREACHABLE, type Refusal } from './refusal.js';
 import { FIREHOSE_HEADER } from './route.js';
-import type { UpstreamPool } from './upstreams.js';
+import type { Upstream, UpstreamPool } from './upstreams.js';
 
 /** All headers by which Parseable identifies a caller. */
 const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-p-tenant', FIREHOSE_HEADER];
@@ -130,10 +130,11 @@ export class Caller {
     from: IncomingHttpHeaders,
     signal: AbortSignal,
     pool = this.#deps.pool,
+    tried: readonly Upstream[] = [],
   ): Promise<HttpAnswer | Refusal> {
     const { http, clock, logger, timeoutMs } = this.#deps;
-    const upstream = pool.next(clock.monotonicMs());
-    if (upstream === undefined) return ONLY_RELEASED;
+    const upstream = pool.next(clock.monotonicMs(), tried);
+    if (upstream === undefined) return tried.length === 0 ? ONLY_RELEASED : UNREACHABLE;
     const headers: Record<string, string> = {};
     for (const name of CREDENTIALS) {
       const value = from[name];
@@ -148,8 +149,8 @@ export class Caller {
         { event: 'parseable.node_down', node: upstream.url, problem: error.message },
         'cannot reach the node',
       );
-      const text = 'the Parseable node could not be reached';
-      return { status: 503, reason: 'NODE_UNREACHABLE', error: text, retryAfterMs: 1_000 };
+      // A question changes nothing, so another node may get it too.
+      return this.#call(method, path, from, signal, pool, [...tried, upstream]);
     }
   }
 }

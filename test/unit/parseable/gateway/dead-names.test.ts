@@ -135,6 +135,17 @@ describe('a shipper, which may only send events', () => {
     expect(ports.size).toBe(1);
   });
 
+  it('gets 410 although one ingest node has just died', async () => {
+    const [dead, alive] = [await fakeNode(), await fakeNode()];
+    const world = await gateway({ ingest: [dead.url, alive.url], query: alive.url }, (catalog) =>
+      catalog.drain('web'),
+    );
+    await untilReady(world);
+    await dead.stop();
+    const post = () => call(world.port, 'POST', '/api/v1/logstream/web', { headers: LOGIN, body: '[{}]' });
+    expect([(await post()).status, (await post()).status]).toEqual([410, 410]);
+  });
+
   it('is told to retry while no node can check its login', async () => {
     const { node, world } = await deployment();
     await node.stop();
