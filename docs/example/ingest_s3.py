@@ -18,7 +18,6 @@ from botocore.config import Config
 from sexton_session import NotAppliedError, lease_time
 
 ABORT_TIMEOUT_S = 5
-SILENCE_TIMEOUT_S = 120
 S3_METHODS = {
     "put_object": "PUT",
     "create_multipart_upload": "POST",
@@ -68,8 +67,7 @@ class S3Bucket:
         self._has_checksums = vars(self._s3.meta.config)["request_checksum_calculation"] == "when_supported"
         self._bucket = bucket
         tls = ssl.create_default_context(cafile=os.getenv("AWS_CA_BUNDLE"))
-        # The permit limits the time. A store that stays silent after the body is given up sooner.
-        self._http = httpx.AsyncClient(verify=tls, timeout=httpx.Timeout(None, read=SILENCE_TIMEOUT_S))
+        self._http = httpx.AsyncClient(verify=tls, timeout=None)  # The permit limits the time.
 
     async def put(self, key: str, body: bytes, deadline_s: float) -> None:
         await self._call("put_object", deadline_s, body, Key=key, **self._checksum(body))

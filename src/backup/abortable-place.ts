@@ -16,9 +16,6 @@ export function abortablePlace(place: BackupPlace, signal: AbortSignal): BackupP
 
   return {
     description: place.description,
-    get retainsRemoved() {
-      return place.retainsRemoved;
-    },
     list: (clusterId) => unlessAborted(() => place.list(clusterId)),
     remove: (clearance) => unlessAborted(() => place.remove(clearance)),
     async *read(name, onSize) {

@@ -30,8 +30,6 @@ const { open, readdir, rename, rm, stat } = fileCalls(threads);
 export interface BackupPlace {
   /** For messages. It never contains credentials. */
   readonly description: string;
-  /** The store has refused to destroy the versions of removed backups, as under Object Lock. */
-  readonly retainsRemoved?: boolean | undefined;
   /** Replaces an existing backup. If `content` throws, that one stays as it is. */
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
   /** `onSize` gets the size of the backup before its first bytes. */

@@ -49,7 +49,6 @@ class PlaceInBucket implements BackupPlace {
   readonly #store: ObjectStore;
   readonly #objects: LargeObjects;
   readonly #capabilities: () => Capabilities | undefined;
-  #retainsRemoved = false;
 
   constructor(
     description: string,
@@ -61,10 +60,6 @@ class PlaceInBucket implements BackupPlace {
     this.#store = store;
     this.#objects = objects;
     this.#capabilities = capabilities;
-  }
-
-  get retainsRemoved(): boolean {
-    return this.#retainsRemoved;
   }
 
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
@@ -98,7 +93,6 @@ class PlaceInBucket implements BackupPlace {
     const old = await this.#oldestVersions(clearance.scope);
     const versions = old.filter(({ isDeleteMarker }) => !isDeleteMarker);
     const retained = await this.#delete(versions, capabilities, clearance);
-    this.#retainsRemoved = retained.size > 0;
     // Without its marker, a retained version would be listed again.
     const markers = old.filter(({ key, isDeleteMarker }) => isDeleteMarker && !retained.has(key));
     await this.#delete(markers, capabilities, clearance);

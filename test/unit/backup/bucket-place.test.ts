@@ -46,11 +46,7 @@ describe('on S3', () => {
     const { place, stored } = await open(kind);
     for (const name of [nameAt(1), nameAt(1), nameAt(2)]) await save(place, name);
     await place.remove(clearanceFor(nameAt(1)));
-    expect([stored(), await place.list('logs'), place.retainsRemoved]).toEqual([
-      [nameAt(2)],
-      [nameAt(2)],
-      false,
-    ]);
+    expect([stored(), await place.list('logs')]).toEqual([[nameAt(2)], [nameAt(2)]]);
     expect(await text(place.read(nameAt(2)))).toBe(nameAt(2));
   });
 
@@ -68,10 +64,10 @@ describe('on S3', () => {
     const locked = bucket.current(PREFIX + nameAt(1))!;
     locked.locked = true;
     await place.remove(clearanceFor(nameAt(1)));
-    expect([await place.list(), place.retainsRemoved]).toEqual([[nameAt(2), nameAt(3)], true]);
+    expect(await place.list()).toEqual([nameAt(2), nameAt(3)]);
     locked.locked = false;
     await place.remove(clearanceFor(nameAt(2)));
-    expect([stored(), place.retainsRemoved]).toEqual([[nameAt(3)], false]);
+    expect(stored()).toEqual([nameAt(3)]);
   });
 
   it('aborts the uploads of earlier backups, but not a running one', async () => {

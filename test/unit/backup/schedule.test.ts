@@ -167,24 +167,15 @@ describe('backups of recent changes', () => {
   });
 
   it.each([
-    ['30 s after one that a slow place has delayed', 7, 30_000, false],
-    ['two seconds for each MiB after a large one', 20 * 2 ** 20, 40_000, false],
-    ['ten minutes after one that the place will retain', 7, 600_000, true],
-    ['15 minutes for each MiB that the place will retain', 2 * 2 ** 20, 1_800_000, true],
-  ])('follow %s', async (_, sizeBytes, pauseMs, retainsRemoved) => {
+    ['30 s after one that a slow place has delayed', 7, 30_000],
+    ['two seconds for each MiB after a large one', 20 * 2 ** 20, 40_000],
+  ])('follow %s', async (_, sizeBytes, pauseMs) => {
     let saves = 0;
     async function* slow() {
       if (++saves === 1) clock.advanceSync(65_000);
       yield await Promise.resolve(Buffer.alloc(sizeBytes));
     }
-    lead((deps, signal) =>
-      new RecentBackups({
-        ...deps,
-        place: { ...place, retainsRemoved },
-        backup: slow,
-        revision: () => saves,
-      }).run(signal),
-    );
+    lead((deps, signal) => new RecentBackups({ ...deps, backup: slow, revision: () => saves }).run(signal));
     await after(30_000);
     await after(pauseMs - 1);
     expect(saves).toBe(1);
