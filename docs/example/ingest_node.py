@@ -15,6 +15,7 @@ import os
 import re
 import shutil
 import socket
+import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from functools import partial
@@ -54,7 +55,9 @@ def is_older_than(stream: Stream, modified_s: float) -> bool:
     default = re.fullmatch(rf"{re.escape(stream.name)}/([0-9]+)/", stream.prefix)
     if default and int(default[1]) != stream.incarnation:
         return False
-    return modified_s < stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
+    began_s: float = stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
+    # A time in the future comes from a wrong clock, and says nothing about the file.
+    return modified_s < began_s <= time.time()
 
 
 @asynccontextmanager

@@ -41,7 +41,9 @@ export async function isOlderThan(stream: Stream, path: string): Promise<boolean
   // After a restore, a stream that is adopted keeps the default prefix of its old incarnation. It is older than its `createTimeMs`.
   const [, folder, number] = /^(.*)\/(\d+)\/$/.exec(stream.prefix) ?? [];
   if (folder === stream.name && Number(number) !== stream.incarnation) return false;
-  return (await stat(path)).mtimeMs < (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;
+  const beganMs = (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;
+  // A time in the future comes from a wrong clock, and says nothing about the file.
+  return beganMs <= Date.now() && (await stat(path)).mtimeMs < beganMs;
 }
 
 /** Moves the file aside, because a person may still create or undelete its stream. */

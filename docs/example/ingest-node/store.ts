@@ -19,9 +19,7 @@ export async function openS3(): Promise<S3 | undefined> {
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   // Unlike boto3, this SDK does not read AWS_CA_BUNDLE. It needs an Agent, because it ignores plain options for large bodies.
   const httpsAgent = AWS_CA_BUNDLE ? new Agent({ keepAlive: true, ca: await readFile(AWS_CA_BUNDLE) }) : {};
-  // Without a timeout, a silent connection would hold up its file until the guard aborts it.
-  const requestHandler = { httpsAgent, socketTimeout: 120_000 };
-  return new S3({ region: AWS_REGION, forcePathStyle: true, requestHandler });
+  return new S3({ region: AWS_REGION, forcePathStyle: true, requestHandler: { httpsAgent } });
 }
 
 /** `s3` must come from `guardS3`. Many files upload at once, so each keeps only one part in flight. */

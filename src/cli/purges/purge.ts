@@ -35,6 +35,7 @@ const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
 NEXT TRY shows when the purge should take its next step.
 DRAINING: the delete is final, and the purge waits for the stream's writers. NEXT TRY is the end of that wait.
+A running writer has no such time. After a failed or slow upload, it needs up to its upload deadline, usually 10 minutes.
 STOPPED: the purge is due, but nothing is purged at the moment. JSON calls this phase HELD.
 Name a stream to see why its purge waits.
 

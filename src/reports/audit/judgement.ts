@@ -222,7 +222,7 @@ interface Details {
 }
 
 const STILL_WRITTEN =
-  "the folder also has recent data, so a node may still write to it. Stop that node. Once all data is old enough, 'sexton adopt --as deleted' purges the folder";
+  "the folder also has recent data, so a node may still write to it. Stop that node. Once all data is old enough, 'sexton adopt --all --as deleted' offers the folder for a purge";
 
 /** Old residue counts whatever lies beside it. A prefix with old and young data therefore gets a finding for each, like its uploads. */
 export function residueFindings(

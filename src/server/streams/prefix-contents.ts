@@ -126,6 +126,6 @@ function foundNote(prefix: string, { key, lastModifiedMs }: ObjectInfo): string 
     `objects already exist below ${JSON.stringify(prefix)}, the first is ${JSON.stringify(key)}${written}: ` +
     'a stream with this prefix owns them, and no sweep removes them. ' +
     'If another program needs them, move them away before you delete that stream, or they may be purged with it. ' +
-    "Its purge stops at objects that are older than the stream, and asks you. To take over existing data, use 'sexton adopt' instead of a create"
+    "Its purge stops at objects that are older than the stream, and asks you. To take over existing data, adopt it instead of creating a stream: see 'sexton adopt --help'"
   );
 }

@@ -225,6 +225,19 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   expect((await client.sessions.listPage()).sessions).toMatchObject([{ uploadDeadlineMs: 600_000 }]);
 });
 
+it.each(EXAMPLES)("$name uploads a new file although the cluster's clock is ahead", async (language) => {
+  const ahead = 'const now = Date.now; Date.now = () => now() + 600_000';
+  const running = await oneMember({ nodeArguments: [`--import=data:text/javascript,${ahead}`] });
+  running.cluster.start();
+  const { prefix, createTimeMs } = await running.client.createStream({ name: 'web' });
+  expect(createTimeMs).toBeGreaterThan(Date.now() + 60_000);
+  const bucket = join(running.directory, 'bucket');
+  const example = startExample(running, { INGEST_BUCKET: bucket }, language);
+  await example.add('web', 'new', 'new');
+  await expect.poll(() => example.waiting('web')).toEqual([]);
+  expect(await textsIn(join(bucket, prefix))).toEqual(['new']);
+});
+
 it('ends at SIGTERM although the store is frozen, and keeps the file', async () => {
   const running = await oneMember();
   running.cluster.start();
