@@ -4,7 +4,6 @@ import { statSync } from 'node:fs';
 import { mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Stream } from 'sexton';
 import { INGEST_SPOOL } from './settings.ts';
 
 const CLAIMED = /^[\da-f]{16}_/;
@@ -34,6 +33,13 @@ export async function claim(name: string, file: string): Promise<string> {
   const claimed = `${randomBytes(8).toString('hex')}_${file}`;
   await rename(join(INGEST_SPOOL, name, file), join(INGEST_SPOOL, name, claimed));
   return claimed;
+}
+
+interface Stream {
+  readonly name: string;
+  readonly prefix: string;
+  readonly incarnation: number;
+  readonly createTimeMs?: number | undefined;
 }
 
 /** Such a file may have been written for an earlier stream of this name, whose data must not return. */
