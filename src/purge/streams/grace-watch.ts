@@ -10,7 +10,7 @@ import { delay, sleep } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
-import { counts } from '../evidence/rules.js';
+import { counts, EVENT_MARGIN_MS } from '../evidence/rules.js';
 import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
 import type { HeldBackStreams } from './held-back-streams.js';
@@ -19,6 +19,8 @@ import { lateEventText } from './late-event.js';
 import { PurgeAttempt } from './purge-attempt.js';
 
 const ROUND_PAUSE_MS = 5 * MINUTE_MS;
+/** The findings of the previous leader are lost, so the first round begins as soon as the store is ready. */
+const READY_POLL_MS = 3_000;
 /** Bounds the cost of many deleted streams. */
 const REQUEST_PAUSE_MS = 1_000;
 
@@ -29,9 +31,11 @@ export async function watchGracePeriods(
   heldBack: HeldBackStreams,
 ): Promise<void> {
   const { clock, cluster, leading, logger } = env;
-  for (;;) {
-    await sleep(clock, ROUND_PAUSE_MS, leading);
+  for (let pauseMs = READY_POLL_MS; ;) {
+    await sleep(clock, pauseMs, leading);
     if (leading.aborted) return;
+    if (readiness.notReadyReason !== undefined) continue;
+    pauseMs = ROUND_PAUSE_MS;
     try {
       for await (const stream of cluster.pendingPurges()) {
         if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
@@ -66,7 +70,9 @@ async function watchOne(
 
 function isWatched(stream: StreamRecord, nowMs: number): boolean {
   if (stream.state !== 'DELETED' || !counts('newEvents', stream)) return false;
-  return nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream).writer !== undefined;
+  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
+  const canHaveNewEvents = nowMs > deleteTimeMs + EVENT_MARGIN_MS;
+  return canHaveNewEvents && nowMs < purgeAfterMs && layoutOf(stream).writer !== undefined;
 }
 
 async function lookEarly(

@@ -27,6 +27,14 @@ it('reports a later event within minutes, with both remedies', async () => {
   expect(doubt()).toMatch(/through a gateway.*stream undelete.*--discard-new-writes/);
 });
 
+it('repeats the report within seconds under a new leader', async () => {
+  const { world, stream } = deleted(70_000);
+  await world.clock.advance(6 * MINUTE_MS);
+  const { purger } = world.lead();
+  await world.clock.advance(10_000);
+  expect(purger.status().heldBack.get(stream.incarnation)?.lastError).toContain('through a gateway');
+});
+
 it('keeps a stream whose only event came in its last second, until an operator decides', async () => {
   const { world, stream, doubt } = deleted(HOUR_MS - 1_000);
   await world.clock.advance(3 * HOUR_MS);

@@ -221,8 +221,8 @@ describe('many tombstones', () => {
     }
     const { leader } = world.lead();
     await world.clock.advance(590_000);
-    // The watch for new events reads each of them once in five minutes.
-    expect(leader.pendingRead).toBeLessThan(200 + 30);
+    // The watch for new events reads each of them at the start, and then once in five minutes.
+    expect(leader.pendingRead).toBeLessThan(2 * 200 + 30);
     await world.assertClean();
   });
 });
