@@ -155,7 +155,9 @@ async function run(stage: Stage): Promise<void> {
   }
   await sleep(Math.max(0, fencedUntilMs + 1_000 - Date.now()));
   const young = await audit(stage, endpoints);
-  stage.must(saidBy(young).join() === planted.findings.join(), difference(planted.findings, saidBy(young)));
+  // A folder with old data and young metadata has a finding for each.
+  const named = [...new Set(saidBy(young))];
+  stage.must(named.join() === planted.findings.join(), difference(planted.findings, named));
   await adopt('--yes');
   await mustBeAsBefore(planted.residue, 'after an adoption, which must leave young residue alone');
   stage.say(

@@ -58,13 +58,11 @@ async function run(stage: Stage): Promise<void> {
     return objectStore.ready && purges.stopReason === 'RESTORED';
   });
   await second.client.resumePurges('cluster');
-  const names = (await second.client.finishRecovery({ validateOnly: true })).objections.map(
-    ({ name }) => name,
-  );
-  stage.must(
-    names.length === 0,
-    `nothing speaks against the end of the recovery; it names ${names.join(', ')}`,
-  );
+  // The backups in the bucket are compared only once the catalog has recorded the takeover, which follows the marker.
+  await stage.until('nothing speaks against the end of the recovery', async () => {
+    const { objections } = await second.client.finishRecovery({ validateOnly: true });
+    return objections.length === 0;
+  });
   await stage.throughout(3_000, 'the resume alone purges nothing', async () => {
     const { stream } = await second.client.getStream({ name: 'app' });
     return stream.state === 'DELETED';
