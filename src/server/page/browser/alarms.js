@@ -64,6 +64,7 @@ export function alarmNote(status) {
   return h(
     'p',
     { key: 'alarm', class: `hint ${severityOf(alarms)}` },
+    'In the cluster: ',
     h('strong', {}, worst.title),
     ' ',
     h('a', { href: '#alarms' }, total === 1 ? 'See the alarm.' : `See the ${count(total)} alarms.`),

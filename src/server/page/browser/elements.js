@@ -172,7 +172,12 @@ export function prose(message) {
     .replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1))
     .replaceAll(/[:;] (see|check|free|keep|stop|undelete)(?= )/g, (_, verb) => `. ${sentence(verb)}`)
     .replaceAll(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z(?=[ ,:]|$)/g, '$1 $2 UTC');
-  return (text.endsWith('.') ? text : `${text}.`)
+  return withCommands(text.endsWith('.') ? text : `${text}.`);
+}
+
+/** Shows the commands that a message quotes as code. @param {string} text */
+export function withCommands(text) {
+  return text
     .split(/(`sexton [^`]+`|'sexton [^'`]+')/)
     .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part.slice(1, -1))));
 }

@@ -1,7 +1,7 @@
 /** Purges that are not finished: how far each is, and what it waits for. */
 import { stopText } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { h, prose, section, streamLink } from './elements.js';
+import { h, prose, section, streamLink, withCommands } from './elements.js';
 import { policyText } from './guards.js';
 
 /** @import { PauseFacts, PurgeRow, StatusDocument } from '../status-document.js' */
@@ -151,7 +151,7 @@ function reasonOf(row, nowMs) {
   if (row.isHeld) return 'The purge waits until an admin releases the hold';
   if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
   if (row.awaitsApproval) return 'Waits for the approval of an admin';
-  if (phase === 'WAITING') return row.lastError || ['begins ', next];
+  if (phase === 'WAITING') return row.lastError === '' ? ['begins ', next] : withCommands(row.lastError);
   if (takenUp.length > 0) {
     const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
     return `Clients still send to it, last seen on ${seen}`;
@@ -163,12 +163,12 @@ function reasonOf(row, nowMs) {
     return nextTimeMs > nowMs ? [`${text}. That should end `, next] : text;
   }
   if (phase === 'HELD') return 'Waits until purges can run again';
-  if (phase === 'QUEUED') return 'Waits for its turn or for the end of its last look';
+  if (phase === 'QUEUED') return 'Waits for its turn, for the bucket or for the end of its last look';
   if (phase === 'PAUSED') return 'Waits until all purges are resumed';
   if (phase === 'VERIFYING') return 'Checks that no object is left';
   if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';
   const cause = [row.blockedReason === '' ? '' : sentence(row.blockedReason), row.lastError].filter(
     (text) => text !== '',
   );
-  return [cause.join(': '), h('small', {}, `${counted(row.attempts, 'attempt')}, next `, next)];
+  return [withCommands(cause.join(': ')), h('small', {}, `${counted(row.attempts, 'attempt')}, next `, next)];
 }
