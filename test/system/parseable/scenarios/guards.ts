@@ -83,8 +83,13 @@ async function restore(stage: Stage): Promise<void> {
   const before = await stream.dataKeys();
   await world.client.resumePurges('cluster');
   await world.untilGatewayIsReady();
-  const { code, stderr } = await world.program('purge', 'finish-recovery', '--yes');
-  stage.must(code === 0, `purge finish-recovery ended with ${code}: ${stderr}`);
+  // The bucket has newer backups than the restored one. Nothing else may speak against the end of the recovery.
+  const { objections } = await world.client.finishRecovery({ validateOnly: true });
+  const ignored = objections
+    .filter(({ name }) => name.endsWith('.backup'))
+    .map(({ name }) => `--ignore=${name}`);
+  const { code, stdout, stderr } = await world.program('purge', 'finish-recovery', '--yes', ...ignored);
+  stage.must(code === 0, `purge finish-recovery ended with ${code}: ${stdout}${stderr}`);
   await untilTrue(
     'the restored purge has ended, and the second incarnation is adopted',
     EARLIER_GATEWAY_MS + 2 * stream.purgedWithinMs,
