@@ -18,11 +18,10 @@ import { lastLook } from './last-look.js';
 import { lateEventText } from './late-event.js';
 import { PurgeAttempt } from './purge-attempt.js';
 
-const ROUND_PAUSE_MS = 5 * MINUTE_MS;
-/** The findings of the previous leader are lost, so the first round begins as soon as the store is ready. */
-const READY_POLL_MS = 3_000;
-/** Bounds the cost of many deleted streams. */
-const REQUEST_PAUSE_MS = 1_000;
+/** The pause after each stream bounds the cost of many deleted streams. */
+const USUAL_ROUND = { beforeMs: 5 * MINUTE_MS, afterStreamMs: 1_000 };
+/** The findings of the previous leader are lost, so this round hurries. It begins as soon as the store is ready. */
+const FIRST_ROUND = { beforeMs: 3_000, afterStreamMs: 50 };
 
 /** Runs until `env.leading` aborts. Throws only bugs and fatal errors. */
 export async function watchGracePeriods(
@@ -31,16 +30,17 @@ export async function watchGracePeriods(
   heldBack: HeldBackStreams,
 ): Promise<void> {
   const { clock, cluster, leading, logger } = env;
-  for (let pauseMs = READY_POLL_MS; ;) {
-    await sleep(clock, pauseMs, leading);
+  for (let round = FIRST_ROUND; ;) {
+    await sleep(clock, round.beforeMs, leading);
     if (leading.aborted) return;
     if (readiness.notReadyReason !== undefined) continue;
-    pauseMs = ROUND_PAUSE_MS;
+    const { afterStreamMs } = round;
+    round = USUAL_ROUND;
     try {
       for await (const stream of cluster.pendingPurges()) {
         if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
         await watchOne(env, stream, heldBack);
-        await delay(clock, REQUEST_PAUSE_MS, leading);
+        await delay(clock, afterStreamMs, leading);
       }
     } catch (error) {
       if (isUnrecoverable(error)) throw error;

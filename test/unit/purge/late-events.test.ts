@@ -27,8 +27,12 @@ it('reports a later event within minutes, with both remedies', async () => {
   expect(doubt()).toMatch(/through a gateway.*stream undelete.*--discard-new-writes/);
 });
 
-it('repeats the report within seconds under a new leader', async () => {
+it('repeats the report within seconds under a new leader, also behind 60 other deleted streams', async () => {
   const { world, stream } = deleted(70_000);
+  for (let at = 0; at < 60; at++) {
+    world.stream(`other${at}`, 1, `other${at}/`);
+    world.catalog.markDeleted(`other${at}`, HOUR_MS / 2);
+  }
   await world.clock.advance(6 * MINUTE_MS);
   const { purger } = world.lead();
   await world.clock.advance(10_000);
