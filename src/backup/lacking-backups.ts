@@ -57,7 +57,7 @@ type Rule = (backup: BackupFacts, context: Context) => boolean;
 const LACKS: Readonly<Record<Origin, Record<'healthy' | 'recovering', readonly Rule[]>>> = {
   own: { healthy: [wasRolledBack], recovering: [wasRolledBack] },
   source: { healthy: [wasRolledBack, isBeyondRestore], recovering: [isBeyondRestore] },
-  abandoned: { healthy: [isBeyondRestore], recovering: [hasAbandonedWork] },
+  abandoned: { healthy: [isBeyondRestore, hasRolledBackProtection], recovering: [hasAbandonedWork] },
   foreign: { healthy: [], recovering: [] },
 };
 
@@ -100,6 +100,11 @@ function isSameRecovery(a: BackupFacts, b: BackupFacts): boolean {
 
 function wasRolledBack({ isMarked }: BackupFacts): boolean {
   return isMarked;
+}
+
+/** The restored backup may be from after the rollback. Its log has grown again since, so the revisions do not show what it lacks. */
+function hasRolledBackProtection({ isMarked, protections }: BackupFacts): boolean {
+  return isMarked && (protections.hasUndelete || protections.latestMs !== undefined);
 }
 
 /** One recovery may have several restores, and each may have lost changes. */

@@ -164,7 +164,7 @@ export class Witnesses {
     const { place, propose, logger } = this.#deps;
     const name = newer.find((each) => !this.#newer.has(each));
     if (name === undefined) return;
-    const reason = `the backup ${name} has changes that the catalog lacks. If a disk or a VM was restored from an older copy, restore the newest backup. If instead a clone of this cluster has run with the same --backup-to, restore nothing: stop the clone, and keep production's catalog (docs/operating/backup.md#a-clone-of-the-cluster)`;
+    const reason = `the backup ${name} has changes that the catalog lacks. If a disk or a VM was restored from an older copy, restore that backup. If instead a clone of this cluster has run with the same --backup-to, restore nothing: stop the clone, and keep production's catalog (docs/operating/backup.md#a-clone-of-the-cluster)`;
     await propose(markOutdated(reason));
     logger.error({ event: 'backup.newer', place: place.description, name }, `purges are paused: ${reason}`);
     for (const each of newer) {

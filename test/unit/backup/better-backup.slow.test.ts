@@ -161,6 +161,15 @@ it('after a rollback, names the marked backup for as long as it exists', async (
   expect(await compare(RESUMED, { isRestored: false })).toBeUndefined();
 });
 
+it('names the marked backup with a lost undelete, although the restored one has passed its revision', async () => {
+  const kept = [...DELETED, undelete('web')];
+  const rolledBack = [...DELETED, markOutdated('rollback'), create('x'), create('y')];
+  await save(kept, rolledBack);
+  await writeFile(join(fixture.path, `${nameAt(0)}.backup.keep`), '');
+  expect(await compare(rolledBack)).toMatchObject({ name: `${nameAt(0)}.backup` });
+  expect(await compare(kept)).toBeUndefined();
+});
+
 it('after a second rollback, names the first lost history before the one that lacked it', async () => {
   const held = [...NEWER, create('held')];
   const hurried = [...RESUMED, create('y'), create('z')];

@@ -33,6 +33,16 @@ it.each<[string, Partial<BackupFacts>, 'better' | 'branch' | 'nothing']>([
   ['the source', { ...resumedAt(10), revision: 20 }, 'nothing'],
   ['later than the source', { ...resumedAt(10), revision: 21 }, 'better'],
   ['abandoned and older', { isMarked: true }, 'nothing'],
+  [
+    'rolled back with a hold',
+    { isMarked: true, protections: { hasUndelete: false, latestMs: 90 } },
+    'better',
+  ],
+  [
+    'rolled back with an undelete',
+    { isMarked: true, protections: { hasUndelete: true, latestMs: undefined } },
+    'better',
+  ],
   ['abandoned and newer', { revision: 21 }, 'better'],
   ['abandoned at its resume', resumedAt(15), 'nothing'],
   ['abandoned after its resume', resumedAt(14), 'branch'],
