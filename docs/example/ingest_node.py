@@ -50,10 +50,10 @@ class OlderFileError(NotAppliedError):
 
 
 def is_older_than(stream: Stream, modified_s: float) -> bool:
-    # After a restore, a stream that is adopted keeps the default prefix of its old incarnation.
-    # It is older than its `create_time`.
+    # A stream is older than its `create_time` if it was adopted,
+    # or was given the default prefix of a lost incarnation.
     default = re.fullmatch(rf"{re.escape(stream.name)}/([0-9]+)/", stream.prefix)
-    if default and int(default[1]) != stream.incarnation:
+    if stream.adopted or (default and int(default[1]) != stream.incarnation):
         return False
     began_s: float = stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
     # A time in the future comes from a wrong clock, and says nothing about the file.

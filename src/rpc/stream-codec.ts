@@ -26,6 +26,7 @@ export function writeStream(
   if (!stream) return;
   const end = writer.length;
   const { labels, state } = stream;
+  writer.uint(21, Number(stream.adopted));
   for (let at = stream.holds.length - 1; at >= 0; at--)
     writer.message(20, hold.serialize(stream.holds[at] as Hold__Output));
   if (stream.hold) writer.message(19, hold.serialize(stream.hold));
@@ -79,6 +80,7 @@ export function readStream(reader: ProtoReader): Stream__Output {
     deletedBy: '',
     hold: null,
     holds: [],
+    adopted: false,
   };
   while (reader.next()) {
     switch (reader.field) {
@@ -141,6 +143,9 @@ export function readStream(reader: ProtoReader): Stream__Output {
         break;
       case 20:
         stream.holds.push(hold.deserialize(reader.bytes()));
+        break;
+      case 21:
+        stream.adopted = reader.uint() !== 0;
         break;
       default:
         reader.skip();

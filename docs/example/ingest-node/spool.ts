@@ -39,12 +39,14 @@ interface Stream {
   readonly name: string;
   readonly prefix: string;
   readonly incarnation: number;
+  readonly adopted?: boolean | undefined;
   readonly createTimeMs?: number | undefined;
 }
 
 /** Such a file may have been written for an earlier stream of this name, whose data must not return. */
 export async function isOlderThan(stream: Stream, path: string): Promise<boolean> {
-  // After a restore, a stream that is adopted keeps the default prefix of its old incarnation. It is older than its `createTimeMs`.
+  // A stream is older than its `createTimeMs` if it was adopted, or was given the default prefix of a lost incarnation.
+  if (stream.adopted === true) return false;
   const [, folder, number] = /^(.*)\/(\d+)\/$/.exec(stream.prefix) ?? [];
   if (folder === stream.name && Number(number) !== stream.incarnation) return false;
   const beganMs = (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;

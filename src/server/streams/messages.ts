@@ -259,6 +259,7 @@ export function toStream(record: StreamRecord, live?: LivePurgeView): Stream__Ou
     deletedBy: record.deletedBy ?? '',
     hold: holds[0] ?? null,
     holds,
+    adopted: record.origin === 'ADOPTED',
   };
 }
 

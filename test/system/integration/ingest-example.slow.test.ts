@@ -207,9 +207,10 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   const { client, directory } = running;
   const { prefix } = await client.createStream({ name: 'web' });
   await client.createStream({ name: 'chosen', prefix: 'data/' });
-  // As after a restore, it continues the folder of another incarnation.
-  await client.createStream({ name: 'adopted', prefix: 'adopted/1/' });
   const bucket = join(directory, 'bucket');
+  await mkdir(join(bucket, 'kept'), { recursive: true });
+  await writeFile(join(bucket, 'kept/earlier.log'), 'earlier');
+  await client.adoptStream({ name: 'adopted', prefix: 'kept/', as: 'ACTIVE', execute: true });
   const example = startExample(running, { INGEST_BUCKET: bucket }, language);
   const names = ['web', 'chosen', 'adopted'];
   for (const name of names) {
@@ -220,7 +221,7 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   for (const name of names) await expect.poll(() => example.waiting(name)).toEqual([]);
   expect(await textsIn(join(bucket, prefix))).toEqual(['new']);
   expect(await textsIn(join(bucket, 'data'))).toEqual(['new']);
-  expect((await textsIn(join(bucket, 'adopted/1'))).sort()).toEqual(['new', 'old']);
+  expect((await textsIn(join(bucket, 'kept'))).sort()).toEqual(['earlier', 'new', 'old']);
   for (const name of ['web', 'chosen']) expect(await example.waiting(`.discarded/${name}`)).toEqual(['old']);
   expect((await client.sessions.listPage()).sessions).toMatchObject([{ uploadDeadlineMs: 600_000 }]);
 });

@@ -74,6 +74,7 @@ const stream: fc.Arbitrary<Stream__Output> = fc.record({
   drainRevision: number,
   createdBy: text,
   deletedBy: text,
+  adopted: fc.boolean(),
   holds: fc.array(fc.record({ reason: text, heldBy: text, holdTime: time }), { maxLength: 3 }),
   hold: fc.option(fc.record({ reason: text, heldBy: text, holdTime: time })),
 });
