@@ -9,7 +9,7 @@ import { firstItems, listPages } from '../../objectstore/lister.js';
 import { delay, sleep } from '../../shared/clock.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { realDeleteTimeMs, rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { counts, EVENT_MARGIN_MS } from '../evidence/rules.js';
 import { PurgeFailure } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
@@ -38,7 +38,7 @@ export async function watchGracePeriods(
     round = USUAL_ROUND;
     try {
       for await (const stream of cluster.pendingPurges()) {
-        if (readiness.notReadyReason !== undefined || !isWatched(stream, clock.wallMs())) continue;
+        if (readiness.notReadyReason !== undefined || !isWatched(env, stream)) continue;
         await watchOne(env, stream, heldBack);
         await delay(clock, afterStreamMs, leading);
       }
@@ -68,11 +68,13 @@ async function watchOne(
   }
 }
 
-function isWatched(stream: StreamRecord, nowMs: number): boolean {
+function isWatched(env: PurgeEnvironment, stream: StreamRecord): boolean {
   if (stream.state !== 'DELETED' || !counts('newEvents', stream)) return false;
-  const { deleteTimeMs, purgeAfterMs } = tombstoneOf(stream);
-  const canHaveNewEvents = nowMs > deleteTimeMs + EVENT_MARGIN_MS;
-  return canHaveNewEvents && nowMs < purgeAfterMs && layoutOf(stream).writer !== undefined;
+  const nowMs = env.clock.wallMs();
+  const canHaveNewEvents = nowMs > realDeleteTimeMs(env, stream) + EVENT_MARGIN_MS;
+  return (
+    canHaveNewEvents && nowMs < tombstoneOf(stream).purgeAfterMs && layoutOf(stream).writer !== undefined
+  );
 }
 
 async function lookEarly(
