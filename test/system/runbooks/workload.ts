@@ -13,6 +13,8 @@ const EXAMPLE = blocks(
   'production',
 );
 const SPOOL = '/var/spool/ingest-1';
+/** After a restore, purges wait about 12 minutes for the uploads of the sessions in the backup. */
+const PURGE_PATIENCE_MS = 15 * 60_000;
 const WRITE_EVERY_MS = 500;
 const FIRST_OBJECTS = 5;
 
@@ -93,7 +95,7 @@ export class Workload {
 
   /** Nothing left behind. */
   async awaitPurges(names: readonly string[]): Promise<void> {
-    await eventually(() => assert.deepEqual(this.objectsOf(names), []));
+    await eventually(() => assert.deepEqual(this.objectsOf(names), []), PURGE_PATIENCE_MS);
   }
 
   objectsOf(names: readonly string[]): string[] {
