@@ -251,7 +251,7 @@ describe.runIf(CHROMIUM !== undefined)('an operator', () => {
     await tab.isReadableOnEachScreen();
   });
 
-  it('is told why the sixth tab is empty, and sees it fill when another closes', async () => {
+  it('reads why the sixth tab is empty, and sees it fill when another closes', async () => {
     const cluster = await start(healthy);
     const context = await browser.newContext();
     onTestFinished(() => context.close());

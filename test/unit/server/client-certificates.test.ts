@@ -169,7 +169,7 @@ describe('on the gRPC port', () => {
     await expect.poll(() => fleet.filter(({ watchEnd }) => watchEnd() === undefined), PATIENCE).toEqual([]);
   });
 
-  it('a caller with an expired certificate is told so', async () => {
+  it('the refusal says that the certificate has expired', async () => {
     const member = await startMember();
     const client = member.connect(job(newRoot, { toMs: DAY_MS }));
     expect(await client.list()).toContain('was refused: it or its authority has expired (CERT_HAS_EXPIRED)');

@@ -146,7 +146,7 @@ describe('a shipper, which may only send events', () => {
     expect([(await post()).status, (await post()).status]).toEqual([410, 410]);
   });
 
-  it('is told to retry while no node can check its login', async () => {
+  it('gets advice to retry while no node can check its login', async () => {
     const { node, world } = await deployment();
     await node.stop();
     const answer = await call(world.port, 'POST', '/api/v1/logstream/draining', {
