@@ -18,8 +18,8 @@ import { networkError, s3Error } from './errors.js';
 import { commandToList } from './vendor-commands.js';
 import { addChecksums, customerKeyInput, encryptionInput } from './write-headers.js';
 
-/** S3 allows 10,000 parts, so an object may have 156 GiB. */
-const PART_BYTES = 16 * 1024 * 1024;
+/** The smallest that S3 allows, because hashing a part blocks the event loop. With 10,000 parts, an object may have 48 GiB. */
+const PART_BYTES = 5 * 1024 * 1024;
 /** Parts in memory. */
 const PARTS_AT_ONCE = 2;
 const CONNECT_MS_MAX = 10_000;
