@@ -50,10 +50,7 @@ class OlderFileError(NotAppliedError):
 
 
 def is_older_than(stream: Stream, modified_s: float) -> bool:
-    # A stream is older than its `create_time` if it was adopted,
-    # or was given the default prefix of a lost incarnation.
-    default = re.fullmatch(rf"{re.escape(stream.name)}/([0-9]+)/", stream.prefix)
-    if stream.adopted or (default and int(default[1]) != stream.incarnation):
+    if stream.adopted:  # It is older than its `create_time`.
         return False
     began_s: float = stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
     # A time in the future comes from a wrong clock, and says nothing about the file.

@@ -36,19 +36,14 @@ export async function claim(name: string, file: string): Promise<string> {
 }
 
 interface Stream {
-  readonly name: string;
-  readonly prefix: string;
-  readonly incarnation: number;
   readonly adopted?: boolean | undefined;
   readonly createTimeMs?: number | undefined;
 }
 
 /** Such a file may have been written for an earlier stream of this name, whose data must not return. */
 export async function isOlderThan(stream: Stream, path: string): Promise<boolean> {
-  // A stream is older than its `createTimeMs` if it was adopted, or was given the default prefix of a lost incarnation.
+  // An adopted stream is older than its `createTimeMs`.
   if (stream.adopted === true) return false;
-  const [, folder, number] = /^(.*)\/(\d+)\/$/.exec(stream.prefix) ?? [];
-  if (folder === stream.name && Number(number) !== stream.incarnation) return false;
   const beganMs = (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;
   // A time in the future comes from a wrong clock, and says nothing about the file.
   return beganMs <= Date.now() && (await stat(path)).mtimeMs < beganMs;

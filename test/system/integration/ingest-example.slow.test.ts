@@ -311,7 +311,7 @@ it('keeps the files of a stream that the backup lacks, and stores them after the
   next.cluster.start();
   const metrics = async () => (await fetch(`${next.cluster.member(1).httpUrl}/metrics`)).text();
   await expect.poll(metrics).toMatch(/OpenSession.*FAILED_PRECONDITION.* [1-9]/);
-  await next.client.createStream({ name: 'orders', prefix });
+  await next.client.adoptStream({ name: 'orders', prefix, as: 'ACTIVE', execute: true });
   expect(await example.waiting('orders')).toEqual(['2']);
   await next.client.resumePurges('cluster');
   await expect.poll(() => example.waiting('orders')).toEqual([]);
@@ -344,6 +344,8 @@ it.each([
   cluster.start();
   for (const name of ['a', 'b', 'c']) await client.createStream({ name });
   const { prefix } = await client.createStream({ name: 'orders' });
+  await example.add('orders', '1', 'before');
+  await expect.poll(() => example.waiting('orders')).toEqual([]);
   // An orderly stop saves a backup.
   await cluster.stop();
   await rm(options.dataDirectory, { recursive: true });
@@ -354,7 +356,7 @@ it.each([
   await expect.poll(() => sexton('status')).toMatch(evidence);
   const metrics = async () => (await fetch(`${cluster.member(1).httpUrl}/metrics`)).text();
   await expect.poll(metrics).toMatch(/(OpenSession|GetStream).*FAILED_PRECONDITION.* [1-9]/);
-  await sexton('stream', 'create', 'orders', `--prefix=${prefix}`);
+  expect(await sexton('adopt', 'orders', `--prefix=${prefix}`, '--yes')).toMatch(/adopted/i);
   expect(await example.waiting('orders')).toEqual(['2']);
   await sexton('purge', 'resume', '--all');
   await expect.poll(() => example.waiting('orders')).toEqual([]);
