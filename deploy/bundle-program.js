@@ -21,7 +21,16 @@ const WITH_FILES = ['@grpc/grpc-js', '@grpc/reflection', 'grpc-health-check'];
  * The packages without native code that every node loads. An update of one takes effect with the next build. All other packages
  * stay outside. The transports of pino, which Sexton does not use, would not find their files.
  */
-const BUNDLED = [...WITH_FILES, '@grpc/proto-loader', 'commander', 'jose', 'pino', 'prom-client'];
+const BUNDLED = [
+  ...WITH_FILES,
+  '@exodus/bytes',
+  '@grpc/proto-loader',
+  'commander',
+  'jose',
+  'jsonc-parser',
+  'pino',
+  'prom-client',
+];
 
 /** Lets `__dirname` name the folder in the installed package, wherever that is when the program runs. */
 const installedDirectories = {
@@ -56,6 +65,8 @@ const program = await build({
   bundle: true,
   splitting: true,
   external: Object.keys(dependencies).filter((name) => !BUNDLED.includes(name)),
+  // Its main file is a UMD module, whose imports esbuild cannot follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   plugins: [installedDirectories, metricsTelemetry],
   // The bundled packages are CommonJS, and load Node's modules with `require`.
   banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },

@@ -2,21 +2,86 @@
  * Parses JSON that a person wrote. `JSON.parse` does not serve here: its messages quote the text, which may be a secret in the wrong
  * file, they often have no position, and it silently drops the first of two equal fields.
  */
+import { printParseErrorCode, visit } from 'jsonc-parser';
 import { FileProblem, requireUnicode } from './user-file.js';
 
 const DEPTH_MAX = 64;
 /** Each costs up to 300 bytes of memory. This leaves 30 for each principal of the largest access file. */
 const VALUES_MAX = 300_000;
-const LITERAL = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+
+const CAUSES: Readonly<Record<ReturnType<typeof printParseErrorCode>, string>> = {
+  InvalidSymbol: 'a text must be in straight double quotes',
+  InvalidNumberFormat: 'a number is not valid',
+  PropertyNameExpected: 'expected the name of a field in double quotes',
+  ValueExpected: 'expected a value',
+  ColonExpected: 'expected a colon',
+  CommaExpected: 'expected a comma',
+  CloseBraceExpected: 'the file ends before }',
+  CloseBracketExpected: 'the file ends before ]',
+  EndOfFileExpected: 'expected the end of the file',
+  InvalidCommentToken: 'JSON has no comments',
+  UnexpectedEndOfComment: 'JSON has no comments',
+  UnexpectedEndOfString: 'a text has no closing quote',
+  UnexpectedEndOfNumber: 'a number is incomplete',
+  InvalidUnicode: 'a text has a backslash that must be doubled',
+  InvalidEscapeCharacter: 'a text has a backslash that must be doubled',
+  InvalidCharacter: 'a text has a control character',
+  '<unknown ParseErrorCode>': 'the syntax is not valid',
+};
 
 /** For each parsed object, the line of each field. The key `undefined` has the line of the opening brace. */
 const LINES = new WeakMap<object, ReadonlyMap<string | undefined, number>>();
+
+/** An object or a list whose end has not been read yet. */
+interface Container {
+  readonly values: unknown[];
+  /** The line of each field, in the order of `values`. Empty for a list. */
+  readonly lines: Map<string | undefined, number>;
+  readonly firstLine: number;
+}
 
 /** `text`: from `decodeText`. Throws {@link FileProblem} with the cause, the line and the column. */
 export function parseJson(text: string): unknown {
   requireUnicode(text);
   if (text.trim() === '') throw new FileProblem('is not JSON: it is empty');
-  return new Parser(text).document();
+  const outer: Container[] = [];
+  let current: Container = { values: [], lines: new Map(), firstLine: 1 };
+  let valueCount = 0;
+  const add = (value: unknown): void => {
+    if (++valueCount > VALUES_MAX)
+      throw new FileProblem(`is too large: it has more than ${VALUES_MAX} values`);
+    current.values.push(value);
+  };
+  const begin = (_offset: number, _length: number, line: number, column: number): void => {
+    if (outer.push(current) > DEPTH_MAX)
+      throw notJson(`it is nested more than ${DEPTH_MAX} levels deep`, line, column);
+    current = { values: [], lines: new Map(), firstLine: line + 1 };
+  };
+  const end = (value: unknown): void => {
+    current = outer.pop() ?? current;
+    add(value);
+  };
+  visit(
+    text,
+    {
+      onLiteralValue: add,
+      onArrayBegin: begin,
+      onArrayEnd: () => end(current.values),
+      onObjectBegin: begin,
+      onObjectProperty: (name, _offset, _length, line, column) => {
+        const earlier = current.lines.get(name);
+        if (earlier !== undefined)
+          throw notJson(`this field repeats the field in line ${earlier}`, line, column);
+        current.lines.set(name, line + 1);
+      },
+      onObjectEnd: () => end(objectOf(current)),
+      onError: (code, offset, length, line, column) => {
+        throw notJson(commonMistake(text, offset, length) ?? CAUSES[printParseErrorCode(code)], line, column);
+      },
+    },
+    { disallowComments: true },
+  );
+  return current.values[0];
 }
 
 /** The line of a field in an object from {@link parseJson}; the line of the object if it has no such field. */
@@ -25,112 +90,26 @@ export function lineOf(object: object, field?: string): number | undefined {
   return lines?.get(field) ?? lines?.get(undefined);
 }
 
-class Parser {
-  readonly #text: string;
-  #at = 0;
-  #line = 1;
-  #lineStart = 0;
-  #values = 0;
+function objectOf({ values, lines, firstLine }: Container): object {
+  const object = Object.fromEntries(
+    Array.from(lines.keys(), (name, at) => [String(name), values[at]] as const),
+  );
+  LINES.set(object, lines.set(undefined, firstLine));
+  return object;
+}
 
-  constructor(text: string) {
-    this.#text = text;
-  }
+/** Names the mistakes that the parser's code for this token would not explain. */
+function commonMistake(text: string, offset: number, length: number): string | undefined {
+  const token = text.slice(offset, offset + length);
+  if (token.startsWith('#')) return CAUSES.InvalidCommentToken;
+  if (/^[\]}]/.test(token) && text.slice(0, offset).trimEnd().endsWith(','))
+    return `there is a comma before ${token}`;
+  const invisible = /^["/]/.test(token) ? undefined : /[\s\p{C}]/u.exec(token)?.[0].codePointAt(0);
+  if (invisible === undefined) return undefined;
+  return `there is an invisible character, U+${invisible.toString(16).toUpperCase().padStart(4, '0')}`;
+}
 
-  document(): unknown {
-    const value = this.#value(0);
-    if (this.#next() !== '') throw this.#expected('the end of the file');
-    return value;
-  }
-
-  #value(depth: number): unknown {
-    if (depth > DEPTH_MAX) throw this.#problem(`it is nested more than ${DEPTH_MAX} levels deep`);
-    if (++this.#values > VALUES_MAX)
-      throw new FileProblem(`is too large: it has more than ${VALUES_MAX} values`);
-    const next = this.#next();
-    if (next === '{') return this.#object(depth);
-    if (next === '"') return this.#string();
-    if (next === '[') {
-      const items: unknown[] = [];
-      this.#each(']', () => items.push(this.#value(depth + 1)));
-      return items;
-    }
-    LITERAL.lastIndex = this.#at;
-    const literal = LITERAL.exec(this.#text)?.[0];
-    if (literal === undefined) throw this.#expected('a value');
-    this.#at += literal.length;
-    return JSON.parse(literal);
-  }
-
-  #object(depth: number): object {
-    const lines = new Map<string | undefined, number>([[undefined, this.#line]]);
-    const fields: [string, unknown][] = [];
-    this.#each('}', () => {
-      if (this.#next() !== '"') throw this.#expected('the name of a field in double quotes');
-      const name = this.#string();
-      if (lines.has(name)) throw this.#problem(`this field repeats the field in line ${lines.get(name)}`);
-      lines.set(name, this.#line);
-      if (this.#next() !== ':') throw this.#expected('a colon');
-      this.#at++;
-      fields.push([name, this.#value(depth + 1)]);
-    });
-    const object = Object.fromEntries(fields);
-    LINES.set(object, lines);
-    return object;
-  }
-
-  /** Reads from an opening bracket to `close`. */
-  #each(close: string, item: () => void): void {
-    this.#at++;
-    while (this.#next() !== close) {
-      item();
-      if (this.#next() === close) break;
-      if (this.#next() !== ',') throw this.#expected(`a comma or ${close}`);
-      this.#at++;
-      if (this.#next() === close) throw this.#problem(`there is a comma before ${close}`);
-    }
-    this.#at++;
-  }
-
-  #string(): string {
-    const text = this.#text;
-    let end = this.#at + 1;
-    for (; text[end] !== '"'; end += text[end] === '\\' ? 2 : 1)
-      if (end >= text.length || text[end] === '\n') throw this.#problem('a text has no closing quote');
-    try {
-      const value = JSON.parse(text.slice(this.#at, end + 1)) as string;
-      this.#at = end + 1;
-      return value;
-    } catch {
-      throw this.#problem('a text has a control character, or a backslash that must be doubled');
-    }
-  }
-
-  /** Skips white space. Returns the next character, or '' at the end. */
-  #next(): string {
-    for (; ; this.#at++) {
-      const char = this.#text.charAt(this.#at);
-      if (char === '\n') {
-        this.#line++;
-        this.#lineStart = this.#at + 1;
-      } else if (char !== ' ' && char !== '\t' && char !== '\r') return char;
-    }
-  }
-
-  #expected(what: string): FileProblem {
-    const found = this.#next();
-    if (found === '') return this.#problem(`the file ends before ${what}`);
-    if (found === '/' || found === '#') return this.#problem('JSON has no comments');
-    if (/['\u2018-\u201f]/.test(found)) return this.#problem('quotes must be straight double quotes');
-    if (/[\s\p{C}]/u.test(found)) {
-      const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-      return this.#problem(`there is an invisible character, U+${code}`);
-    }
-    return this.#problem(`expected ${what}`);
-  }
-
-  #problem(cause: string): FileProblem {
-    return new FileProblem(
-      `is not JSON: ${cause} (line ${this.#line}, column ${this.#at - this.#lineStart + 1})`,
-    );
-  }
+/** The parser counts lines and columns from 0. */
+function notJson(cause: string, line: number, column: number): FileProblem {
+  return new FileProblem(`is not JSON: ${cause} (line ${line + 1}, column ${column + 1})`);
 }

@@ -1,37 +1,33 @@
 /**
- * Certificates and private keys in the encodings in which people have them: PEM (also indented, on one line, or among other text), DER,
- * and either of them in base64, as a Kubernetes secret shows it. Other containers get a message with the command that converts them.
+ * Certificates and private keys in PEM or DER. Node parses them. This file splits bundles, and says what a wrong file contains.
  *
- * Node's TLS silently ignores text that it cannot parse. It must therefore get only the PEM that this file writes.
+ * Node's TLS silently ignores text that it cannot parse. It must therefore get only the PEM that this file returns.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { tryDecode } from './try-decode.js';
-import { decodeText, FileProblem } from './user-file.js';
+import { FileProblem, linesOf } from './user-file.js';
 
 interface Block {
-  /** Between BEGIN and the dashes. Undefined: the file is not PEM. */
-  readonly label: string | undefined;
-  readonly der: Buffer;
-  /** For messages: ` in line 12`, or nothing. */
-  readonly place: string;
+  /** Between BEGIN and the dashes. */
+  readonly label: string;
+  readonly firstLine: number;
+  readonly pem: string;
 }
 
+const BEGIN = '-----BEGIN ';
 const DER_SEQUENCE = 0x30;
-/** The object identifiers of PKCS #7 and of the password schemes of PKCS #5 and #12, as DER writes them. */
-const PKCS7_DATA = Buffer.from('06092a864886f70d010701', 'hex');
-const PKCS7_SIGNED = Buffer.from('06092a864886f70d010702', 'hex');
-const PASSWORD_SCHEMES = ['06092a864886f70d0105', '060a2a864886f70d010c01'].map((id) =>
-  Buffer.from(id, 'hex'),
-);
-/** The identifier of a container stands within its first bytes. */
-const HEAD_BYTES = 32;
 
-const ENCRYPTED =
-  "a key that is protected by a passphrase; remove it with 'openssl pkey -in FILE -out key.pem'";
-const PKCS7 = "a PKCS #7 bundle; convert it with 'openssl pkcs7 -print_certs -in FILE -out certificates.pem'";
+const PKCS12_ADVICE =
+  "convert a PKCS #12 archive (.p12 or .pfx) with 'openssl pkcs12 -nodes -in FILE -out both.pem'";
 const OTHER_LABELS: readonly (readonly [label: RegExp, contents: string])[] = [
-  [/^ENCRYPTED /, ENCRYPTED],
-  [/^(?:PKCS7|CMS)$/, PKCS7],
+  [
+    /^ENCRYPTED /,
+    "a key that is protected by a passphrase; remove it with 'openssl pkey -in FILE -out key.pem'",
+  ],
+  [
+    /^(?:PKCS7|CMS)$/,
+    "a PKCS #7 bundle; convert it with 'openssl pkcs7 -print_certs -in FILE -out certificates.pem'",
+  ],
   [/REQUEST$/, 'a certificate request, which a certificate authority must sign first'],
   [/^OPENSSH /, 'a key for SSH'],
   [/PRIVATE KEY$/, 'a private key'],
@@ -48,105 +44,94 @@ export interface Certificates {
 
 /** Throws {@link FileProblem}. */
 export function parseCertificates(bytes: Buffer): Certificates {
-  const blocks = blocksOf(bytes);
-  const certificates: X509Certificate[] = [];
-  let pem = '';
-  for (const { label, der, place } of blocks) {
-    if (!/^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label ?? 'CERTIFICATE')) continue;
-    // The label stays, because a TRUSTED CERTIFICATE also says for which uses it must not be trusted.
-    const text = pemOf(label ?? 'CERTIFICATE', der);
-    const certificate = tryDecode(() => new X509Certificate(text));
-    if (certificate === undefined && label === undefined) break;
-    if (certificate === undefined)
-      throw new FileProblem(containerOf(der) ?? `has a damaged certificate${place}; copy it again`);
-    certificates.push(certificate);
-    pem += text;
-  }
-  if (certificates.length === 0) throw lacking('certificate', blocks);
-  return { certificates, pem };
+  if (isDer(bytes)) return derCertificates(bytes);
+  const blocks = blocksOf(bytes, 'certificate', /^(?:X509 |TRUSTED )?CERTIFICATE$/);
+  return {
+    certificates: blocks.map(
+      ({ pem, firstLine }) => tryDecode(() => new X509Certificate(pem)) ?? damaged('certificate', firstLine),
+    ),
+    // Not from the parsed certificates, because a TRUSTED CERTIFICATE also says for which uses it must not be trusted.
+    pem: blocks.map(({ pem }) => pem).join(''),
+  };
 }
 
 /** The first private key in the file. Throws {@link FileProblem}. */
 export function parsePrivateKey(bytes: Buffer): KeyObject {
-  const blocks = blocksOf(bytes);
-  const block = blocks.find(({ label = 'PRIVATE KEY' }) => /^(?:RSA |EC )?PRIVATE KEY$/.test(label));
-  if (block === undefined) throw lacking('private key', blocks);
+  if (isDer(bytes)) return derPrivateKey(bytes);
+  const [{ pem, firstLine }] = blocksOf(bytes, 'private key', /^(?:RSA |EC )?PRIVATE KEY$/);
+  return tryDecode(() => createPrivateKey(pem)) ?? damaged('private key', firstLine);
+}
+
+/** The first byte of DER is the digit 0 in a text. */
+function isDer(bytes: Buffer): boolean {
+  return bytes[0] === DER_SEQUENCE && !bytes.includes(BEGIN);
+}
+
+/** Node reads only the first of several certificates. */
+function derCertificates(bytes: Buffer): Certificates {
+  const certificates: X509Certificate[] = [];
+  for (let rest = bytes; rest[0] === DER_SEQUENCE;) {
+    const certificate = tryDecode(() => new X509Certificate(rest));
+    if (certificate === undefined)
+      throw new FileProblem(
+        `has data that is not a certificate in PEM or DER format; ${PKCS12_ADVICE}, and a PKCS #7 bundle (.p7b) with ` +
+          "'openssl pkcs7 -inform der -print_certs -in FILE -out certificates.pem'",
+      );
+    certificates.push(certificate);
+    rest = rest.subarray(certificate.raw.length);
+  }
+  return { certificates, pem: certificates.map(String).join('') };
+}
+
+/** Node must be told which structure a key in DER has. */
+function derPrivateKey(bytes: Buffer): KeyObject {
   for (const type of ['pkcs8', 'pkcs1', 'sec1'] as const) {
-    const key = tryDecode(() => createPrivateKey({ key: block.der, format: 'der', type }));
+    const key = tryDecode(() => createPrivateKey({ key: bytes, format: 'der', type }));
     if (key !== undefined) return key;
   }
-  if (block.label === undefined) throw lacking('private key', blocks);
-  throw new FileProblem(`has a damaged private key${block.place}; copy it again`);
+  throw new FileProblem(
+    `has no private key in PEM or DER format, or the key is protected by a passphrase; ${PKCS12_ADVICE}`,
+  );
 }
 
-function blocksOf(bytes: Buffer): readonly Block[] {
-  // A value that was copied from JSON or from a variable has its line ends as backslash and letter.
-  const text = decodeText(bytes).replace(/\\[rn]/g, ' ');
-  if (text.includes('-----BEGIN ')) return pemBlocks(text);
-  if (text.trim() === '') throw new FileProblem('is empty');
-  if (/^[\sA-Za-z0-9+/=]+$/.test(text)) return blocksOfBinary(Buffer.from(text, 'base64'));
-  return blocksOfBinary(bytes);
-}
-
-function blocksOfBinary(bytes: Buffer): readonly Block[] {
-  const text = bytes.toString('latin1');
-  if (text.includes('-----BEGIN ')) return pemBlocks(text);
-  const blocks: Block[] = [];
-  // Several certificates in DER simply follow each other. A length above 127 has its own length first.
-  for (let rest = bytes; rest.length > 4 && rest[0] === DER_SEQUENCE;) {
-    const first = rest.readUInt8(1);
-    if (first === 0x80 || first > 0x83) return [...blocks, { label: undefined, der: rest, place: '' }];
-    const end = first < 0x80 ? 2 + first : 2 + (first - 0x80) + rest.readUIntBE(2, first - 0x80);
-    blocks.push({ label: undefined, der: rest.subarray(0, end), place: '' });
-    rest = rest.subarray(end);
-  }
-  return blocks;
-}
-
-function pemBlocks(text: string): readonly Block[] {
-  const [before = '', ...parts] = text.split('-----BEGIN ');
-  const blocks: Block[] = [];
-  let line = 1;
-  let previous = before;
-  for (const part of parts) {
-    const place = ` in line ${(line += previous.split('\n').length - 1)}`;
-    const isComment = /^[ \t]*#/.test(previous.slice(previous.lastIndexOf('\n') + 1));
-    previous = part;
-    if (isComment) continue;
-    const label = /^([A-Z0-9 #]{1,40})-----/.exec(part)?.[1];
-    const end = label === undefined ? -1 : part.indexOf(`-----END ${label}-----`);
-    if (label === undefined || end < 0)
-      throw new FileProblem(`has a BEGIN${place} without its END; the file is incomplete`);
-    const body = part.slice(label.length + '-----'.length, end);
-    const isEncrypted = body.includes('Proc-Type: 4,ENCRYPTED');
-    blocks.push({
-      label: isEncrypted ? `ENCRYPTED ${label}` : label,
-      der: Buffer.from(body, 'base64'),
-      place,
-    });
-  }
-  return blocks;
-}
-
-/** Says what the file has instead. */
-function lacking(wanted: string, blocks: readonly Block[]): FileProblem {
+/** The blocks with a wanted label. If there are none, the error says what the file has instead. */
+function blocksOf(bytes: Buffer, wanted: string, labels: RegExp): readonly [Block, ...Block[]] {
+  const blocks = splitBundle(bytes);
+  const [first, ...others] = blocks.filter(({ label }) => labels.test(label));
+  if (first !== undefined) return [first, ...others];
   for (const [pattern, contents] of OTHER_LABELS) {
-    const block = blocks.find(({ label }) => label !== undefined && pattern.test(label));
+    const block = blocks.find(({ label }) => pattern.test(label));
     if (block !== undefined)
-      return new FileProblem(`has no usable ${wanted}:${block.place} it has ${contents}`);
+      throw new FileProblem(`has no usable ${wanted}: in line ${block.firstLine} it has ${contents}`);
   }
-  const container = blocks[0] === undefined ? undefined : containerOf(blocks[0].der);
-  return new FileProblem(container ?? `has no ${wanted} in PEM or DER format`);
+  throw new FileProblem(
+    `has no ${wanted} in PEM or DER format; if the whole file is in base64, decode it first`,
+  );
 }
 
-function containerOf(der: Buffer): string | undefined {
-  const head = der.subarray(0, HEAD_BYTES);
-  if (head.includes(PKCS7_SIGNED)) return `is ${PKCS7}, and with '-inform der' if it is binary`;
-  if (head.includes(PKCS7_DATA))
-    return "is a PKCS #12 archive (.p12 or .pfx); convert it with 'openssl pkcs12 -nodes -in FILE -out both.pem'";
-  return PASSWORD_SCHEMES.some((id) => head.includes(id)) ? `is ${ENCRYPTED}` : undefined;
+function splitBundle(bytes: Buffer): readonly Block[] {
+  const lines = linesOf(bytes);
+  if (lines.length === 0) throw new FileProblem('is empty');
+  const parts: { readonly firstLine: number; text: string }[] = [];
+  for (const { number, text } of lines) {
+    if (text.startsWith('#')) continue;
+    // `cat` puts END and BEGIN into one line if a file has no line end.
+    const [rest = '', ...begun] = text.split(BEGIN);
+    const open = parts.at(-1);
+    if (open !== undefined) open.text += `${rest}\n`;
+    for (const each of begun) parts.push({ firstLine: number, text: `${each}\n` });
+  }
+  return parts.map(({ firstLine, text }) => {
+    const [block, label] = /^([A-Z0-9 #]{1,40})-----[^]*?-----END \1-----/.exec(text) ?? [];
+    if (block === undefined || label === undefined)
+      throw new FileProblem(`has a BEGIN in line ${firstLine} without its END; the file is incomplete`);
+    const isEncrypted = block.includes('Proc-Type: 4,ENCRYPTED');
+    return { label: isEncrypted ? `ENCRYPTED ${label}` : label, firstLine, pem: `${BEGIN}${block}\n` };
+  });
 }
 
-function pemOf(label: string, der: Buffer): string {
-  return `-----BEGIN ${label}-----\n${der.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
+function damaged(what: string, line: number): never {
+  throw new FileProblem(
+    `has a damaged ${what} in line ${line}; copy it again with its line breaks, so that BEGIN and END have their own lines`,
+  );
 }

@@ -1,11 +1,12 @@
 /**
- * Reads the small files that users write: access rules, tokens, secrets, passwords, certificates and keys. The size is checked before
- * the file is read, and text is accepted as editors and shells save it. No message quotes a file, because it may hold a secret.
+ * Reads the small files that users write: access rules, tokens, secrets, passwords, certificates and keys. No read goes
+ * beyond the size limit, and text is accepted as editors and shells save it. No message quotes a file, because it may hold a secret.
  *
  * The formats are in `json-file.ts` and `pem-file.ts`. `watched-files.ts` reads a file again while the process runs.
  */
-import { closeSync, fstatSync, lstatSync, openSync, readSync, type Stats } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { closeSync, createReadStream, lstatSync, openSync, readSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { errorText } from './error-text.js';
 import { invalidArgument } from './errors.js';
 import { threadShares } from './thread-share.js';
@@ -16,7 +17,6 @@ const MIB = 1024 * 1024;
 export const FILE_BYTES_MAX = 4 * MIB;
 /** Room for the largest number of principals, each with limits and several tokens. */
 export const ACCESS_FILE_BYTES_MAX = 16 * MIB;
-const CHUNK_BYTES = 64 * 1024;
 
 /** What is wrong with a file. The message continues a sentence that begins with the path: "is empty". */
 export class FileProblem extends Error {
@@ -63,39 +63,27 @@ export function readUserFileAsync(file: UserFile): Promise<Buffer> {
 }
 
 async function readBytesAsync(file: UserFile): Promise<Buffer> {
+  const { path, bytesMax = FILE_BYTES_MAX } = file;
   try {
-    const handle = await open(file.path, 'r');
-    try {
-      const contents = new Contents(file, await handle.stat());
-      for (;;) {
-        const { buffer, bytesRead } = await handle.read(
-          Buffer.allocUnsafe(CHUNK_BYTES),
-          0,
-          CHUNK_BYTES,
-          null,
-        );
-        if (bytesRead === 0) return contents.all();
-        contents.add(buffer.subarray(0, bytesRead));
-      }
-    } finally {
-      await handle.close();
-    }
+    // `end` is inclusive. The one byte more shows that the file is too large.
+    return withinLimit(await buffer(createReadStream(path, { end: bytesMax })), bytesMax);
   } catch (error) {
     throw named(file, unreadable(file, error));
   }
 }
 
+/** `readFileSync` has no limit, and a pipe or a device reports no size. */
 function readBytes(file: UserFile): Buffer {
+  const { path, bytesMax = FILE_BYTES_MAX } = file;
   let fd: number | undefined;
   try {
-    fd = openSync(file.path, 'r');
-    const contents = new Contents(file, fstatSync(fd));
-    for (;;) {
-      const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-      const bytesRead = readSync(fd, buffer, 0, CHUNK_BYTES, null);
-      if (bytesRead === 0) return contents.all();
-      contents.add(buffer.subarray(0, bytesRead));
-    }
+    fd = openSync(path, 'r');
+    const room = Buffer.allocUnsafe(bytesMax + 1);
+    let length = 0;
+    // A pipe delivers its bytes in parts.
+    for (let bytesRead = -1; bytesRead !== 0; length += bytesRead)
+      bytesRead = readSync(fd, room, length, room.length - length, null);
+    return Buffer.from(withinLimit(room.subarray(0, length), bytesMax));
   } catch (error) {
     throw unreadable(file, error);
   } finally {
@@ -103,38 +91,17 @@ function readBytes(file: UserFile): Buffer {
   }
 }
 
-/** Counts while it collects, because a pipe or a device reports no size. */
-class Contents {
-  readonly #bytesMax: number;
-  readonly #chunks: Buffer[] = [];
-  #bytes = 0;
-
-  constructor({ bytesMax = FILE_BYTES_MAX }: UserFile, stats: Stats) {
-    this.#bytesMax = bytesMax;
-    if (stats.isDirectory()) throw new FileProblem('is a directory; name a file in it');
-    if (stats.size > bytesMax) throw this.#tooLarge(String(stats.size));
-  }
-
-  add(chunk: Buffer): void {
-    this.#bytes += chunk.length;
-    if (this.#bytes > this.#bytesMax) throw this.#tooLarge(`more than ${this.#bytesMax}`);
-    this.#chunks.push(chunk);
-  }
-
-  all(): Buffer {
-    return Buffer.concat(this.#chunks);
-  }
-
-  #tooLarge(bytes: string): FileProblem {
-    const limit = this.#bytesMax % MIB === 0 ? `${this.#bytesMax / MIB} MiB` : `${this.#bytesMax} bytes`;
-    return new FileProblem(`is too large: it has ${bytes} bytes, and the limit is ${limit}`);
-  }
+function withinLimit(bytes: Buffer, bytesMax: number): Buffer {
+  if (bytes.length <= bytesMax) return bytes;
+  const limit = bytesMax % MIB === 0 ? `${bytesMax / MIB} MiB` : `${bytesMax} bytes`;
+  throw new FileProblem(`is too large: the limit is ${limit}`);
 }
 
 function unreadable({ ifMissing }: UserFile, error: unknown): FileProblem {
   if (error instanceof FileProblem) return error;
-  if (ifMissing !== undefined && error instanceof Error && 'code' in error && error.code === 'ENOENT')
-    return new FileProblem(`does not exist. ${ifMissing}`);
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  if (code === 'EISDIR') return new FileProblem('is a directory; name a file in it');
+  if (code === 'ENOENT' && ifMissing !== undefined) return new FileProblem(`does not exist. ${ifMissing}`);
   return new FileProblem(`cannot be read: ${errorText(error)}; correct the path or its permissions`);
 }
 
@@ -143,21 +110,17 @@ function named({ field, path }: UserFile, error: unknown): unknown {
 }
 
 /**
- * The text of a file in UTF-8 or UTF-16, without a byte order mark and with `\n` for every line end. Bytes that are not valid
+ * The text of a file in UTF-8, or in UTF-16 with a byte order mark. It has `\n` for every line end. Bytes that are not valid
  * become U+FFFD, because they do no harm in a comment. Use {@link requireUnicode} where they matter.
  */
 export function decodeText(bytes: Buffer): string {
-  const head = bytes.toString('latin1', 0, 4);
-  if (head === '\xff\xfe\0\0' || head === '\0\0\xfe\xff')
-    throw new FileProblem('is encoded as UTF-32; save it as UTF-8');
-  const units = bytes.subarray(0, bytes.length - (bytes.length % 2));
-  let text: string;
-  // Without a mark, UTF-16 shows by the zero bytes of its first two characters.
-  if (/^(?:\xff\xfe|[^\0]\0[^\0]\0)/.test(head)) text = units.toString('utf16le');
-  else if (/^(?:\xfe\xff|\0[^\0]\0[^\0])/.test(head)) text = Buffer.from(units).swap16().toString('utf16le');
-  else text = bytes.toString('utf8');
+  const text = legacyHookDecode(bytes);
+  if (text.includes('\0'))
+    throw new FileProblem(
+      'has zero bytes: it is binary, UTF-32, or UTF-16 without a byte order mark; save it as text in UTF-8',
+    );
   // A lone CR ends a line only in a file without LF. Elsewhere it may be a part of a secret.
-  return text.replace(/^\ufeff+/, '').replace(text.includes('\n') ? /\r\n/g : /\r/g, '\n');
+  return text.replace(text.includes('\n') ? /\r\n/g : /\r/g, '\n');
 }
 
 /** Throws {@link FileProblem} if {@link decodeText} could not decode a part of `text`, which begins at `firstLine`. */

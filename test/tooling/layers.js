@@ -38,7 +38,12 @@ const PURE_HELPERS = [
 const GRPC = ['@grpc/grpc-js', '@grpc/proto-loader'];
 
 export const LAYERS = {
-  shared: { values: [], types: [], packages: ['prom-client'], builtins: true },
+  shared: {
+    values: [],
+    types: [],
+    packages: ['@exodus/bytes', 'jsonc-parser', 'prom-client'],
+    builtins: true,
+  },
   raft: { values: PURE_HELPERS, types: [], packages: [], builtins: false },
   catalog: { values: PURE_HELPERS, types: ['raft/types'], packages: [], builtins: false },
   storage: {

@@ -54,7 +54,7 @@ beforeAll(async () => {
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   // The cache is empty. Therefore the install fails if the package needs anything except these folders.
-  const dependencies = ['@grpc/grpc-js', '@grpc/proto-loader'].map(withoutScripts);
+  const dependencies = ['@exodus/bytes', '@grpc/grpc-js', '@grpc/proto-loader'].map(withoutScripts);
   const flags = ['--offline', `--cache=${join(directory, 'cache')}`, '--install-links=false', '--no-audit'];
   await run('npm', ['install', ...flags, tarball, ...dependencies], { cwd: project });
   // The copies find their own dependencies here.

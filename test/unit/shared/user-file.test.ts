@@ -1,10 +1,11 @@
 /** The files that users write: their size, their encodings, and what the messages say. */
+import { execFileSync, spawn } from 'node:child_process';
 import { createPrivateKey, generateKeyPairSync, type KeyExportOptions, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { lineOf, parseJson } from '../../../src/shared/json-file.js';
 import { parseCertificates, parsePrivateKey } from '../../../src/shared/pem-file.js';
 import { printableJson, printable } from '../../../src/shared/text.js';
@@ -29,8 +30,6 @@ const SAVED: Record<string, (text: string) => Buffer> = {
   CR: (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'UTF-16LE': (text) => Buffer.from(`\ufeff${crlf(text)}`, 'utf16le'),
   'UTF-16BE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-  'UTF-16LE without a mark': (text) => Buffer.from(text, 'utf16le'),
-  'UTF-16BE without a mark': (text) => Buffer.from(text, 'utf16le').swap16(),
 };
 
 describe.each([
@@ -48,12 +47,22 @@ describe.each([
   it('is refused by its size', async () => {
     truncateSync(path, 5_000_000);
     await expect(read({ field: '--f', path })).rejects.toThrow(
-      `--f: ${path} is too large: it has 5000000 bytes, and the limit is 4 MiB`,
+      `--f: ${path} is too large: the limit is 4 MiB`,
     );
   });
 
   it('is refused if it has no end', async () => {
-    await expect(read({ field: '--f', path: '/dev/zero' })).rejects.toThrow('more than 4194304 bytes');
+    await expect(read({ field: '--f', path: '/dev/zero' })).rejects.toThrow('is too large');
+  });
+
+  it('may be a pipe that delivers its bytes in parts', async () => {
+    const bytes = Buffer.alloc(200_000, 'abc');
+    writeFileSync(path, bytes);
+    const pipe = join(mkdtempSync(join(directory, 'pipe-')), 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    const writer = spawn('sh', ['-c', 'cat "$0" > "$1"', path, pipe]);
+    onTestFinished(() => void writer.kill());
+    expect((await read({ field: '--f', path: pipe })).equals(bytes)).toBe(true);
   });
 
   it('is named with its flag if it is missing or a directory', async () => {
@@ -69,8 +78,11 @@ describe('text', () => {
     expect(decodeText(save('one\ngrüße 😀\n'))).toBe('one\ngrüße 😀\n');
   });
 
-  it('in UTF-32 is refused by name', () => {
-    expect(() => decodeText(Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]))).toThrow('UTF-32');
+  it.each([
+    ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0])],
+    ['UTF-16 without a byte order mark', Buffer.from('secret', 'utf16le')],
+  ])('in %s is refused by name', (name, bytes) => {
+    expect(() => decodeText(bytes)).toThrow(name);
   });
 });
 
@@ -115,18 +127,16 @@ describe('JSON', () => {
 
   it.each([
     ['{\n "a": 1,\n}', 'there is a comma before } (line 3, column 1)'],
-    ['{\n "a": 1\n "b": 2}', 'expected a comma or } (line 3, column 2)'],
+    ['{\n "a": 1\n "b": 2}', 'expected a comma (line 3, column 2)'],
     ['{\n // why\n}', 'JSON has no comments (line 2, column 2)'],
-    ['{“a”: 1}', 'quotes must be straight double quotes (line 1, column 2)'],
+    ['{“a”: 1}', 'a text must be in straight double quotes (line 1, column 2)'],
     ['{"a":\u00a01}', 'there is an invisible character, U+00A0 (line 1, column 6)'],
-    [
-      '{"a": "C:\\keys"}',
-      'a text has a control character, or a backslash that must be doubled (line 1, column 7)',
-    ],
-    ['{"a": 1,\n"a": 2}', 'this field repeats the field in line 1 (line 2, column 4)'],
-    ['{"a": [', 'the file ends before a value (line 1, column 8)'],
-    ['sexton_secret', 'expected a value (line 1, column 1)'],
-    ['['.repeat(100), 'it is nested more than 64 levels deep (line 1, column 66)'],
+    ['{"a": "C:\\keys"}', 'a text has a backslash that must be doubled (line 1, column 7)'],
+    ['{"a": 1,\n"a": 2}', 'this field repeats the field in line 1 (line 2, column 1)'],
+    ['{"a": [', 'the file ends before ] (line 1, column 8)'],
+    ['sexton_secret', 'a text must be in straight double quotes (line 1, column 1)'],
+    ['{\n # why\n}', 'JSON has no comments (line 2, column 2)'],
+    ['['.repeat(100), 'it is nested more than 64 levels deep (line 1, column 65)'],
   ])('%j is refused with cause and place', (text, cause) => {
     expect(() => parseJson(text)).toThrow(new FileProblem(`is not JSON: ${cause}`));
   });
@@ -135,6 +145,10 @@ describe('JSON', () => {
     expect(() => parseJson(decodeText(Buffer.from('[\n"ü"]', 'latin1')))).toThrow(
       /line 2 .* not valid UTF-8/,
     );
+  });
+
+  it('keeps a field named __proto__ as a field', () => {
+    expect(Object.entries(parseJson('{"__proto__": {"a": 1}}') as object)).toEqual([['__proto__', { a: 1 }]]);
   });
 
   it('remembers the lines of fields', () => {
@@ -151,11 +165,8 @@ describe('certificates and keys', () => {
   const FORMS: Record<string, (pem: string) => Buffer> = {
     ...SAVED,
     DER: der,
-    'DER in base64': (pem) => Buffer.from(der(pem).toString('base64')),
-    'PEM in base64': (pem) => Buffer.from(Buffer.from(pem).toString('base64')),
     indented: (pem) => Buffer.from(pem.replace(/^/gm, '    ')),
-    'one line': (pem) => Buffer.from(pem.replaceAll('\n', ' ')),
-    'a JSON string': (pem) => Buffer.from(JSON.stringify(pem)),
+    'after text that begins like DER': (pem) => Buffer.from(`0: Certificate\n${pem}`),
     'among text in Latin-1': (pem) => Buffer.from(`Bag Attributes: Müller\n${pem}end\n`, 'latin1'),
     'after one that is commented out': (pem) => Buffer.from(authority.replace(/^(?=.)/gm, '# ') + pem),
   };
@@ -167,6 +178,7 @@ describe('certificates and keys', () => {
 
   it('may share a file, and follow each other in DER', () => {
     expect(parseCertificates(Buffer.from(key + cert + authority)).pem).toBe(cert + authority);
+    expect(parseCertificates(Buffer.from(cert.trim() + authority)).pem).toBe(cert + authority);
     expect(parsePrivateKey(Buffer.from(cert + key)).equals(createPrivateKey(key))).toBe(true);
     expect(parseCertificates(Buffer.concat([der(cert), der(authority)])).pem).toBe(cert + authority);
   });
@@ -215,6 +227,15 @@ describe('certificates and keys', () => {
       parseCertificates,
       cert + authority.split('\n').toSpliced(2, 1).join('\n'),
       `damaged certificate in line ${second}`,
+    ],
+    ['one line in a bundle', parseCertificates, cert + authority.replaceAll('\n', ' '), /line breaks/],
+    ['a JSON string', parsePrivateKey, JSON.stringify(key), /line breaks/],
+    ['base64', parseCertificates, Buffer.from(cert).toString('base64'), /base64/],
+    [
+      'a cut bundle in DER',
+      parseCertificates,
+      Buffer.concat([der(cert), der(authority).subarray(0, 99)]),
+      /not a certificate/,
     ],
     ['a passphrase', parsePrivateKey, locked('pkcs8', 'pem'), /passphrase/],
     ['a passphrase in the older format', parsePrivateKey, locked('sec1', 'pem'), /passphrase/],
