@@ -8,6 +8,8 @@
  *
  * The time limit covers everything from the connection to the last byte of the answer, by the injected clock. An
  * incomplete answer counts as no answer: its beginning may not describe what happened.
+ *
+ * undici's pool does not serve here. It ends an aborted request only when that request gets a connection, which breaks the time limit.
  */
 import http from 'node:http';
 import https from 'node:https';

@@ -1,14 +1,8 @@
 /** Colours words on terminals, unless NO_COLOR is set to a non-empty value (https://no-color.org). */
+import { styleText } from 'node:util';
 import type { CliIo } from '../io.js';
 
 type Color = 'red' | 'yellow' | 'green' | 'dim';
-
-const CODES: Readonly<Record<Color, readonly [on: number, off: number]>> = {
-  red: [31, 39],
-  yellow: [33, 39],
-  green: [32, 39],
-  dim: [2, 22],
-};
 
 /** The colour of each word that describes a state: of streams, purges, members, nodes. */
 const COLOR_OF_WORD: Readonly<Record<string, Color>> = {
@@ -49,8 +43,7 @@ export function paintFor(io: Pick<CliIo, 'isTerminal' | 'env'>): Paint {
   if (!io.isTerminal || (io.env['NO_COLOR'] ?? '') !== '') return plain;
   return (text) => {
     const color = COLOR_OF_WORD[text.trim().replace(/ \(held\)$/, '')];
-    if (color === undefined) return text;
-    const [on, off] = CODES[color];
-    return `\u001b[${on}m${text}\u001b[${off}m`;
+    // `io` has decided. Node would ask the process's own stdout.
+    return color === undefined ? text : styleText(color, text, { validateStream: false });
   };
 }

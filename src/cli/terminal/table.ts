@@ -2,6 +2,7 @@
 import { printable } from '../../shared/text.js';
 import { type Paint, plain } from './style.js';
 
+/** The package `string-width` knows more emoji, but it would add a fifth to the start of every command. */
 const WIDE =
   /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe4f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]/u;
 const ZERO = /\p{Mark}|\p{Cf}/u;
