@@ -17,7 +17,6 @@ export const LOG_EVENTS = {
   'leadership.lost': 'this node no longer leads',
   'members.changed': 'a change of the members is committed',
   'cluster.upgraded': 'the feature level has risen: older versions are refused from now on',
-  'upgrade.waiting': 'this node waits until no member runs a version that cannot work beside it',
   'peer.connected': 'the connection to a member is open',
   'peer.lost': 'the connection to a member broke',
   'peer.refused':

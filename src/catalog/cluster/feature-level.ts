@@ -12,6 +12,12 @@ import type { CatalogReader, CatalogWrite, Command, RaiseFeatureLevel } from '..
 /** Programs up to this level continue the digest at the first agreement. */
 const LAST_LEVEL_WITHOUT_RESTART = 23;
 
+/**
+ * The program of another member must know this level, whatever the cluster has agreed on. It is the level of the release from which a
+ * rolling upgrade works. Stored data of lower levels still opens.
+ */
+export const PEER_LEVEL_MIN = 44;
+
 export interface FeatureLevel {
   readonly level: number;
   /** A version of the program that knows the level, for messages. */
@@ -51,28 +57,29 @@ export function assertKnownLevel(agreed: FeatureLevel): void {
 
 /**
  * Why a program must not take part in the cluster. Undefined: it may. `levelMax`: the highest level that it knows. Undefined: it
- * reports none, like the first release. That one stops at commands that every later version proposes.
+ * reports none.
  */
 export function whyTooOld(
   agreed: FeatureLevel | undefined,
   levelMax: number | undefined,
   program: string,
 ): string | undefined {
-  if (agreed === undefined) {
-    if (levelMax !== undefined) return undefined;
-    return `${program} is the first release, which cannot run beside a later one: stop it, and start it with the new program`;
-  }
   const known = levelMax ?? LEVEL_BEFORE_AGREEMENT;
-  if (agreed.level <= known) return undefined;
+  if (agreed !== undefined && agreed.level > known)
+    return (
+      `the cluster has agreed on feature level ${agreed.level}, but ${program} knows only levels up to ${known}: ` +
+      `use version ${agreed.programVersion} or newer`
+    );
+  if (known >= PEER_LEVEL_MIN) return undefined;
   return (
-    `the cluster has agreed on feature level ${agreed.level}, but ${program} knows only levels up to ${known}: ` +
-    `use version ${agreed.programVersion} or newer`
+    `${program} is too old for a rolling upgrade (it knows feature levels up to ${known}, and ${PEER_LEVEL_MIN} is needed): ` +
+    'stop all members, and then start them all with the new program'
   );
 }
 
 /**
- * S7: the digest begins again at the first agreed level, and members compare it only from there on. The first release wrote the
- * same state in other bytes. The digest before therefore depends on how much a member had applied when its program was replaced.
+ * S7: the digest begins again at the first agreed level, and members compare it only from there on. Programs without levels wrote
+ * the same state in other bytes. The digest before therefore depends on how much a member had applied when its program was replaced.
  */
 export function restartsDigest(reader: CatalogReader, command: Command): boolean {
   if (command.kind !== 'raiseFeatureLevel' || command.level <= LAST_LEVEL_WITHOUT_RESTART) return false;

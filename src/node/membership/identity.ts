@@ -2,7 +2,7 @@
  * Checks the identity of a peer (S6). Only permanent facts lead to a refusal:
  *
  * - The peer belongs to another cluster, or it wanted to reach another member.
- * - Its program does not know the feature level that the cluster has agreed on, or knows no feature levels at all.
+ * - Its program does not know the feature level that the cluster has agreed on, or is too old to run beside this one.
  * - Its data directory is not the one bound to its id. A binding never changes, whether it comes from the configuration or
  *   from the first start.
  * - The committed configuration has used its id and no longer lists it: the member was removed. Ids are never reused.
@@ -63,10 +63,13 @@ export async function judgePeer(
   }
   const { featureLevelMax } = peer;
   const program = `the program of member ${peer.from}`;
-  const tooOld = whyTooOld(readFeatureLevel(storage.catalog), featureLevelMax, program);
+  const agreed = readFeatureLevel(storage.catalog);
+  const tooOld = whyTooOld(agreed, featureLevelMax, program);
   if (tooOld !== undefined) {
-    // Programs without feature levels do not know the other refusal, and would only try again.
-    const refusal = featureLevelMax === undefined ? 'PROTOCOL_MISMATCH' : 'PROGRAM_TOO_OLD';
+    // PROGRAM_TOO_OLD ends the peer. One upgraded member must not end an old majority that can still serve at the agreed level.
+    // Programs without feature levels do not know that refusal.
+    const isFinal = featureLevelMax !== undefined && featureLevelMax < (agreed?.level ?? 0);
+    const refusal = isFinal ? 'PROGRAM_TOO_OLD' : 'PROTOCOL_MISMATCH';
     return { refusal, message: tooOld };
   }
   if (knowledge.kind === 'joining') return undefined;

@@ -22,7 +22,7 @@ const info = (from: number, to: number, fields: Partial<HandshakeInfo> = {}): Ha
   directoryId: OWN,
   initialized: true,
   knownDirectories: new Map(),
-  featureLevelMax: 23,
+  featureLevelMax: 45,
   ...fields,
 });
 const answered = (answer: HandshakeInfo): HandshakeOutcome => ({ kind: 'answered', info: answer });

@@ -204,7 +204,7 @@ describe('a new member', () => {
       directoryId: cluster.storage(4).identity.directoryId,
       initialized: true,
       knownDirectories: new Map<number, string>(),
-      featureLevelMax: 23,
+      featureLevelMax: 45,
     };
     const handler = cluster.network.handlerOf(memberId);
     // The stranger even leads: only by answering it can the lagging one learn who it is.

@@ -195,7 +195,7 @@ export const hello = (overrides: Partial<PeerHello> = {}): Buffer =>
       directoryId: directory(2),
       bootId: 7,
       address: 'peer-2:7401',
-      featureLevelMax: 23,
+      featureLevelMax: 45,
       ...overrides,
     },
   });

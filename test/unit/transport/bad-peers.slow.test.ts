@@ -90,7 +90,7 @@ const handshakeOf = (overrides: object): Buffer =>
     to: 1,
     directoryId: directory(2),
     state: 'DIRECTORY_STATE_INITIALIZED',
-    featureLevelMax: 23,
+    featureLevelMax: 45,
     ...overrides,
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import {
   assertKnownLevel,
   readFeatureLevel,
+  PEER_LEVEL_MIN,
   whyTooOld,
 } from '../../../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../../../src/catalog/codec.js';
@@ -60,8 +61,18 @@ describe('the feature level', () => {
       /it knows only levels up to 20:/,
     );
     expect(whyTooOld({ ...agreed, level: NEWEST_LEVEL }, NEWEST_LEVEL, 'it')).toBeUndefined();
-    expect(whyTooOld(undefined, 21, 'it')).toBeUndefined();
-    expect(whyTooOld(undefined, undefined, 'it')).toMatch(/^it is the first release/);
+  });
+
+  it.each([undefined, { level: 23, programVersion: '0.1.0' }])(
+    'refuses a program that is too old for a rolling upgrade, although it knows the agreed level: %o',
+    (agreed) => {
+      expect(whyTooOld(agreed, PEER_LEVEL_MIN, 'it')).toBeUndefined();
+      expect(whyTooOld(agreed, PEER_LEVEL_MIN - 1, 'it')).toMatch(/^it is too old .*: stop all members/);
+    },
+  );
+
+  it('refuses a program without levels before any agreement', () => {
+    expect(whyTooOld(undefined, undefined, 'it')).toMatch(/^it is too old .*: stop all members/);
   });
 });
 

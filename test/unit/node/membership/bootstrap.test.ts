@@ -39,7 +39,7 @@ function answered(fields: Partial<HandshakeInfo>): HandshakeOutcome {
     directoryId: OTHER,
     initialized: true,
     knownDirectories: new Map(),
-    featureLevelMax: 23,
+    featureLevelMax: 45,
     ...fields,
   };
   return { kind: 'answered', info };
@@ -168,7 +168,7 @@ describe('a disk that fails', () => {
         directoryId: OTHER,
         initialized: false,
         knownDirectories: new Map(),
-        featureLevelMax: 23,
+        featureLevelMax: 45,
       });
       await expect(answer).rejects.toBe(broken);
       expect(failures).toEqual([broken]);
