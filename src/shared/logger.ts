@@ -1,11 +1,8 @@
 /** The log, as the code uses it. `server/process/process-logger.ts` writes it. */
 import type { LogEvent } from './log-events.js';
 
-/**
- * The loggers write these keys themselves. A field of the same name would hide their value from whoever parses the line.
- * That holds for `member` too, but three released events have such a field. New lines use `aboutMember`.
- */
-type OwnKey = 'level' | 'time' | 'msg' | 'message' | 'cluster' | 'component';
+/** The loggers write these keys themselves. A field of the same name would hide their value from whoever parses the line. */
+type OwnKey = 'level' | 'time' | 'msg' | 'message' | 'cluster' | 'member' | 'component';
 
 /** What a line says besides its text. */
 export interface LogFields extends Partial<Record<OwnKey, never>> {

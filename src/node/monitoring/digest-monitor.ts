@@ -175,7 +175,7 @@ export class DigestMonitor {
     const { member, index, theirs, ours } = mismatch;
     if (isNewVerdict) {
       logger.error(
-        { event: 'state.differs', member, index, digest: theirs, leaderDigest: ours, verdict },
+        { event: 'state.differs', aboutMember: member, index, digest: theirs, leaderDigest: ours, verdict },
         'the state of a member differs',
       );
       const raisedMs = this.#alarms.get(member)?.raisedMs ?? clock.wallMs();

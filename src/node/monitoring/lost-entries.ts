@@ -91,7 +91,7 @@ export class LostEntries {
     const message =
       `member ${member} holds acknowledged entries that the others have lost: their disks were restored from older copies, ` +
       `or have dropped writes. Keep the directory of member ${member}; see ${RUNBOOK}`;
-    logger.error({ event: 'entries.lost', member }, message);
+    logger.error({ event: 'entries.lost', aboutMember: member }, message);
     const raisedMs = clock.wallMs();
     this.#alarms.set(member, { kind: 'COMMITTED_ENTRIES_LOST', memberId: member, message, raisedMs });
     this.#pause = 'wanted';

@@ -473,7 +473,7 @@ export class PeerReports implements ClockReadings {
     const isFar = best !== undefined && Math.abs(best.offsetMs) - best.errorMs > clockOffsetAlarmMs;
     if (isFar && !peer.isFar)
       logger.warn(
-        { event: 'clock.wrong', member, ...best },
+        { event: 'clock.wrong', aboutMember: member, ...best },
         'the clock of a member is far from this one: check time synchronisation',
       );
     peer.isFar = isFar;
