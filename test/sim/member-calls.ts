@@ -3,8 +3,6 @@
  * still arrives after its sender has given up or died.
  */
 import { Metadata, type MethodDefinition, status } from '@grpc/grpc-js';
-import type { Principal } from '../../src/access/roles.js';
-import type { KeepAliveRequest } from '../../src/generated/sexton/v1/KeepAliveRequest.js';
 import type { CallContext } from '../../src/node/api/calls.js';
 import { relayServiceDefinition } from '../../src/rpc/proto.js';
 import { type CallStatus, fromCallError } from '../../src/rpc/status.js';
@@ -14,16 +12,14 @@ import { onAbort } from '../../src/shared/abort.js';
 import { assert } from '../../src/shared/assert.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { type Deferred, deferred } from '../../src/shared/deferred.js';
-import { SextonError } from '../../src/shared/errors.js';
-import { type ClientTransportDeps, SimulatedClientTransport } from './client-transport.js';
+import type { SextonError } from '../../src/shared/errors.js';
+import type { ClientTransportDeps } from './client-transport.js';
 import type { ProcessScope } from './process-scope.js';
 
 /** The relay has its own connections, which can fail while those of consensus work. */
 export interface RelayFaults {
   /** The additional delay of one batch or answer. Infinity: it is lost. */
   delayMs(): number;
-  /** The member on this host answers UNIMPLEMENTED, as 1.1.0 does. */
-  isOlder(host: string): boolean;
 }
 
 export interface MemberCallsDeps extends ClientTransportDeps {
@@ -50,7 +46,7 @@ export class SimulatedMemberCalls implements RelayMembers {
     context: CallContext,
   ): Promise<Response> {
     assert(definition.path === RELAY.path, 'simulated members forward only keep-alives');
-    const { host, scope, faults, hostOf, listenerAt } = this.#deps;
+    const { host, scope, hostOf, listenerAt } = this.#deps;
     const to = hostOf(address);
     const bytes = definition.requestSerialize(request);
     const answer = deferred<Response>();
@@ -62,10 +58,7 @@ export class SimulatedMemberCalls implements RelayMembers {
         broken();
         return;
       }
-      const handler =
-        faults?.isOlder(to) === true
-          ? unimplemented
-          : (listener.handlers['RelayKeepAlives'] as unknown as Handler);
+      const handler = listener.handlers['RelayKeepAlives'] as unknown as Handler;
       const forget = listener.onDeath(broken);
       listener.scope.enter(() =>
         handler({ request: RELAY.requestDeserialize(bytes) }, (error, response) => {
@@ -76,23 +69,6 @@ export class SimulatedMemberCalls implements RelayMembers {
       );
     });
     return this.#limited(answer, context);
-  }
-
-  exchange<Request, Response>(
-    _keepAlive: MemberMethod<Request, Response>,
-    address: string,
-    request: Request,
-    context: CallContext & { readonly principal: Principal },
-  ): Promise<Response> {
-    const answer = deferred<Response>();
-    // Simulated clients already mark their calls as forwarded.
-    const transport = new SimulatedClientTransport({ ...this.#deps, principal: context.principal });
-    const call = transport.openKeepAlive(address, {
-      onAnswer: (response) => answer.resolve(response as Response),
-      onEnd: (error) => answer.reject(error instanceof SextonError ? error : bareError(status.UNAVAILABLE)),
-    });
-    call.send(request as KeepAliveRequest);
-    return this.#limited(answer, context).finally(() => call.close());
   }
 
   #carry(from: string, to: string, broken: () => void, arrive: () => void): void {
@@ -113,8 +89,6 @@ export class SimulatedMemberCalls implements RelayMembers {
     });
   }
 }
-
-const unimplemented: Handler = (_call, callback) => callback(bareStatus(status.UNIMPLEMENTED));
 
 /** A status that gRPC itself makes has none of Sexton's details. */
 function bareStatus(code: status): CallStatus {

@@ -74,18 +74,6 @@ export const RELAY_MUTANTS: readonly Mutant[] = [
     world: 'relay',
   },
   {
-    name: 'older-leader-gets-no-principal',
-    about: 'The single frames for a leader of version 1.1.0 have the rights of a member.',
-    edits: [{ file: WIRE, find: '{ ...context, principal }', replace: '{ ...context, principal: ANYONE }' }],
-    world: 'relay',
-  },
-  {
-    name: 'older-leader-gets-no-frames',
-    about: 'A member keeps sending batches to a leader of version 1.1.0.',
-    edits: [{ file: WIRE, find: "error.reason === 'UNIMPLEMENTED'", replace: 'false' }],
-    world: 'relay',
-  },
-  {
     name: 'batch-waits-for-a-deposed-leader',
     about: 'Frames stay with a frozen leader although its successor is known.',
     edits: [{ file: RELAY, find: 'if (receiver !== leader?.id) batch.abort();', replace: 'void receiver;' }],

@@ -48,7 +48,7 @@ export class RelayOracle {
   }
 
   ended(holder: Holder, error: Error): void {
-    const { scheduler, hasOlderMembers } = this.#world;
+    const { scheduler } = this.#world;
     const { kind } = holder.plan;
     // Other errors mean that the member is down.
     if (!(error instanceof SextonError) || kind === 'intruding') return;
@@ -56,19 +56,19 @@ export class RelayOracle {
     if (error.advice === 'never')
       this.#fail('a live session is not refused', holder, `got: ${error.message}`);
     const waitedMs = scheduler.nowMs - (holder.sentMs ?? Infinity);
-    const isTooOld = waitedMs >= (hasOlderMembers && error.reason === 'UNREACHABLE' ? 1_000 : HOLD_MS);
+    const isTooOld = waitedMs >= HOLD_MS;
     if (kind === 'plain' && !isTooOld && error.reason !== 'NODE_STOPPING')
       this.#fail('a change of leader ends no call', holder, `got: ${error.message}`);
   }
 
   #checkSafety(holder: Holder, view: SessionView | undefined): void {
-    const { scheduler, hasOlderMembers } = this.#world;
+    const { scheduler } = this.#world;
     const { sequence, leaseEndMs } = holder.acknowledged;
     const excessMs = leaseEndMs - scheduler.nowMs - (view?.leaseRemainingMs ?? 0);
     if (excessMs > 0)
       this.#fail('no lease outlasts what the leader waits for', holder, `has ${excessMs} ms more`);
-    // A leader without a report lets no purge begin. An older leader does not learn the age of a frame.
-    if (holder.plan.kind !== 'taking up' || view?.drainedRevision === undefined || hasOlderMembers) return;
+    // A leader without a report lets no purge begin.
+    if (holder.plan.kind !== 'taking up' || view?.drainedRevision === undefined) return;
     const inForce = view.takenUpStreams;
     if (inForce < sequence && !holder.undated.has(inForce))
       this.#fail(

@@ -54,8 +54,6 @@ export class RelayWorld {
   readonly loop: RunLoop;
   readonly network: Network;
   readonly machines: readonly Machine[];
-  /** All members but the first answer a batch as 1.1.0 does. */
-  readonly hasOlderMembers: boolean;
   /** The share of the batches and their answers that are late or lost. */
   relayFaultShare = 0;
   lastRelayFaultMs = -Infinity;
@@ -68,7 +66,6 @@ export class RelayWorld {
     const random = new Prng(seed).fork('relay');
     this.#seed = seed;
     this.random = random;
-    this.hasOlderMembers = seed % 5 === 4;
     this.trace = new Trace(scheduler, options.trace);
     this.loop = new RunLoop(scheduler, this.trace, () => this.oracle.look());
     const faults = { latencyMs: random.pick([0.5, 2]), loss: 0, duplication: 0, reordering: 0 };
@@ -89,10 +86,7 @@ export class RelayWorld {
           scheduler,
           network: this.network,
           machineAt: (host) => this.#machineAt(host),
-          relayFaults: {
-            delayMs: () => this.#relayDelayMs(),
-            isOlder: (host) => this.hasOlderMembers && host !== 'node-1',
-          },
+          relayFaults: { delayMs: () => this.#relayDelayMs() },
           disk: new SimulatedDisk({
             scheduler,
             random: random.fork(`disk ${member}`),

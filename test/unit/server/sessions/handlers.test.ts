@@ -8,7 +8,6 @@ import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
 import type { StorageAudits } from '../../../../src/server/audit/audit-storage.js';
-import { forwardingMetadata } from '../../../../src/server/grpc/call-scope.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
@@ -366,46 +365,6 @@ describe('KeepAlive', () => {
     follower.setLeader({ id: 3, address: atLeader.address });
     expect((await call.answer()).sequence).toBe(2);
     await call.halfClose();
-  });
-
-  const ingest = (name: string) => forwardingMetadata(3, { name, role: 'ingest' });
-
-  /** The owner gets a lease, and its frame keeps its meaning. Another principal is refused. */
-  async function expectForwardedCallsToWork(at: GrpcFixture): Promise<void> {
-    leader.raiseFeatureLevel();
-    const times = { ttlMs: 30_000, uploadDeadlineMs: 60_000 };
-    const { id } = leader.apply({
-      kind: 'openSession',
-      nodeId: 'a',
-      ...times,
-      coversEarlier: false,
-      by: 'owner',
-    }).session!;
-    const dead = draining('app');
-    const [own, foreign] = [new KeepAlives(at, ingest('owner')), new KeepAlives(at, ingest('other'))];
-    for (const call of [own, foreign]) call.send(id, 7, id);
-    expect(await own.answer()).toMatchObject({ sequence: 7, awaitedRevision: dead });
-    expect((await foreign.refusal()).reason).toBe('PERMISSION_DENIED');
-    await own.halfClose();
-  }
-
-  it.each(['leader', 'follower'])(
-    'serves a call that a member of version 1.1.0 has forwarded to the %s',
-    async (name) => {
-      await expectForwardedCallsToWork(name === 'leader' ? atLeader : atFollower);
-    },
-  );
-
-  it('sends a leader of version 1.1.0 each frame in a call of its own, and ends that call', async () => {
-    // The leader has registered the real path, so gRPC answers UNIMPLEMENTED to this one.
-    const unknown = vi
-      .spyOn(relayServiceDefinition.RelayKeepAlives, 'path', 'get')
-      .mockReturnValue('/unknown/Method');
-    onTestFinished(() => unknown.mockRestore());
-    await expectForwardedCallsToWork(atFollower);
-    await expect
-      .poll(() => atLeader.requests.map(({ code }) => code).sort())
-      .toEqual(['OK', 'PERMISSION_DENIED']);
   });
 });
 

@@ -37,7 +37,7 @@ const outcomeOf = (answer: Promise<unknown>): Promise<string> =>
 const streams = (length: number) =>
   Array.from({ length }, (_, at) => ({ incarnation: at + 1, problem: 'x'.repeat(1_000) }));
 
-function setUp({ transitMs = 0, isOlder = false } = {}) {
+function setUp({ transitMs = 0 } = {}) {
   const clock = new VirtualClock();
   const leader = new FakeNode({ memberId: 1, clock });
   const follower = new FakeNode({ memberId: 2, clock });
@@ -63,20 +63,18 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
     batches.push({ address, frames: request.frames?.length });
     await sleep(clock, transitMs, signal);
     if (signal.aborted) throw new SextonError('CANCELLED', 'given up');
-    if (isOlder) throw new SextonError('UNIMPLEMENTED', 'unknown service');
     const response = await handle(
       RelayKeepAlives.requestDeserialize(RelayKeepAlives.requestSerialize(request)),
     );
     return RelayKeepAlives.responseDeserialize(RelayKeepAlives.responseSerialize(response));
   };
-  const exchange = vi.fn<() => Promise<object>>().mockResolvedValue({});
   const { sessions, cluster } = follower;
   const relay = new KeepAliveRelay({
     history: NO_ROLLBACKS,
     clock,
     sessions,
     cluster,
-    members: { unary, exchange } as unknown as RelayMembers,
+    members: { unary } as unknown as RelayMembers,
   });
 
   /** A call of one frame, which its sender half-closes at once. */
@@ -99,7 +97,7 @@ function setUp({ transitMs = 0, isOlder = false } = {}) {
     const received = { frame: frameOf(fields), principal: ANYONE, receivedMs: 0, isGone: () => false };
     return Promise.all(Array.from({ length }, () => relay.renew(received)));
   };
-  return { clock, leader, follower, keepAlive, exchange, batches, send, sendMany };
+  return { clock, leader, follower, keepAlive, batches, send, sendMany };
 }
 
 describe('a held frame', () => {
@@ -210,32 +208,5 @@ describe('a batch', () => {
       ...scopes.map((scope, at) => [`node-${at}`, scope]),
       [undefined, undefined],
     ]);
-  });
-});
-
-describe('a leader of version 1.1.0', () => {
-  it('gets no frame that has grown old while it refused the batch', async () => {
-    const { clock, exchange, send } = setUp({ isOlder: true, transitMs: 1_001 });
-    expect(await clock.run(send().outcome)).toBe('UNREACHABLE');
-    expect(exchange).not.toHaveBeenCalled();
-  });
-
-  it('gets no frame of a caller that has left meanwhile', async () => {
-    const { clock, exchange, send } = setUp({ isOlder: true, transitMs: 100 });
-    const { leave } = send();
-    await clock.advance(50);
-    leave();
-    await clock.advance(100);
-    expect(exchange).not.toHaveBeenCalled();
-  });
-
-  it.each([
-    [new SextonError('UNREACHABLE', 'reset', { metadata: { grpc_code: 'UNAVAILABLE' } }), 'OK'],
-    [new SextonError('CREDENTIALS_EXPIRED', 'not a member'), 'OK'],
-    [new SextonError('SESSION_EXPIRED', 'expired'), 'SESSION_EXPIRED'],
-  ])('is asked again unless it refuses the frame itself: %s', async (error, expected) => {
-    const { clock, exchange, send } = setUp({ isOlder: true });
-    exchange.mockRejectedValueOnce(error);
-    expect(await clock.run(send().outcome)).toBe(expected);
   });
 });
