@@ -19,8 +19,6 @@ export interface ObjectStoreDeps {
   readonly userAgent?: string;
   /** Whether callers wait for writes on this node. The work on large requests then gives way to them. Default: never. */
   readonly areWritesWaiting?: () => boolean;
-  /** Whether the cluster has left the feature level of version 0.1.0, so that no member can go back to it. Default: no. */
-  readonly isUpgradeFinal?: () => boolean;
 }
 
 /** A store with its way to keep backups, which are too large for `putObject`. */

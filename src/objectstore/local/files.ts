@@ -48,15 +48,12 @@ const STALE_TEMPORARY_MS = HOUR_MS;
 
 export interface LocalFilesOptions {
   readonly durable: boolean;
-  /** See {@link findHome}. */
-  readonly mayMove: () => boolean;
 }
 
 export class LocalFiles {
   /** With every symbolic link resolved. */
   readonly root: string;
   readonly #durable: boolean;
-  readonly #mayMove: () => boolean;
   readonly #device: number;
   readonly #inode: number;
   readonly #instance = randomUUID();
@@ -66,10 +63,9 @@ export class LocalFiles {
   #home: string | undefined;
   #temporaryCount = 0;
 
-  private constructor(root: string, identity: Stats, { durable, mayMove }: LocalFilesOptions) {
+  private constructor(root: string, identity: Stats, { durable }: LocalFilesOptions) {
     this.root = root;
     this.#durable = durable;
-    this.#mayMove = mayMove;
     this.#device = identity.dev;
     this.#inode = identity.ino;
     const deletesIn = (home: string): ConditionalDeletes =>
@@ -116,7 +112,7 @@ export class LocalFiles {
   /** The directory that holds the store's own folders now. If that is not the root, it moves them out of the root. */
   async home(): Promise<string> {
     const { root } = this;
-    const home = await findHome(root, this.#mayMove());
+    const home = await findHome(root);
     if (home !== this.#home) {
       await this.checkRoot();
       await makeDirectories(join(home, TEMPORARY_NAME));

@@ -4,14 +4,13 @@
  * ignores folders inside `.parseable`, which is therefore the home there. Keys and prefixes below `.sexton/` follow the home; a
  * wider listing shows the files under their real names.
  *
- * Older versions know only the root. Folders that exist there stay until no such version can share the directory. An older version
- * that comes back later finds no ownership marker, and purges nothing.
+ * Folders that exist in the root of such a directory move to the home. They date from before Parseable used the directory, or from
+ * a layout that knew only the root.
  */
 import { dirname, join } from 'node:path';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
 import { errnoOf, ignoreAbsent } from './errors.js';
-import { exists, lstat, makeDirectories, readdir, rename, rmdir } from './file-system.js';
-import { TEMPORARY_NAME } from './paths.js';
+import { lstat, makeDirectories, readdir, rename, rmdir } from './file-system.js';
 
 export const PARSEABLE_FOLDER = '.parseable';
 export const OWN_FOLDER = dirname(OWNERSHIP_MARKER_KEY);
@@ -20,20 +19,13 @@ export async function isOfParseable(root: string): Promise<boolean> {
   return (await lstat(join(root, PARSEABLE_FOLDER)).catch(ignoreAbsent))?.isDirectory() === true;
 }
 
-/** `mayMove`: no older version will use this directory again. */
-export async function findHome(root: string, mayMove: boolean): Promise<string> {
-  if (!(await isOfParseable(root))) return root;
-  const inner = join(root, PARSEABLE_FOLDER);
-  if (mayMove) return inner;
-  // In this order, because another process may move the marker between the two calls.
-  const isRootUsed =
-    (await exists(join(root, OWNERSHIP_MARKER_KEY))) || (await exists(join(root, TEMPORARY_NAME)));
-  return isRootUsed && !(await exists(join(inner, OWNERSHIP_MARKER_KEY))) ? root : inner;
+export async function findHome(root: string): Promise<string> {
+  return (await isOfParseable(root)) ? join(root, PARSEABLE_FOLDER) : root;
 }
 
 /**
  * Moves the files below `folder` from the root to `home`, each in one step, and returns the folders that got one. A file replaces the
- * one in `home`: an older version wrote its marker after the last move, and its cluster is bound to it.
+ * one in `home`: a marker in the root was written after the last move, and its cluster is bound to it.
  */
 export async function moveOwnFiles(root: string, home: string, folder = OWN_FOLDER): Promise<Set<string>> {
   const filled = new Set<string>();

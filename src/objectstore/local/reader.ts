@@ -88,7 +88,7 @@ export class LocalReader implements ObjectReader {
 
   async #open(): Promise<ReadOnlyFiles> {
     try {
-      return await LocalFiles.at(this.directory, { durable: false, mayMove: () => false });
+      return await LocalFiles.at(this.directory, { durable: false });
     } catch (error) {
       if (!isAbsent(error)) throw error;
       throw new ObjectStoreError('NO_SUCH_BUCKET', undefined, 'the directory does not exist', {

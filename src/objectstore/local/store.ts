@@ -59,8 +59,6 @@ export interface LocalStoreOptions {
   readonly machineClock?: Clock;
   /** Sync every write and delete to disk. Default true. The demo sets false, because its objects are not real data. */
   readonly durable?: boolean;
-  /** Whether no older version will use the directory again (`home.ts`). Default: one may. */
-  readonly isUpgradeFinal?: (() => boolean) | undefined;
   /** The paths of all mount points. Default: those of this process. */
   readonly mountTable?: () => Promise<readonly string[]>;
 }
@@ -79,9 +77,9 @@ export class LocalStore implements ObjectStore {
   readonly #walks = new WeakMap<LocalFiles, Map<string, LocalWalk>>();
 
   constructor(options: LocalStoreOptions) {
-    const { clock, durable = true, isUpgradeFinal = () => false } = options;
+    const { clock, durable = true } = options;
     const directory = resolve(options.directory);
-    this.#root = new LocalRoot(directory, { durable, mayMove: isUpgradeFinal }, clock);
+    this.#root = new LocalRoot(directory, { durable }, clock);
     this.#clock = clock;
     this.#machineClock = options.machineClock;
     this.#mountTable = options.mountTable ?? readMountTable;

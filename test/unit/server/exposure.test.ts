@@ -1,15 +1,6 @@
-/** Where a node without TLS listens, and which directories may start without it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import {
-  isExempt,
-  onLoopback,
-  portMismatch,
-  recordExemption,
-} from '../../../src/server/security/exposure.js';
-import { clientTls } from '../../support/tls/files.js';
+/** Where a node without TLS listens. */
+import { expect, it } from 'vitest';
+import { onLoopback, portMismatch } from '../../../src/server/security/exposure.js';
 
 const DEFAULTS = { listen: '0.0.0.0:7401', httpListen: '0.0.0.0:7411' };
 
@@ -34,21 +25,4 @@ it('warns if the default port differs from the port in the address of the node',
   expect(portMismatch('127.0.0.1:7401', ['listen'], '127.0.0.1:25101')).toMatch(/--listen 127.0.0.1:25101$/);
   expect(portMismatch('0.0.0.0:7401', ['listen'], 'one.example:7401')).toBeUndefined();
   expect(portMismatch('0.0.0.0:7401', ['httpListen'], 'one.example:25101')).toBeUndefined();
-});
-
-it('exempts a directory from before access control, also after its upgrade, until it starts with protection', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'sexton-exposure-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const open = { tls: undefined, clusterSecretFile: undefined, accessFile: undefined };
-  expect(isExempt(directory)).toBe(false);
-  writeFileSync(join(directory, 'identity'), '');
-  expect(isExempt(directory)).toBe(false);
-  writeFileSync(join(directory, 'mark'), '');
-  expect(isExempt(directory)).toBe(true);
-  await recordExemption(directory, open);
-  rmSync(join(directory, 'mark'));
-  await recordExemption(directory, { ...open, tls: clientTls('member') });
-  expect(isExempt(directory)).toBe(true);
-  await recordExemption(directory, { ...open, tls: clientTls('member'), accessFile: 'access.json' });
-  expect(isExempt(directory)).toBe(false);
 });

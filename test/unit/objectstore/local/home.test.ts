@@ -12,8 +12,7 @@ let root: string;
 beforeEach(async () => void (root = await mkdtemp(join(tmpdir(), 'sexton-home-'))));
 afterEach(() => rm(root, { recursive: true }));
 
-const open = (isUpgradeFinal = () => false) =>
-  new LocalStore({ directory: root, clock: systemClock, durable: false, isUpgradeFinal });
+const open = () => new LocalStore({ directory: root, clock: systemClock, durable: false });
 const top = async () => (await readdir(root)).sort();
 const marker = async (store: LocalStore) => (await store.getObject(MARKER, call))?.toString();
 
@@ -25,7 +24,7 @@ async function write(files: Record<string, string>) {
 }
 
 const PARSEABLE = { '.parseable/.parseable.json': '{}', 'web/.stream/.stream.json': '{}' };
-const OLDER_VERSION = { [MARKER]: 'old', '%~~tmp/reserve': 'x' };
+const IN_THE_ROOT = { [MARKER]: 'old', '%~~tmp/reserve': 'x' };
 
 it('adds no folder beside the streams, and leaves none of a purged stream', async () => {
   await write(PARSEABLE);
@@ -44,18 +43,11 @@ it('adds no folder beside the streams, and leaves none of a purged stream', asyn
   expect(all.items.map(({ key }) => key)).toEqual(['.parseable/.parseable.json', `.parseable/${MARKER}`]);
 });
 
-it('moves the folders of an older version only when the upgrade is final, and completes its deletes', async () => {
-  await write({ ...PARSEABLE, ...OLDER_VERSION });
-  let isFinal = false;
-  const leader = open(() => isFinal);
-  const follower = open();
-  await follower.probe(call);
-  expect(await marker(leader)).toBe('old');
-  expect(await top()).toEqual(['%~~tmp', '.parseable', '.sexton', 'web']);
-  expect(await readdir(join(root, '.parseable'))).toEqual(['.parseable.json']);
-
+it('moves folders out of the root, and completes their deletes', async () => {
+  await write({ ...PARSEABLE, ...IN_THE_ROOT });
   await write({ '%~~tmp/1.deletes/record': '[["web/new","other"]]', '%~~tmp/1.deletes/moved/0': 'kept' });
-  isFinal = true;
+  const leader = open();
+  const follower = open();
   await leader.probe(call);
   expect(await top()).toEqual(['.parseable', 'web']);
   expect(await readFile(join(root, 'web/new'), 'utf8')).toBe('kept');
@@ -64,14 +56,14 @@ it('moves the folders of an older version only when the upgrade is final, and co
   expect(await top()).toEqual(['.parseable', 'web']);
 });
 
-it('follows a marker that an older version wrote after the move', async () => {
-  await write({ ...PARSEABLE, ...OLDER_VERSION, [`.parseable/${MARKER}`]: 'replaced' });
+it('follows a marker that was written to the root after the move', async () => {
+  await write({ ...PARSEABLE, ...IN_THE_ROOT, [`.parseable/${MARKER}`]: 'replaced' });
   expect(await marker(open())).toBe('old');
   expect(await top()).toEqual(['.parseable', 'web']);
 });
 
 it('stays in the root until the directory becomes one of Parseable', async () => {
-  const store = open(() => true);
+  const store = open();
   await store.putObject(MARKER, Buffer.from('ours'), {}, call);
   expect(await top()).toEqual(['%~~tmp', '.sexton']);
   await mkdir(join(root, '.parseable'));
@@ -80,7 +72,7 @@ it('stays in the root until the directory becomes one of Parseable', async () =>
 });
 
 it('takes all of its objects along, and lists them under their keys', async () => {
-  const store = open(() => true);
+  const store = open();
   await store.putObject('.sexton/scan/days/1', Buffer.from('x'), {}, call);
   await write(PARSEABLE);
   await store.putObject('.sexton/scan/last', Buffer.from('x'), {}, call);
