@@ -108,7 +108,7 @@ export interface PeerReport {
   readonly alarms?: readonly ReportedAlarm[];
   /** The sender's values of the settings that must be the same on all members. At most 64. */
   readonly settings?: readonly ReportedSetting[];
-  /** Absent: the sender's version does not compare buckets. */
+  /** Absent: the sender has no store, and confirms no bucket. */
   readonly bucket?: BucketReport;
   /** From a leader: the backup that the receiver should see in its own backup location. */
   readonly newestBackup?: string;

@@ -9,7 +9,7 @@ import type { MemberId } from '../../raft/types.js';
 
 /**
  * `doubted`: the member's first token is absent, but a cache may still be the cause.
- * `untestable`: the member's version does not compare, or the store takes a write from neither of the two.
+ * `untestable`: the store takes a write from neither of the two.
  */
 export type BucketRelation = 'same' | 'other' | 'doubted' | 'awaited' | 'untestable';
 

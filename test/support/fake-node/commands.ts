@@ -21,7 +21,6 @@ export class FakeCommands implements CommandsApi {
     const deps: ByNameDeps = {
       read: () => Promise.resolve(this.node.reads),
       submit: (chosen, requestId) => this.node.propose(chosen, { signal, deadlineMs, span, requestId }),
-      mayHaveOlderMembers: false,
     };
     return proposeByName(deps, command, options);
   }

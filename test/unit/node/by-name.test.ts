@@ -39,7 +39,7 @@ beforeEach(() => {
   interruptions = [];
 });
 
-function call(command: Command, requestId?: string, mayHaveOlderMembers = false): Promise<ProposeResult> {
+function call(command: Command, requestId?: string): Promise<ProposeResult> {
   assert(needsChoice(command), 'the command has only a name');
   const deps: ByNameDeps = {
     read: () => Promise.resolve(replica.reads),
@@ -47,7 +47,6 @@ function call(command: Command, requestId?: string, mayHaveOlderMembers = false)
       await interruptions.shift()?.();
       return replica.apply(chosen, id);
     },
-    mayHaveOlderMembers,
   };
   return proposeByName(deps, command, {
     requestId,
@@ -82,8 +81,8 @@ const ambiguous = (...incarnations: number[]) => ({
   metadata: { candidates: incarnations.join(',') },
 });
 
-describe.each([false, true])('a hold by name, with older members: %s', (isUpgrading) => {
-  const holdWeb = (requestId?: string) => call(hold('web'), requestId, isUpgrading);
+describe('a hold by name', () => {
+  const holdWeb = (requestId?: string) => call(hold('web'), requestId);
 
   it('covers every incarnation with data, and no longer name', async () => {
     const incarnations = [
@@ -122,7 +121,7 @@ describe.each([false, true])('a hold by name, with older members: %s', (isUpgrad
     await holdWeb();
     expect(areHeld(active)).toEqual([true]);
     interruptions.push(() => replica.apply(markPurged(alone)));
-    await expect(call(hold('api'), undefined, isUpgrading)).rejects.toMatchObject({
+    await expect(call(hold('api'))).rejects.toMatchObject({
       reason: 'PURGE_STARTED',
     });
   });
@@ -233,19 +232,10 @@ describe('a request id', () => {
     await expect(call(undelete('web'), uuid(1))).rejects.toMatchObject({ reason: 'STREAM_EXISTS' });
   });
 
-  it('finds a try of an older member that is committed after its read', async () => {
+  it('finds a try without an incarnation that is committed after its read', async () => {
     const stream = streamIn('DELETED');
     interruptions.push(() => replica.apply(undelete('web'), uuid(1)));
     expect(await changedBy(undelete('web'), uuid(1))).toBe(stream);
-  });
-
-  it('can be repeated at an older member during an upgrade', async () => {
-    const stream = streamIn('DELETED');
-    await call(undelete('web'), uuid(1), true);
-    expect(replica.apply(undelete('web'), uuid(1))).toMatchObject({
-      changed: false,
-      stream: { incarnation: stream },
-    });
   });
 });
 

@@ -37,7 +37,6 @@ const running = new Map<number, MemberAgreement>();
 let starts = 0;
 let old: Bucket;
 
-/** A member without tokens reports what version 1.1.0 does. */
 function start(memberId: number, tokens: Bucket | undefined, more: Partial<MemberAgreementDeps> = {}): void {
   const member = new MemberAgreement({
     memberId,
@@ -90,7 +89,7 @@ describe('a member that was left on the old bucket', () => {
     ['the old one is full', () => (old.isFull = true)],
     ['the new one is full', (moved) => (moved.isFull = true)],
     ['the old one is mirrored to the new one', (moved) => (old.mirror = moved)],
-    ['one follower is too old to compare', () => start(2, undefined)],
+    ['one follower reports no comparison', () => start(2, undefined)],
     ['one follower agreed and has died', () => running.delete(2)],
   ])('may never purge if %s', async (_, change) => {
     const moved = old.copy();
@@ -179,7 +178,6 @@ it('reports a member that alone cannot write', async () => {
 
 it.each<[string, () => unknown]>([
   ['the store is full', () => (old.isFull = true)],
-  ['both followers are too old to compare', () => [2, 3].forEach((id) => start(id, undefined))],
   ['a follower is down', () => running.delete(3)],
 ])('a new process purges quietly if %s', async (_, change) => {
   change();
@@ -187,6 +185,12 @@ it.each<[string, () => unknown]>([
   expect(await run(6)).toContain(1);
   await run(100);
   expect([alarmsAt(1), running.get(1)?.storeProblem]).toEqual(['', undefined]);
+});
+
+it('followers that report no comparison confirm nothing', async () => {
+  for (const id of [2, 3]) start(id, undefined);
+  start(1, old);
+  expect(await run(100)).not.toContain(1);
 });
 
 it.each([
