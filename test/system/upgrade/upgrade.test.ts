@@ -1,16 +1,18 @@
 /**
  * Upgrades from a release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
- * that was acknowledged may be missing, and no member may end.
+ * that was acknowledged may be missing, and no member may end. Only the last release is upgraded one member at a time.
  */
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { levelOf, NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { PEER_LEVEL_MIN } from '../../../src/catalog/cluster/feature-level.js';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
-import { chosenReleases, LAST_TWO } from '../../released/chosen.js';
+import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';
 import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
+import { RELEASES } from '../../released/releases.js';
 import { collect, PROGRAM, testCluster, type TestCluster } from '../integration/processes.js';
 import { withProgram } from '../../support/with-program.js';
 import { Load } from './load.js';
@@ -77,9 +79,9 @@ async function expectUpgraded(): Promise<void> {
   }
 }
 
-for (const release of chosenReleases(LAST_TWO)) {
+for (const release of chosenReleases(OLDEST_AND_NEWEST)) {
   describe.skipIf(!isInHistory(release))(`from ${release.name}`, { timeout: 600_000 }, () => {
-    const { featureLevel } = release;
+    const { featureLevel = 0 } = release;
     let checkout: string;
     let old: string;
 
@@ -91,7 +93,7 @@ for (const release of chosenReleases(LAST_TWO)) {
     beforeEach(async () => {
       running = await testCluster();
       for (const id of IDS) start(id, old);
-      await expect.poll(level).toBe(featureLevel ?? 0);
+      await expect.poll(level).toBe(featureLevel);
       const library = await loadModule<{ SextonClient: typeof SextonClient }>(checkout, 'client/index.js');
       load = new Load(
         new library.SextonClient({ endpoints: running.cluster.endpoints, requestTimeoutMs: 120_000 }),
@@ -112,31 +114,31 @@ for (const release of chosenReleases(LAST_TWO)) {
       await expectUpgraded();
     });
 
-    if (featureLevel === undefined) {
-      it('a new member waits beside old ones and can go back; an old one beside new ones is not harmed', async () => {
+    it.runIf(featureLevel < PEER_LEVEL_MIN)(
+      'old and new members refuse each other with the cause, and the majority keeps serving',
+      async () => {
+        const refusal = /is too old for a rolling upgrade.*stop all members/;
+        // The old members are the majority, even after an election.
         await stop(3);
-        start(3, PROGRAM);
-        await expect.poll(() => running.log(3)).toMatch(/upgrade\.waiting.*stop the other members/);
+        const early = start(3, PROGRAM);
+        for (const id of IDS) await expect.poll(() => running.log(id)).toMatch(refusal);
+        await replace(1, old);
         await moreWrites();
-        await replace(3, old);
-        await digestsAgree();
+        expect(await isReady(early)).toBe(false);
 
+        // The new members are the majority.
         for (const id of IDS) await stop(id);
-        for (const id of [1, 2]) start(id, PROGRAM);
+        for (const id of [2, 3]) start(id, PROGRAM, NO_WINDOW);
+        const forgotten = start(1, old);
         await moreWrites();
-        const forgotten = start(3, old);
-        await expect.poll(() => running.log(3)).toMatch(/member 3 is the first release/);
-        await moreWrites();
-        expect(forgotten.isRunning).toBe(true);
-        await replace(3, PROGRAM);
+        expect(await isReady(forgotten)).toBe(false);
+        await forgotten.kill();
+        start(1, PROGRAM, NO_WINDOW);
         await expectUpgraded();
+      },
+    );
 
-        await stop(3);
-        expect(await start(3, old).exited).toMatchObject({ code: EXIT_STATUS.WRONG_DATA_DIRECTORY });
-        expect(await running.log(3)).toMatch(/newer version/);
-      });
-      return;
-    }
+    if (release !== RELEASES.at(-1)) return;
 
     it('one member after the other, back again, and for good once the level has risen', async () => {
       const all = async (program: string, ...flags: string[]): Promise<void> => {
@@ -157,18 +159,14 @@ for (const release of chosenReleases(LAST_TWO)) {
       await all(PROGRAM, NO_WINDOW);
       await expectUpgraded();
 
-      // The manual says which releases can still save a backup.
+      // The old command line can still save a backup.
       const save = [
         'backup',
         'save',
         join(running.directory, 'backup'),
         `--endpoints=${running.cluster.endpoints.join()}`,
       ];
-      const saved = await command(checkout, save).then(
-        () => true,
-        () => false,
-      );
-      expect(saved).toBe(featureLevel >= levelOf('guards'));
+      await command(checkout, save);
 
       // Without a new level the way back stays open.
       if (!hasNewFeatures) return replace(3, old);
