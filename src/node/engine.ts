@@ -71,7 +71,7 @@ export interface EngineDeps {
   readonly random: Random;
   /** Of this program. */
   readonly version: string;
-  /** This process has converted a directory of the first release. */
+  /** This process has converted a directory that had a mark file instead of a journal. */
   readonly isConverted: boolean;
   readonly defer: (callback: () => void) => void;
   /** Runs a step of the watches when the process has time for clients. Default: {@link defer}. */

@@ -7,16 +7,16 @@ const EARLIER_OWNERS_MAX = 8;
 
 export interface Owner {
   readonly clusterId: string;
-  /** Of the catalog that wrote the marker. Older versions wrote none. */
+  /** Of the catalog that wrote the marker. Absent in the first form of the marker. */
   readonly clusterUid: string | undefined;
   /** When the marker was set, as its writer formatted it. */
   readonly claimedTime: string | undefined;
 }
 
 export interface OwnerMarker extends Owner {
-  /** Undefined in markers from versions without ids. */
+  /** Absent in the first form of the marker. */
   readonly bucketId: string | undefined;
-  /** Oldest first, and without a gap. Versions up to 1.0.0 drop them when they take the bucket over. */
+  /** Oldest first, and without a gap. */
   readonly earlierOwners: readonly Owner[];
   readonly json: object;
 }

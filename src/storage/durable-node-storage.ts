@@ -201,7 +201,7 @@ export class DurableNodeStorage implements NodeStorage {
     return this.#hadMark && this.#identity.featureLevel === undefined;
   }
 
-  /** The mark stays until the next start. The first release refuses an identity file with a level before it reads the mark. */
+  /** The mark stays until the next start. A program without levels refuses an identity file with one before it reads the mark. */
   convert(programVersion: string): Promise<void> {
     const featureLevel = { level: LEVEL_BEFORE_AGREEMENT, programVersion };
     return this.#logLane.run(() => this.#replaceIdentity({ ...this.#identity, featureLevel }));

@@ -128,9 +128,9 @@ export interface NodeStorage {
   /** As of `appliedIndex`: point reads in one turn of the event loop agree with one another. */
   readonly catalog: CatalogReader;
 
-  /** The first release wrote this directory, and can still open it. Nothing may be written before {@link convert}. */
+  /** The directory has a mark file instead of a journal. Nothing may be written before {@link convert}. */
   readonly needsConversion: boolean;
-  /** From now on the first release refuses the directory, and names a newer program as the remedy. */
+  /** Records a feature level, so that a program without levels refuses the directory. */
   convert(programVersion: string): Promise<void>;
 
   /** Records a member's directory id, durably, before any of its messages is believed (S6). */

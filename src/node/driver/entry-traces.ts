@@ -2,7 +2,7 @@
  * Continues the trace of a write on every member that appends its entry. It exists only where tracing is on.
  *
  * The context is not part of the entry, which would replicate it, sync it and keep it. The leader remembers it in memory, and sends
- * it just before each append request that carries the entry. A member that does not trace, or runs an older version, ignores it.
+ * it just before each append request that carries the entry. A member that does not trace ignores it.
  * A lost context costs a span and nothing else.
  */
 import type { Entry, MemberId } from '../../raft/types.js';

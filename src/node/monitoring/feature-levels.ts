@@ -24,7 +24,7 @@ export interface FeatureLevelsDeps {
   /** Of this program. */
   readonly programVersion: string;
   readonly rollbackWindowMs: number;
-  /** This process has converted a directory of the first release, which cannot be undone. */
+  /** This process has converted a directory that had a mark file instead of a journal, which cannot be undone. */
   readonly isConverted: boolean;
   /** See `MembershipState.firstStartLevel`. */
   readonly firstStartLevel: number | undefined;

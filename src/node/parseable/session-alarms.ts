@@ -69,7 +69,7 @@ function gatewayText({ gatewaySilentMs }: SessionTroubles): string | undefined {
   );
 }
 
-/** INGEST_NODE_DOWN is raised too, as in earlier releases. It is only a warning, because it usually concerns one node of several. */
+/** INGEST_NODE_DOWN is raised too. It is only a warning, because it usually concerns one node of several. */
 function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
   const problems = unusableNodes.filter(({ isGateway }) => isGateway).map(({ problem }) => problem);
   return problems.length === 0 ? undefined : some(problems);

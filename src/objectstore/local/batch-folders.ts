@@ -12,7 +12,7 @@ import { lstat, mkdir, readdir, rename, rmdir, unlink, writeFile } from './file-
 import { removeEmptyDirectory } from './home.js';
 
 const FOLDER_SUFFIX = '.deletes';
-/** With this suffix, older versions take it for the folder of a dead process, which they know how to remove. */
+/** The name is part of the stored layout. */
 const SPARE = `reserve${FOLDER_SUFFIX}`;
 export const RECORD_BYTES = 256 * 1024;
 /** Space and inodes for one folder, for file systems that need new space to overwrite a file. With their sizes. */

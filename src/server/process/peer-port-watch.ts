@@ -18,7 +18,7 @@ const FAILURES_FOR_ALARM = 4;
 export interface PeerPortWatchDeps {
   readonly clock: Clock;
   readonly offset: number;
-  /** The gRPC addresses of the running members that have the same offset. All others have another alarm, or an older version. */
+  /** The gRPC addresses of the running members that have the same offset. All others have another alarm. */
   readonly addresses: () => readonly string[];
 }
 

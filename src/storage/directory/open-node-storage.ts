@@ -212,7 +212,7 @@ async function checkTables(
   log: LostLogState,
 ): Promise<void> {
   const { store, directoryId, initialized, sizes, owner } = input;
-  // An empty log may be genuine, so it gets no stricter check than any start. A directory of the first release has no journal yet.
+  // An empty log may be genuine, so it gets no stricter check than any start. A directory with a mark file has no journal yet.
   if (
     log === 'empty' &&
     store.getSync(JOURNAL_KEY) === undefined &&
@@ -288,7 +288,7 @@ function logHealed(journal: ScannedJournal, logger: Logger): void {
 }
 
 /**
- * Gives a directory of the first release an empty journal, which that release ignores. One synced batch writes the position in the
+ * Gives a directory with a mark file an empty journal, which its old program ignores. One synced batch writes the position in the
  * journal to the database. After a crash before that batch, this starts again.
  */
 async function addJournal(
@@ -307,7 +307,7 @@ async function addJournal(
 
 /**
  * Returns whether the mark is still the record of what was acknowledged (S2). It is until this program first uses the directory,
- * because the first release may have run again since the journal was added.
+ * because the old program may have run again since the journal was added.
  */
 async function checkOrRemoveMark(
   files: DurableFiles,

@@ -58,7 +58,7 @@ function leaderText({ memberId, term, sinceTimeMs, revision }, isCurrent, nowMs)
 /** @param {FeaturesPart} features */
 function featureText({ level, levelMax, waitsFor }) {
   if (level >= levelMax) return `Feature level ${level}, the newest that the leader knows.`;
-  // A leader of an older version does not name them.
+  // The list is empty between the last member's consent and the commit of the level.
   const where =
     waitsFor.length === 0
       ? 'every member'
