@@ -127,7 +127,7 @@ async function recordMember(release: Release, checkout: string, directory: strin
   }
   const stored: Stored = { files: await pack(directory), streams, ...(shown && { shown }) };
   // The surface comes first, because the other file marks the release as recorded.
-  recordSurface(release, surface);
+  if (release === RELEASES.at(-1)) recordSurface(release, surface);
   await writeStored(recordingOf(release, 'stored.json'), stored);
 }
 

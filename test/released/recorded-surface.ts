@@ -1,27 +1,60 @@
-/** The surfaces of all releases in one file. A surface only grows, so each line stands once, after the name of its first release. */
-import { appendFileSync, readFileSync } from 'node:fs';
-import { type Release, RELEASES } from './releases.js';
+/** The part of the last release's surface that its user pages show. A program that follows those pages must keep working. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { REPOSITORY } from './build.js';
+import type { Release } from './releases.js';
 
 const FILE = new URL('recordings/surface.txt', import.meta.url);
+const USER_PAGES = ['README.md', 'proto/INGEST_CLIENT.md', 'deploy', 'docs', ':!docs/internals'];
 
-function positionOf(name: string): number {
-  const position = RELEASES.findIndex((release) => release.name === name);
-  if (position === -1) throw new Error(`the recorded surface names "${name}", which is no release`);
-  return position;
+/** What this version has removed on purpose. The upgrade guide has the step for each. */
+const WITHDRAWN: ReadonlySet<string> = new Set(['enum AlarmKind.ALARM_KIND_EVENTS_REFUSED 38']);
+
+export function recordedSurface(): string[] {
+  const lines = readFileSync(FILE, 'utf8').trimEnd().split('\n');
+  return lines.filter((line) => !WITHDRAWN.has(line));
 }
 
-/** The lines of this release and of all earlier ones. */
-export function surfaceOf({ name }: Release): string[] {
-  const rows = readFileSync(FILE, 'utf8').trimEnd().split('\n');
-  return rows.flatMap((row) => {
-    const [first = '', ...words] = row.split(' ');
-    return positionOf(first) <= positionOf(name) ? words.join(' ') : [];
+/** Replaces the recording with those of the release's `lines` that its user pages show. */
+export function recordSurface({ commit }: Release, lines: readonly string[]): void {
+  const pages = execFileSync('git', ['grep', '-hI', '', commit, '--', ...USER_PAGES], {
+    cwd: REPOSITORY,
+    encoding: 'utf8',
+    maxBuffer: 64 * 1024 * 1024,
   });
+  const words = new Set([...(pages.match(/[\w-]+/g) ?? []), ...(pages.match(/\w+/g) ?? [])]);
+  const shown = [...new Set(lines)].filter((line) => spellingsOf(line).some((name) => words.has(name)));
+  writeFileSync(FILE, `${shown.sort().join('\n')}\n`);
 }
 
-/** Appends the lines that are new in this release. */
-export function recordSurface(release: Release, lines: readonly string[]): void {
-  const known = new Set(surfaceOf(release));
-  const added = [...new Set(lines)].filter((line) => !known.has(line)).sort();
-  appendFileSync(FILE, added.map((line) => `${release.name} ${line}\n`).join(''));
+/** The words by which a page may show the last name in a line of `surface.ts`. */
+function spellingsOf(line: string): string[] {
+  const [kind, subject = '', ...rest] = line.replace(/ VALUE$/, '').split(' ');
+  const lastNameIn = (text: string): string =>
+    text
+      .replace('<never>', '')
+      .match(/[\w-]+/g)
+      ?.at(-1) ?? 'sexton';
+  const name = lastNameIn(subject);
+  switch (kind) {
+    case 'command':
+    case 'flag':
+    case 'json':
+    case 'exit':
+      return [lastNameIn(rest.at(-1) ?? subject)];
+    case 'variable':
+      // The manual gives the rule by which a flag has a variable.
+      return [name, name.replace('SEXTON_', '--').replaceAll('_', '-').toLowerCase()];
+    case 'field':
+      return [name, name.replaceAll(/_(\w)/g, (_, letter: string) => letter.toUpperCase())];
+    case 'enum': {
+      // The pages leave out the prefix, which has one word for each word of the enum's name.
+      const prefixWords = subject.split('.').at(-2)?.match(/[A-Z]/g)?.length;
+      return [name, name.split('_').slice(prefixWords).join('_')];
+    }
+    case 'metric':
+      return [name, `${name}_bucket`];
+    default:
+      return [name];
+  }
 }

@@ -1,6 +1,6 @@
 /**
  * What programs can rely on, as lines of text: commands, flags, variables, exit statuses, RPCs, the client library, JSON fields,
- * metrics and routes. The surface of every later version must have all the lines of a released one.
+ * metrics and routes. `recorded-surface.ts` says which lines of the last release this version must still have.
  */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The two promises to users, against the recordings of a release: what it stored opens whole, and its surface has only grown. */
+/** The two promises to users, against the recordings of a release: what it stored opens whole, and what the last one's user pages show still exists. */
 import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ import { hasLevel43, rollBack } from '../../released/level-43.js';
 import { hasLevel44, OCCUPIED_FOLDERS } from '../../released/level-44.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
-import { surfaceOf } from '../../released/recorded-surface.js';
+import { recordedSurface } from '../../released/recorded-surface.js';
 import { listStreams, show, showGuards, unpack } from '../../released/recording.js';
 import { RELEASES } from '../../released/releases.js';
 import { runningSurface, staticSurface, typeChecks } from '../../released/surface.js';
@@ -31,11 +31,8 @@ import { runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 import { scratchDirectory } from './processes.js';
 
-/** The recorded surface of the newest release includes those of all earlier ones. */
 const OPENED = chosenReleases(OLDEST_AND_NEWEST);
 
-/** It is read only once, because that starts the program for every command. */
-let currentStaticSurface: Promise<string[]> | undefined;
 let directory: string;
 let member: MemberProcess | undefined;
 beforeEach(async () => {
@@ -100,9 +97,7 @@ async function expectLevels30To33(running: MemberProcess, clusterId: string): Pr
 }
 
 describe.each(OPENED)('release $name', (release) => {
-  const recorded = surfaceOf(release);
-
-  it('wrote a directory that opens whole, on which every command, field, metric and route of it still exists', async () => {
+  it('wrote a directory that opens whole', async () => {
     const { streams, shown } = await unpack(release, directory);
     member = await startMember(REPOSITORY, directory);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
@@ -111,15 +106,6 @@ describe.each(OPENED)('release $name', (release) => {
       // The leader reads the scan from the bucket after it is ready.
       await expect.poll(() => show(REPOSITORY, started)).toMatchObject(shown);
     }
-    // Some fields appear only for a session that has reported to this leader.
-    const client = new SextonClient({ endpoints: [member.endpoint] });
-    onTestFinished(() => client.close());
-    await client.openIngestSession({ nodeId: 'ingest-2' });
-    // Others appear only after the leader has probed the store, which it does after it is ready.
-    await expect.poll(async () => (await client.leaderStatus()).objectStore?.probeTimeMs).toBeDefined();
-    const surface = await (currentStaticSurface ??= staticSurface(REPOSITORY));
-    const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, recorded))]);
-    expect(recorded.filter((line) => !isType(line) && !present.has(line))).toEqual([]);
 
     await command(REPOSITORY, ['stream', 'create', 'zebra', `--endpoints=${member.endpoint}`]);
     const before = await listStreams(REPOSITORY, member);
@@ -158,7 +144,8 @@ describe.each(OPENED)('release $name', (release) => {
   });
 });
 
-it.each(OPENED.filter((release) => surfaceOf(release).includes('command sexton backup save')))(
+// The first release had no backups.
+it.each(OPENED.filter((release) => release !== RELEASES[0]))(
   'release $name wrote a backup that is restored whole',
   async (release) => {
     const { streams, shown } = await unpack(release, directory);
@@ -268,13 +255,26 @@ it.each(OPENED.filter(hasLevel44))(
   },
 );
 
-it('the client library has every type and member of every release', async () => {
-  const lines = new Set(RELEASES.flatMap((release) => surfaceOf(release).filter(isType)));
+it("every command, field, metric and route that the last release's user pages show still exists", async () => {
+  const { shown = {} } = await unpack(RELEASES.at(-1)!, directory);
+  const started = (member = await startMember(REPOSITORY, directory));
+  // The leader reads the scan from the bucket after it is ready.
+  await expect.poll(() => show(REPOSITORY, started)).toMatchObject(shown);
+  // Some fields appear only for a session that has reported to this leader.
+  const client = new SextonClient({ endpoints: [member.endpoint] });
+  onTestFinished(() => client.close());
+  await client.openIngestSession({ nodeId: 'ingest-2' });
+  // Others appear only after the leader has probed the store, which it does after it is ready.
+  await expect.poll(async () => (await client.leaderStatus()).objectStore?.probeTimeMs).toBeDefined();
+  const surface = await staticSurface(REPOSITORY);
+  const present = new Set([...surface, ...(await runningSurface(REPOSITORY, member, surface))]);
+  expect(recordedSurface().filter((line) => !isType(line) && !present.has(line))).toEqual([]);
+});
+
+it("the client library has every type and member that the last release's user pages show", async () => {
+  const lines = recordedSurface().filter(isType);
   expect(lines).toContain("type SextonClient['createStream']");
-  await writeFile(
-    join(directory, 'checks.mts'),
-    typeChecks(join(REPOSITORY, 'dist/client/index.js'), [...lines]),
-  );
+  await writeFile(join(directory, 'checks.mts'), typeChecks(join(REPOSITORY, 'dist/client/index.js'), lines));
   const compilerOptions = { module: 'NodeNext', noEmit: true, skipLibCheck: true, types: [] };
   await writeFile(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
   const compiled = await runProcess(

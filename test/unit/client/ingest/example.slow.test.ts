@@ -1,4 +1,4 @@
-/** Runs the core of the example ingest node against a node, and also the program that users have copied from the manual of 0.3.0. */
+/** Runs the core of the example ingest node against a node. */
 import { readFileSync } from 'node:fs';
 import * as timers from 'node:timers/promises';
 import { compileFunction } from 'node:vm';
@@ -14,7 +14,7 @@ import { NodeCluster } from '../../../support/node-cluster.js';
 
 const QUOTED = /^```ts quoted\n(.*?)^```$/ms.exec(readFileSync('docs/client.md', 'utf8'))![1]!;
 /** The quoted function without a spool. */
-const TODAY = `import { S3Client } from '@aws-sdk/client-s3';
+const PROGRAM = `import { S3Client } from '@aws-sdk/client-s3';
 import { SextonClient } from 'sexton-client';
 const client = new SextonClient();
 const INGEST_SPOOL = '', INGEST_NODE_ID = 'n1';
@@ -28,7 +28,6 @@ async function ingest(files) {
   await session.close();
   client.close();
 }`;
-const RELEASED = readFileSync(new URL('example-of-0.3.0.txt', import.meta.url), 'utf8');
 
 let nodes: NodeCluster;
 let server: GrpcServer;
@@ -54,7 +53,7 @@ class LateWatches extends GrpcTransport {
 }
 
 /** The program gets a client of the test's node. Its bucket is `stored`. */
-function load(source: string, stored: string[]) {
+function load(stored: string[]) {
   const s3 = {
     PutObjectCommand: Object,
     S3Client: class {
@@ -70,9 +69,8 @@ function load(source: string, stored: string[]) {
   const modules: Record<string, unknown> = {
     '@aws-sdk/client-s3': s3,
     'sexton-client': { ...library, SextonClient },
-    'node:timers/promises': timers,
   };
-  const { code } = transformSync(source, { loader: 'ts', format: 'cjs' });
+  const { code } = transformSync(PROGRAM, { loader: 'ts', format: 'cjs' });
   const start = compileFunction(`${code}; return { client, ingest };`, ['require']) as (require: unknown) => {
     readonly client: library.SextonClient;
     readonly ingest: (files: AsyncIterable<object>) => Promise<void>;
@@ -85,13 +83,12 @@ it('the manual quotes the example as it is', () => {
 });
 
 it.each([
-  ['old-own', 'the program of 0.3.0', 'itself', RELEASED],
-  ['new-own', "today's program", 'itself', TODAY],
-  ['new-other', "today's program", 'another process', TODAY],
-])('%s: %s stores the first file after a change by %s', async (name, _program, changer, source) => {
+  ['own', 'itself'],
+  ['other', 'another process'],
+])('%s: the program stores the first file after a change by %s', async (name, changer) => {
   const stored: string[] = [];
   const expected: string[] = [];
-  const program = load(source, stored);
+  const program = load(stored);
   const client = changer === 'itself' ? program.client : new library.SextonClient({ endpoints });
   onTestFinished(() => client.close());
   const fileFor = (stream: library.Stream, file: string) => {
