@@ -4,12 +4,10 @@
  * A field needs no entry here. It keeps its place and its comment in the proto file, and its name in camel case. A Timestamp or
  * a Duration becomes a number of milliseconds, named `…Ms`. An enum loses its prefix, and bytes become hexadecimal text.
  *
- * A row has
- *   requiredUpTo  the highest field number in the first release of the type. Never raise it: later fields are optional in the
- *                 type, so that programs which build these objects still compile.
- *   message       the name in the proto file, if it differs
- *   kind          a constant first key, by which the items of a streaming call differ
- *   fields        exceptions: the constants below, or another `name`, `type`, `value` (an expression of `wire`) or `comment`
+ * A row may have
+ *   message  the name in the proto file, if it differs
+ *   kind     a constant first key, by which the items of a streaming call differ
+ *   fields   exceptions: the constants below, or another `name`, `type`, `value` (an expression of `wire`) or `comment`
  */
 
 /** If the server omits this message or time, it counts as empty or 0, not as undefined. */
@@ -29,11 +27,10 @@ const clock = (comment) => ({
 
 export const PLAIN_FORMS = {
   // Streams
-  Stream: { requiredUpTo: 18, fields: { tombstoneRevision: UNLESS_ZERO, drainRevision: UNLESS_ZERO } },
+  Stream: { fields: { tombstoneRevision: UNLESS_ZERO, drainRevision: UNLESS_ZERO } },
 
   // Purges
   PurgeStatus: {
-    requiredUpTo: 16,
     fields: {
       blockedReason: UNLESS_ZERO,
       drainWait: UNLESS_ZERO,
@@ -41,61 +38,59 @@ export const PLAIN_FORMS = {
       wasEmptied: UNLESS_ZERO,
     },
   },
-  Pause: { requiredUpTo: 3 },
-  Purge: { requiredUpTo: 7, fields: { stream: STREAM } },
-  NodeTakenUp: { requiredUpTo: 2 },
-  PurgeEstimate: { requiredUpTo: 3 },
-  PurgeSummary: { requiredUpTo: 17, fields: { pauseReason: UNLESS_ZERO, stopReason: UNLESS_ZERO } },
-  StoreLoad: { requiredUpTo: 8 },
+  Pause: {},
+  Purge: { fields: { stream: STREAM } },
+  NodeTakenUp: {},
+  PurgeEstimate: {},
+  PurgeSummary: { fields: { pauseReason: UNLESS_ZERO, stopReason: UNLESS_ZERO } },
+  StoreLoad: {},
   PurgePage: {
     message: 'ListPurgesResponse',
-    requiredUpTo: 5,
     fields: {
       purges: { value: 'wire.purges.filter(({ stream }) => stream).map(toPurge)' },
       summary: ALWAYS,
       storeLoad: ALWAYS,
     },
   },
-  PauseAnswer: { message: 'PausePurgesResponse', requiredUpTo: 2, fields: { summary: ALWAYS } },
-  RecoveryAnswer: { message: 'FinishRecoveryResponse', requiredUpTo: 7 },
-  RecoveryObjection: { requiredUpTo: 2 },
+  PauseAnswer: { message: 'PausePurgesResponse', fields: { summary: ALWAYS } },
+  RecoveryAnswer: { message: 'FinishRecoveryResponse' },
+  RecoveryObjection: {},
 
   // Guards
-  Hold: { requiredUpTo: 3 },
-  Approval: { requiredUpTo: 2 },
-  GraceEnd: { requiredUpTo: 2 },
-  PurgeReceipt: { requiredUpTo: 22 },
-  ReceiptPage: { message: 'ListReceiptsResponse', requiredUpTo: 2 },
+  Hold: {},
+  Approval: {},
+  GraceEnd: {},
+  PurgeReceipt: {},
+  ReceiptPage: { message: 'ListReceiptsResponse' },
 
   // Sessions
-  Session: { requiredUpTo: 11, fields: { ttl: ALWAYS, uploadDeadline: ALWAYS, nodeKind: UNLESS_ZERO } },
-  SessionPage: { message: 'ListSessionsResponse', requiredUpTo: 3 },
+  Session: { fields: { ttl: ALWAYS, uploadDeadline: ALWAYS, nodeKind: UNLESS_ZERO } },
+  SessionPage: { message: 'ListSessionsResponse' },
 
   // Audits
-  AuditHeader: { kind: 'header', requiredUpTo: 5 },
-  AdoptAnswer: { message: 'AdoptStreamResponse', requiredUpTo: 5, fields: { stream: STREAM } },
+  AuditHeader: { kind: 'header' },
+  AdoptAnswer: { message: 'AdoptStreamResponse', fields: { stream: STREAM } },
 
   // Checks and repairs
-  CheckHeader: { kind: 'header', requiredUpTo: 4, fields: { settleTime: ALWAYS } },
-  HiddenFiles: { kind: 'hiddenFiles', requiredUpTo: 4, fields: { kind: { name: 'finding' } } },
-  CheckProgress: { kind: 'progress', requiredUpTo: 6, fields: { elapsed: ALWAYS } },
-  StreamCheck: { kind: 'stream', requiredUpTo: 11, fields: { leftOut: ALWAYS } },
-  CheckFinding: { requiredUpTo: 11 },
-  CheckedFile: { requiredUpTo: 4 },
-  CheckLeftOut: { requiredUpTo: 2 },
-  RepairStep: { requiredUpTo: 5 },
-  RepairAnswer: { message: 'RepairStreamResponse', requiredUpTo: 2 },
+  CheckHeader: { kind: 'header', fields: { settleTime: ALWAYS } },
+  HiddenFiles: { kind: 'hiddenFiles', fields: { kind: { name: 'finding' } } },
+  CheckProgress: { kind: 'progress', fields: { elapsed: ALWAYS } },
+  StreamCheck: { kind: 'stream', fields: { leftOut: ALWAYS } },
+  CheckFinding: {},
+  CheckedFile: {},
+  CheckLeftOut: {},
+  RepairStep: {},
+  RepairAnswer: { message: 'RepairStreamResponse' },
 
   // Usage
-  Amount: { requiredUpTo: 2 },
-  StoredAmount: { requiredUpTo: 4 },
-  ScanState: { requiredUpTo: 8 },
-  FinishedScan: { requiredUpTo: 5 },
-  RunningScan: { requiredUpTo: 4, fields: { objectsExpected: UNLESS_ZERO } },
-  UsagePoint: { requiredUpTo: 3, fields: { time: ALWAYS } },
-  Growth: { requiredUpTo: 3, fields: { span: ALWAYS } },
+  Amount: {},
+  StoredAmount: {},
+  ScanState: {},
+  FinishedScan: {},
+  RunningScan: { fields: { objectsExpected: UNLESS_ZERO } },
+  UsagePoint: { fields: { time: ALWAYS } },
+  Growth: { fields: { span: ALWAYS } },
   UsageTotals: {
-    requiredUpTo: 11,
     fields: {
       live: ALWAYS,
       deleted: ALWAYS,
@@ -106,19 +101,17 @@ export const PLAIN_FORMS = {
     },
   },
   StreamUsage: {
-    requiredUpTo: 14,
     fields: {
       stored: ALWAYS,
       retention: { name: 'retentionDays', type: 'number | undefined', value: 'wire.retention?.days' },
       checkMemo: OMITTED,
     },
   },
-  UsagePage: { message: 'ListUsageResponse', requiredUpTo: 4, fields: { scans: ALWAYS } },
+  UsagePage: { message: 'ListUsageResponse', fields: { scans: ALWAYS } },
 
   // The cluster
-  Member: { requiredUpTo: 5 },
+  Member: {},
   MemberProgress: {
-    requiredUpTo: 14,
     fields: {
       member: ALWAYS,
       state: UNLESS_ZERO,
@@ -126,11 +119,9 @@ export const PLAIN_FORMS = {
     },
   },
   MemberLink: {
-    requiredUpTo: 6,
     fields: clock('The clock of `to`, as measured by `from`. Undefined: not measured.'),
   },
   ObjectStoreStatus: {
-    requiredUpTo: 11,
     fields: {
       load: ALWAYS,
       ...clock(
@@ -138,11 +129,10 @@ export const PLAIN_FORMS = {
       ),
     },
   },
-  Alarm: { requiredUpTo: 4, fields: { kind: { type: 'string' } } },
-  NextPurge: { requiredUpTo: 2 },
+  Alarm: { fields: { kind: { type: 'string' } } },
+  NextPurge: {},
   LeaderStatus: {
     message: 'GetLeaderStatusResponse',
-    requiredUpTo: 20,
     fields: {
       leader: ALWAYS,
       purges: ALWAYS,
@@ -154,11 +144,11 @@ export const PLAIN_FORMS = {
       },
     },
   },
-  NodeStatus: { message: 'GetNodeStatusResponse', requiredUpTo: 29 },
-  AddMemberAnswer: { message: 'AddMemberResponse', requiredUpTo: 3, fields: { member: ALWAYS } },
-  PromoteMemberAnswer: { message: 'PromoteMemberResponse', requiredUpTo: 2, fields: { member: ALWAYS } },
-  RemoveMemberAnswer: { message: 'RemoveMemberResponse', requiredUpTo: 1 },
-  TransferAnswer: { message: 'TransferLeadershipResponse', requiredUpTo: 2, fields: { leader: ALWAYS } },
+  NodeStatus: { message: 'GetNodeStatusResponse' },
+  AddMemberAnswer: { message: 'AddMemberResponse', fields: { member: ALWAYS } },
+  PromoteMemberAnswer: { message: 'PromoteMemberResponse', fields: { member: ALWAYS } },
+  RemoveMemberAnswer: { message: 'RemoveMemberResponse' },
+  TransferAnswer: { message: 'TransferLeadershipResponse', fields: { leader: ALWAYS } },
 };
 
 /** The enums that the client exports as types. The values of any other enum are spelled out in the field that uses it. */

@@ -3,11 +3,8 @@
  * generated from the proto files: see proto/plain-forms.js.
  *
  * Times are milliseconds since the epoch by the leader's clock (`…TimeMs`), durations are milliseconds (`…Ms`), sizes
- * are bytes (`…Bytes`), revisions and incarnations are log indexes. All of them are safe integers. A field that the
- * server omitted is `undefined`, never 0 or ''.
- *
- * Fields that were added after a release are optional, so that programs which build these objects still compile. The client
- * always sets them.
+ * are bytes (`…Bytes`), revisions and incarnations are log indexes. All of them are safe integers. If the server
+ * omits a field, it is 0, '', false or an empty list, unless its type includes `undefined`.
  *
  * 'UNKNOWN' stands for an enum value that only a newer server knows. Display it, but assume nothing about it. Do not
  * write to a stream in the state UNKNOWN.

@@ -44,7 +44,7 @@ export function stepOf(
   const { tenant, name, prefix, incarnation, state, purge } = stream;
   if (prefix !== prefixOf(stream)) return undefined;
   if (event?.type === 'FORGOTTEN') return { kind: 'gone', prefix, incarnation };
-  // Older servers do not send it. The drain is at the earliest the second entry after the one that created the stream.
+  // A stream that has not begun to drain has none. The drain is at the earliest the second entry after the one that created the stream.
   const drainRevision = stream.drainRevision ?? incarnation + 2;
   const tombstone: Tombstone = { tenant, name, prefix, incarnation, drainRevision };
   switch (state) {

@@ -52,7 +52,6 @@ export class StoreCheck {
     const pair = `${reported}=${location}`;
     if (this.#sameStores.includes(pair) || (await this.#isSame(reported, location, isBucket, signal)))
       return undefined;
-    // Members and commands of version 0.5.0 recognise the first words.
     return (
       `stores its data in ${reported}, but Sexton purges ${description}. Correct Sexton's --object-store, but first undelete any ` +
       `streams that you deleted as a trial, because their purges then begin at once. Only if these are two ` +

@@ -26,7 +26,7 @@ export async function readStoredRetention(
     if (item.kind !== 'stream' || item.incarnation !== (incarnation ?? item.incarnation)) continue;
     if (!item.complete) throw new SextonError('STORAGE_NOT_READY', item.incompleteReasons.join('; '));
     if (item.hasMetadata === undefined)
-      throw new SextonError('UNIMPLEMENTED', 'the member runs version 1.0.0 or older');
+      throw new SextonError('INTERNAL', 'the member did not say whether the stream has metadata');
     stored = { hasMetadata: item.hasMetadata, days: item.retentionDays };
   }
   return stored;

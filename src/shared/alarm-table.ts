@@ -106,12 +106,6 @@ export const ALARMS = {
     next: DELETED,
     mayNameStreams: true,
   },
-  EVENTS_REFUSED: {
-    severity: 'critical',
-    title: 'A stream may have been deleted by mistake.',
-    next: DELETED,
-    mayNameStreams: true,
-  },
   RETENTION_NOT_SUSPENDED: {
     severity: 'critical',
     title: "Parseable's retention may still delete days of a held stream.",

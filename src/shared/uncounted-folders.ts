@@ -1,7 +1,6 @@
 /** What `sexton usage` and the status page say about the folders that a scan has left out. */
 import { counted } from './text.js';
 
-/** A leader of an older version reports neither field. */
 interface Uncounted {
   readonly uncountedFolders?: number;
   readonly uncountedFoldersMayBeMore?: boolean;

@@ -103,7 +103,6 @@ export class SimulatedClientTransport implements ClientTransport {
       single: (endpoint, method, request, settings) => this.#single(endpoint, method, request, settings),
       errorOf: (endpoint, bytes) =>
         tryError(endpoint, fromCallError(decodeCallStatus(bytes), { readOnly: false })),
-      onDisconnected: () => undefined,
     });
   }
 

@@ -88,7 +88,7 @@ export class ScriptedNode {
   async listen(): Promise<void> {
     this.#server = new Server();
     this.#server.addService(streamServiceDefinition, {
-      // Like a node of a version that does not have MultiplexCalls yet.
+      // Without MultiplexCalls, the client sends each call on a stream of its own.
       ...this.#unaryMethods(Object.keys(streamServiceDefinition).filter((name) => name !== 'MultiplexCalls')),
       WatchStreams: (call: WatchCall) => {
         this.#remember('WatchStreams', call.request);

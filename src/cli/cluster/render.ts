@@ -186,7 +186,7 @@ function nextPurgeText(
 
 function featureLevelText({ featureLevel, featureLevelMax, featureLevelWaitsFor }: LeaderStatus): string {
   if (featureLevel >= featureLevelMax) return String(featureLevel);
-  // A leader of an older version does not name them.
+  // The list is empty if every member is ready, and the level is about to rise.
   const where =
     featureLevelWaitsFor.length === 0
       ? 'every member'

@@ -28,7 +28,7 @@ type Reading =
 
 /** An election takes one or two seconds. If there is still no leader after this time, the nodes are shown instead. */
 const LEADER_TIMEOUT_MS = 5_000;
-/** Up to version 1.0.0, nodes do not report their own alarms to the leader, and are therefore asked too. A node that is slower than this has one at the leader. */
+/** The nodes are asked too, for their versions and for alarms that have not reached the leader. A slower node is left out. */
 const NODE_ALARMS_WAIT_MS = 500;
 
 const STATUS_FLAGS = [

@@ -34,7 +34,7 @@ export function unreportedText({ members }: Pick<LeaderStatus, 'members'>): stri
     .map(({ member }) => member.memberId);
   if (ids.length === 0) return undefined;
   const who = `${ids.length === 1 ? 'member' : 'members'} ${ids.join(', ')}`;
-  return `the leader does not know whether ${who} ${ids.length === 1 ? 'is' : 'are'} well (silent, or a version too old to report)`;
+  return `the leader does not know whether ${who} ${ids.length === 1 ? 'is' : 'are'} well (no report has arrived)`;
 }
 
 /** Describes a half-done change of the cluster, if there is one. That is no alarm, because somebody may be working on it. */

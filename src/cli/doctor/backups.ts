@@ -4,14 +4,12 @@ import { type Finding, notice, ok } from './finding.js';
 
 const CHECK_AGAIN = 'sexton doctor';
 
-/** Nodes of earlier versions do not report their backup location, and are left out. `alarms`: the leader's; undefined = there is no leader. */
+/** `alarms`: the leader's; undefined = there is no leader. */
 export function judgeBackups(
   nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo' | 'backupsShareDisk'>[],
   alarms: readonly Pick<Alarm, 'kind'>[] | undefined,
 ): readonly Finding[] {
-  const places = new Map(
-    nodes.flatMap(({ memberId, backupTo }) => (backupTo === '' ? [] : [[memberId, backupTo]])),
-  );
+  const places = new Map(nodes.map(({ memberId, backupTo }) => [memberId, backupTo]));
   const distinct = new Set(places.values());
   const [place] = distinct;
   if (place === undefined || distinct.size > 1) return [];

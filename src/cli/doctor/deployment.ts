@@ -273,7 +273,7 @@ function judgeReports(leader: LeaderStatus): Finding {
   if (unreported === undefined) return ok('no alarms');
   return notice(
     `no alarms, but ${unreported}`,
-    "start a member that is silent, and upgrade one that runs version 1.0.0 or older; until then, give 'sexton status' the endpoints of all members",
+    "start a member that is silent; until then, give 'sexton status' the endpoints of all members",
     MEMBERS,
   );
 }

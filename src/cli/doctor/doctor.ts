@@ -37,7 +37,7 @@ Exit status:
   5  interrupted`;
 
 const HELP = `
-A notice does not change the exit status. In JSON, a notice has the severity "ok" and comes with advice.
+A notice does not change the exit status.
 Critical alarms are errors, and so are MEMBER_UNREACHABLE, FILE_REFUSED, ACCESS_LOG_FAILED and PURGE_BLOCKED. Other alarms are warnings.
 
 --object-store also checks the bucket: it runs the probe of the nodes, which writes and deletes a few objects below
@@ -80,11 +80,8 @@ async function doctor(
     examine(io, flags, client, command, report),
   );
   const sorted = worstFirst(findings);
-  // Programs rely on the three severities of earlier releases.
   const forJson = sorted.map((finding) =>
-    finding.severity === 'ok'
-      ? { ...finding, advice: '', next: '' }
-      : { ...finding, severity: finding.severity === 'notice' ? ('ok' as const) : finding.severity },
+    finding.severity === 'ok' ? { ...finding, advice: '', next: '' } : finding,
   );
   const worst = forJson[0]?.severity ?? 'ok';
   printAnswer(io, flags, { worst, findings: forJson }, () =>

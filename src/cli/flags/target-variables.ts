@@ -84,8 +84,8 @@ function swallowedDryRun(command: Command): string | undefined {
 }
 
 /**
- * Somebody who has set one of the two variables expects that no command changes anything. `isExempt`: earlier releases ran this
- * command with SEXTON_VALIDATE_ONLY, so it must still run.
+ * Somebody who has set one of the two variables expects that no command changes anything. `isExempt`: the command
+ * only warns of SEXTON_VALIDATE_ONLY, as the manual says.
  */
 function dryRunProblem(command: Command, isExempt: boolean, io: CliIo): string | undefined {
   const hasBothNames = command.options.some(({ long }) => long === '--validate-only');

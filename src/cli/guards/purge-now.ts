@@ -139,7 +139,7 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   return EXIT_STATUS.OK;
 }
 
-/** One entry for each node of Parseable that the helper knows. Undefined: an old helper does not report the kind. */
+/** One entry for each node of Parseable that the helper knows. Undefined: the session is stored without its kind. */
 async function parseableNodeKinds(client: SextonClient): Promise<readonly Session['nodeKind'][]> {
   const kinds: Session['nodeKind'][] = [];
   for await (const session of client.sessions.list())

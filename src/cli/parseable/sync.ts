@@ -41,9 +41,6 @@ Examples:
   sexton parseable sync --standalone-node logs:8000
   sexton parseable sync --discover https://query-1:8000 --ca-file /etc/ssl/logs-ca.pem -o json`;
 
-/** The server's limit. */
-const SESSION_TTL_MS_MIN = 5_000;
-
 export const SYNC_FLAGS = [
   ...CLIENT_FLAGS,
   nodesFlag('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated'),
@@ -64,13 +61,6 @@ export const SYNC_FLAGS = [
   CREDENTIALS_FILE,
   SAME_STORE,
   CA_FILE,
-  durationFlag(
-    '--session-ttl <duration>',
-    'deprecated: purges wait for a stopped helper until it is back, whatever this value is',
-    '1h',
-    SESSION_TTL_MS_MIN,
-    HOUR_MS,
-  ),
   durationFlag(
     '--upload-deadline <duration>',
     'longest time after an event in which a node that has forgotten the stream may still try to upload it',
@@ -142,7 +132,6 @@ async function sync(io: CliIo, flags: SyncFlags, { isDryRun = false } = {}): Pro
         deploymentId: unlessEmpty(flags.deploymentId),
         sameStores: flags.sameStore,
         tenant: flags.tenant,
-        sessionTtlMs: flags.sessionTtl,
         uploadDeadlineMs: flags.uploadDeadline,
         callTimeoutMs: flags.callTimeout,
         comparison: {

@@ -3,7 +3,6 @@ import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../cli
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
-  allHolds,
   by,
   holdText,
   bytes,
@@ -102,7 +101,7 @@ function obstacles(purge: Purge, summary: PurgeSummary, nowMs: number): string[]
   const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
   const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
   const texts = [
-    ...allHolds(purge.stream).map((each) => `held since ${holdText(each)}`),
+    ...purge.stream.holds.map((each) => `held since ${holdText(each)}`),
     ownPause(purge),
     isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
     delayOf(purge),

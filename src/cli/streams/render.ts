@@ -6,7 +6,6 @@ import { forCaller } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
-  allHolds,
   by,
   holdText,
   bytes,
@@ -50,14 +49,8 @@ export const { columns: STREAM_COLUMNS, row: streamRow } = streamTable({
 
 export const HELD_TABLE = streamTable({
   'HELD SINCE': ({ hold }) => time(hold?.holdTimeMs),
-  'HELD BY': (stream) =>
-    allHolds(stream)
-      .map(({ heldBy }) => heldBy || '-')
-      .join('; '),
-  REASON: (stream) =>
-    allHolds(stream)
-      .map(({ reason }) => reason)
-      .join('; '),
+  'HELD BY': (stream) => stream.holds.map(({ heldBy }) => heldBy || '-').join('; '),
+  REASON: (stream) => stream.holds.map(({ reason }) => reason).join('; '),
 });
 
 export const PAUSED_TABLE = streamTable({
@@ -102,7 +95,7 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
     ['created', time(stream.createTimeMs) + by(stream.createdBy)],
   ];
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
-  for (const hold of allHolds(stream)) fields.push(['held', holdText(hold)]);
+  for (const hold of stream.holds) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined)
     fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
   if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undeleteCommand(stream))]);

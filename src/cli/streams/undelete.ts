@@ -6,7 +6,7 @@ import { clientCommand, type ClientFlags } from '../client-command.js';
 import { REQUEST_ID, timeFlag, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { onlyGiven } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
-import { allHolds, qualifiedName } from '../terminal/format.js';
+import { qualifiedName } from '../terminal/format.js';
 import { asListed, changeEach, selectStreams } from './many-streams.js';
 import { othersWithData, printChange } from './other-incarnations.js';
 import {
@@ -92,7 +92,7 @@ function nameInUse(
   const release =
     active.hold === undefined
       ? ''
-      : `have an admin run 'sexton stream release ${name} --incarnation ${active.incarnation}'${allHolds(active).length > 1 ? ' with the --reason of each hold' : ''}, `;
+      : `have an admin run 'sexton stream release ${name} --incarnation ${active.incarnation}'${active.holds.length > 1 ? ' with the --reason of each hold' : ''}, `;
   return new SextonError(
     reason,
     `${rawMessage}. Incarnation ${deleted.incarnation} stays DELETED${fate}. ` +

@@ -73,8 +73,8 @@ export function usageTable(
   return renderTable(USAGE_COLUMNS, rows, look);
 }
 
-/** Every verdict that the totals count is in a row. A leader of an older version sends no verdict. */
-function noteOf({ state, damaged, verdict = '' }: StreamUsage, isHeld: boolean): string {
+/** Every verdict that the totals count is in a row. */
+function noteOf({ state, damaged, verdict }: StreamUsage, isHeld: boolean): string {
   if (state !== 'ACTIVE' && !isHeld) return state;
   const word = verdict === 'COUNTED' ? 'size only' : verdict;
   const notes = [state === 'ACTIVE' ? '' : state, damaged ? 'DAMAGE' : verdict === 'OK' ? '' : word];

@@ -4,7 +4,7 @@ import type { STREAM_EVENT_TYPES } from '../../shared/enum-names.js';
 
 /**
  * An answer with the cluster's time, which is at least `clusterTimeMs`. Compare deadlines with it, not with your own clock.
- * Undefined: the node did not know it, or is of an older version.
+ * Undefined: the node did not know it.
  */
 export type Timed<Answer> = Answer & { readonly clusterTimeMs?: number | undefined };
 

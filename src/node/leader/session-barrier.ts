@@ -64,18 +64,18 @@ export class SessionBarrier {
   }
 
   /**
-   * Adds or updates a session. `takenUp`: the streams that it names although the watermark covers them. `countsDeletesUpTo`:
-   * for drains up to this revision, the watermark covers every stream that was deleted by then, not only those that were draining.
+   * Adds or updates a session. `takenUp`: the streams that it names although the watermark covers them. `countsDeletes`:
+   * the watermark covers every stream that was deleted by then, not only those that were draining.
    */
   set(
     { id, nodeId, state, scope }: Pick<SessionRecord, 'id' | 'nodeId' | 'state' | 'scope'>,
     drainWatermark: Revision,
     takenUp: readonly TakenUpStream[] = [],
-    countsDeletesUpTo: Revision = 0,
+    countsDeletes = false,
   ): void {
-    const key = JSON.stringify([String(countsDeletesUpTo), scope?.tenants, scope?.namePrefixes]);
+    const key = JSON.stringify([countsDeletes, scope?.tenants, scope?.namePrefixes]);
     if (this.#members.get(id)?.key !== key) this.delete(id);
-    const group = this.#groups.get(key) ?? new SessionGroup(scope, countsDeletesUpTo);
+    const group = this.#groups.get(key) ?? new SessionGroup(scope, countsDeletes);
     const before = group.get(id);
     const isExpired = state === 'EXPIRED';
     const isSame = before?.drainWatermark === drainWatermark && before.isExpired === isExpired;

@@ -27,7 +27,7 @@ export interface DrainingPurge {
 
 export class SessionGroup {
   readonly #scope: StreamScope | undefined;
-  readonly #countsDeletesUpTo: Revision;
+  readonly #countsDeletes: boolean;
   readonly #sessions = new Map<SessionId, SessionDrain>();
   /** The number of sessions at each watermark. Most have the same one, so the lowest is found among few. */
   readonly #countAt = new Map<Revision, number>();
@@ -35,9 +35,9 @@ export class SessionGroup {
   #lowest: number | undefined = Infinity;
   #sorted: readonly SessionDrain[] | undefined;
 
-  constructor(scope: StreamScope | undefined, countsDeletesUpTo: Revision) {
+  constructor(scope: StreamScope | undefined, countsDeletes: boolean) {
     this.#scope = scope;
-    this.#countsDeletesUpTo = countsDeletesUpTo;
+    this.#countsDeletes = countsDeletes;
   }
 
   get size(): number {
@@ -74,7 +74,7 @@ export class SessionGroup {
   /** The watermark that the purge needs from each of these sessions. 0: the stream is outside their scope. */
   needs(purge: DrainingPurge): Revision {
     if (!this.isAbout(purge)) return 0;
-    return purge.drainRevision <= this.#countsDeletesUpTo ? purge.tombstoneRevision : purge.drainRevision;
+    return this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision;
   }
 
   /** Infinity without sessions. */

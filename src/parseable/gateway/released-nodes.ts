@@ -36,7 +36,7 @@ export interface ReleasedNodesDeps {
 export function catalogReleases(client: SessionsClient): Pick<ReleasedNodesDeps, 'hasReleases' | 'entries'> {
   return {
     hasReleases: async (signal) =>
-      (await client.sessions.listPage({ pageSize: 1 }, { signal })).releasedNodeIds?.[0] !== undefined,
+      (await client.sessions.listPage({ pageSize: 1 }, { signal })).releasedNodeIds[0] !== undefined,
     entries: (signal) => readRoster(client, signal),
   };
 }

@@ -24,9 +24,9 @@ export interface NameState {
   /** ACTIVE only if the name has another incarnation, or with `keepsActive`. */
   readonly state: StreamState;
   readonly incarnation: number;
-  /** Undefined: an older server does not send it, or the incarnation is ACTIVE. */
+  /** Undefined: the incarnation is ACTIVE. */
   readonly tombstoneRevision?: number | undefined;
-  /** From PURGING on: the point of no return. An older server does not send it. */
+  /** From PURGING on: the point of no return. */
   readonly drainRevision?: number | undefined;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
@@ -127,7 +127,7 @@ export class StreamStates {
     this.#dropIfIdle(listing, this.#listedKey);
     const closed: Closed[] = [];
     for (const [key, entry] of listing) {
-      // An older server does not send the revision of the drain. This is the earliest possible one.
+      // For an entry without the revision of its drain, this is the earliest possible one.
       closed.push(...this.#closed(key, this.#entries.get(key), entry, this.#revision + 1));
     }
     this.#entries = listing;

@@ -73,7 +73,7 @@ export class ClientSessions implements SessionPort, RosterPort {
     return {
       openIds: open.map(({ sessionId }) => sessionId),
       isRenewed: open.some((session) => abandonedForMs(session) === 0),
-      isReleased: page.releasedNodeIds?.includes(nodeId) === true,
+      isReleased: page.releasedNodeIds.includes(nodeId),
     };
   }
 
@@ -109,7 +109,7 @@ export async function readRoster(
   let pageToken = '';
   do {
     const page = await sessions.listPage({ pageSize: 1_000, pageToken }, { signal });
-    for (const nodeId of page.releasedNodeIds ?? []) byNode.set(nodeId, byNode.get(nodeId) ?? []);
+    for (const nodeId of page.releasedNodeIds) byNode.set(nodeId, byNode.get(nodeId) ?? []);
     for (const session of page.sessions.filter(isOpenForHelper))
       byNode.set(session.nodeId, [...(byNode.get(session.nodeId) ?? []), session]);
     pageToken = page.nextPageToken;

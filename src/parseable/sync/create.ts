@@ -10,6 +10,9 @@ import { loggerOf, type Log } from '../log.js';
 import type { ParseableSyncSettings } from './options.js';
 import { ParseableSync } from './parseable-sync.js';
 
+/** The leader never lets a helper's session expire, but every session needs a TTL. This is the longest. */
+const SESSION_TTL_MS = 3_600_000;
+
 export interface ProgramSettings extends ParseableSyncSettings {
   /** PEM certificates to trust for https. */
   readonly ca?: Authorities;
@@ -21,7 +24,7 @@ export function createParseableSync(
   settings: ProgramSettings,
   log: Log,
 ): ParseableSync {
-  const { sessionTtlMs: ttlMs, uploadDeadlineMs, ca } = settings;
+  const { uploadDeadlineMs, ca } = settings;
   const logger = loggerOf(log);
   nameLookups.logger = logger;
   // The addresses of all members must be known before a name server fails.
@@ -29,7 +32,7 @@ export function createParseableSync(
   return new ParseableSync(settings, {
     client,
     retentionClient: client,
-    sessions: new ClientSessions(client, { ttlMs, uploadDeadlineMs }),
+    sessions: new ClientSessions(client, { ttlMs: SESSION_TTL_MS, uploadDeadlineMs }),
     // Slow requests to a query node must leave a connection for its identification.
     openHttp: () => new HttpCaller({ clock: systemClock, ca, connectionsMax: 8 }),
     lookUp: ipAddressesOf,

@@ -19,8 +19,6 @@ export interface ParseableSyncSettings {
   readonly sameStores?: readonly string[];
   /** In a deployment with tenants: the tenant of the credentials, '' for the default one. Undefined: not known. */
   readonly tenant?: string | undefined;
-  /** 5 s to 1 h. Only a leader of version 0.5.0 or older ends the helper's sessions after this time. */
-  readonly sessionTtlMs: number;
   /**
    * From an event to the end of the last try of its upload. 1 s to 1 h. A Parseable node flushes once a minute and
    * uploads each half minute, and its object store client retries for three minutes: 270 s unless configured otherwise.

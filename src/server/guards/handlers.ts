@@ -35,11 +35,7 @@ export function guardHandlers({
   | 'ListReceipts'
 > {
   return {
-    HoldStream: async (request, call) => {
-      const hold = fromHoldStream(request);
-      const allIncarnations = hold.command.incarnation === undefined;
-      return { ...answerWith(await write(streams, hold, call)), allIncarnations };
-    },
+    HoldStream: async (request, call) => answerWith(await write(streams, fromHoldStream(request), call)),
     ReleaseHold: async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
     ApprovePurge: async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
     EndGracePeriod: async (request, call) =>

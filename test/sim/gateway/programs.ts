@@ -191,7 +191,6 @@ export function followingHelper(deps: ProgramDeps): ParseableSync {
       credentials: { username: EDITOR.name, password: 'secret' },
       deploymentId: undefined,
       tenant: plan.hasTenants ? EDITOR.tenant : undefined,
-      sessionTtlMs: SESSION.ttlMs,
       uploadDeadlineMs: SESSION.uploadDeadlineMs,
       callTimeoutMs: TIMEOUT_MS,
       comparison: { compareEveryMs: 400, missingAfterMs: 800, adoptNew: false, followDeletes: true },

@@ -19,7 +19,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/node/leader/session-group.ts',
-        find: 'purge.drainRevision <= this.#countsDeletesUpTo ? purge.tombstoneRevision : purge.drainRevision',
+        find: 'this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision',
         replace: 'purge.tombstoneRevision',
       },
     ],

@@ -77,7 +77,6 @@ export class Helper {
         discover: this.#deps.discover,
         credentials: { username: 'admin', password: 'admin' },
         deploymentId: undefined,
-        sessionTtlMs: ttlMs,
         uploadDeadlineMs,
         callTimeoutMs: CALL_TIMEOUT_MS,
       },

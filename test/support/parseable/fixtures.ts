@@ -30,6 +30,9 @@ export function streamOf(fields: Partial<Stream> & Pick<Stream, 'name'>): Stream
     purgeTimeMs: undefined,
     reusableAfterMs: undefined,
     purge: undefined,
+    hold: undefined,
+    holds: [],
+    adopted: false,
     ...fields,
   };
 }
@@ -79,6 +82,14 @@ export function purgeOf(fields: Partial<PurgeStatus>): PurgeStatus {
     drainTimeMs: undefined,
     drainWait: undefined,
     discardNewWrites: false,
+    awaitsApproval: false,
+    approval: undefined,
+    gracePeriodRaised: false,
+    versionsDeleted: 0,
+    graceEnd: undefined,
+    pause: undefined,
+    emptiedRevision: undefined,
+    wasEmptied: undefined,
     ...fields,
   };
 }

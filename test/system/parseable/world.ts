@@ -25,8 +25,6 @@ const START_WITHIN_MS = 180_000;
 const GATEWAY_GRACE = '30s';
 /** The shortest that the helper takes. */
 const MISSING_AFTER = '60s';
-/** Short, so that an outage can show that the helper's sessions outlast it. */
-export const HELPER_TTL_MS = 20_000;
 
 type Parts = Pick<World, 'cluster' | 'helper' | 'gateway'>;
 
@@ -247,7 +245,6 @@ export function helperOf(
       PROGRAM,
       ...['parseable', 'sync', `--endpoints=${endpoints}`, ...nodes, ...deadline, '--output=json'],
       `--missing-after=${MISSING_AFTER}`,
-      `--session-ttl=${HELPER_TTL_MS / 1_000}s`,
     ],
     withCredentials(credentials),
     join(directory, 'helper.log'),

@@ -1,6 +1,4 @@
 /** `sexton check` and `sexton usage` against a gRPC server with a real check, made-up scans, and limited principals. */
-import { Server, ServerCredentials } from '@grpc/grpc-js';
-import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
@@ -334,17 +332,6 @@ describe('sexton usage', () => {
     await scans.scanNow();
     expect((await sexton('purge list')).stdout).toMatch(/WAITING +~2,048 +~2.0 GiB/);
   });
-});
-
-it.each(['check', 'usage'])('sexton %s says that a server is too old', async (command) => {
-  const server = new Server();
-  onTestFinished(() => server.forceShutdown());
-  const port = await promisify(server.bindAsync.bind(server))(
-    '127.0.0.1:0',
-    ServerCredentials.createInsecure(),
-  );
-  const { status, stderr } = await run([command, `--endpoints=127.0.0.1:${port}`]);
-  expect([status, stderr]).toEqual([1, expect.stringContaining('older version of Sexton')]);
 });
 
 it('tells a principal with limits nothing about other tenants, also through a follower', async () => {

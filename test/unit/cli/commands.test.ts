@@ -258,7 +258,7 @@ describe('status', () => {
     const held = '20; 21 follows when the upgrade and its rollback window are complete on';
     expect(await shown(20, 3)).toBe(`${held} member 3`);
     expect(await shown(20, 1, 2)).toBe(`${held} members 1 and 2`);
-    expect(await shown(20), 'a leader of an older version').toBe(`${held} every member`);
+    expect(await shown(20)).toBe(`${held} every member`);
   });
 
   it('is the client’s own type as JSON', async () => {

@@ -1,6 +1,6 @@
 /** Tests holds, the policy, approvals and receipts through gRPC: what is sent, and what the caller gets. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { SextonClient, type ListStreamsInput } from '../../../src/client/index.js';
+import { SextonClient } from '../../../src/client/index.js';
 import { Remainder } from '../../../src/generated/sexton/v1/Remainder.js';
 import { refuse, ScriptedNode, wireStream } from '../../support/scripted-node.js';
 
@@ -61,22 +61,8 @@ it('lists receipts across an empty page, and knows every remainder of the API', 
   expect(node.requests('ListReceipts')[1]).toMatchObject({ allTenants: true, since: at(2), until: null });
 });
 
-it.each<[ListStreamsInput, string[]]>([
-  [{ deletedBy: 'bob' }, ['early', 'late']],
-  [{ deletedBy: 'bob', deletedSinceMs: 5_000 }, ['late']],
-  [{ deletedBy: '' }, ['anonymous']],
-  [{ held: true }, []],
-  [{ awaitsApproval: true }, []],
-])('applies the filter %j although an older node ignores it', async (input, names) => {
-  const deleted = (name: string, deletedBy: string, seconds: number) =>
-    wireStream({ name, state: 'STREAM_STATE_DELETED', deletedBy, deleteTime: at(seconds) });
-  const streams = [
-    wireStream(),
-    deleted('early', 'bob', 4),
-    deleted('late', 'bob', 5),
-    deleted('anonymous', '', 6),
-  ];
-  node.on('ListStreams', () => ({ streams }));
-  expect((await client.listStreamsPage(input)).streams.map(({ name }) => name)).toEqual(names);
-  expect(node.requests('ListStreams')).toMatchObject([{ showDeleted: true }]);
+it('asks for deleted streams if a filter names who deleted them', async () => {
+  node.on('ListStreams', () => ({ streams: [] }));
+  await client.listStreamsPage({ deletedBy: 'bob', deletedSinceMs: 5_000 });
+  expect(node.requests('ListStreams')).toMatchObject([{ deletedBy: 'bob', showDeleted: true }]);
 });

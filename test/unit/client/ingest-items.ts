@@ -22,6 +22,9 @@ export function watchStream(fields: Partial<Stream> = {}): Stream {
     purgeTimeMs: undefined,
     reusableAfterMs: undefined,
     purge: undefined,
+    hold: undefined,
+    holds: [],
+    adopted: false,
     ...fields,
   };
 }

@@ -6,7 +6,6 @@ import { TransportError } from '../../../src/client/transport/transport.js';
 import { invalidArgument, SextonError } from '../../../src/shared/errors.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../support/grpc-fixture.js';
-import { ScriptedNode as OlderNode, wireStream } from '../../support/scripted-node.js';
 
 const UID = 'ab'.repeat(16);
 
@@ -190,23 +189,4 @@ it('neither a slow call nor a watch that nobody reads delays the other calls', a
   expect(await Promise.all(answers)).toHaveLength(50);
   transport.close();
   await expect(slow).rejects.toMatchObject({ kind: 'cancelled' });
-});
-
-it('a node of an older version receives each call once, on a stream of its own, until it is upgraded', async () => {
-  const older = await OlderNode.start();
-  older.clusterUid = UID;
-  older
-    .on('CreateStream', () => ({ stream: wireStream() }))
-    .on('GetNodeStatus', () => ({ leaderAddress: '' }));
-  const client = new SextonClient({ endpoints: older.address, clusterUid: UID });
-  open.push(client, { close: () => older.stop() });
-  await Promise.all(namesOf(0, 10).map((name) => client.createStream({ name })));
-  await client.createStream({ name: 's10' });
-  expect(older.requests('CreateStream').map(({ name }) => name)).toEqual(namesOf(0, 11));
-  older.stop();
-  const upgraded = await startGrpc(node, {}, older.address);
-  servers.push(upgraded);
-  await client.createStream({ name: 's11' });
-  client.close();
-  await until(() => upgraded.requests.some(({ method }) => method === 'StreamService/MultiplexCalls'));
 });

@@ -39,7 +39,7 @@ const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife c
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
   listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter`;
 /** The owner and the scope of the session limit these. */
-const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown countsDeletesUpTo libraryLevel objection nodeProblem
+const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
   nodeKind nodeFault forgotten occupied refusedEvents keepsNoData nodeVersion safeHolds retentionProblem`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';

@@ -223,7 +223,7 @@ function attentionFigure(status, usage, isLive) {
   const notes = [
     silent > 0 && `${counted(silent, 'member does', 'members do')} not answer.`,
     unreported > silent &&
-      `${counted(unreported, 'member is', 'members are')} silent, or too old to report alarms to the leader.`,
+      `${counted(unreported, 'member is', 'members are')} not reporting alarms to the leader.`,
     sweeps > 0 && `${counted(sweeps, 'sweep has', 'sweeps have')} failed.`,
     ...scanNotes(usage, status.timeMs),
   ].filter(Boolean);

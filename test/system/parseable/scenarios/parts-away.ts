@@ -9,7 +9,6 @@ import type { Background } from '../program.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';
 import { eventsOf, UPLOAD_CYCLE_MS, type TestStream } from '../test-stream.js';
 import { throughout, untilTrue } from '../waiting.js';
-import { HELPER_TTL_MS } from '../world.js';
 
 const OLD_ON_EACH = 20;
 /** No old event has one of these numbers. */
@@ -137,7 +136,7 @@ async function mustWait(stage: Stage, outage: Outage, before: readonly string[])
   const { part, fault, early, late } = outage;
   const { gateway, settings } = stage.world;
   const when = `while the ${part} is ${fault}`;
-  const untilMs = Date.now() + HELPER_TTL_MS + settings.uploadDeadlineMs + PURGE_MS;
+  const untilMs = Date.now() + settings.uploadDeadlineMs + PURGE_MS;
   const word = part === 'helper' ? 'HELPER_GONE' : nodeOf(stage, part).url;
   await untilAlarms(stage, `an alarm has ${word}`, (alarms) => alarms.some((alarm) => alarm.includes(word)));
   if (part === 'query node') {

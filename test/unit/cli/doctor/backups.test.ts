@@ -5,28 +5,27 @@ import { judgeBackups } from '../../../../src/cli/doctor/backups.js';
 it.each([
   [['s3://b/', 's3://b/', 's3://b/'], 'ok', 'the backup location is s3://b/'],
   [['/srv/backups'], 'ok', 'the backup location is /srv/backups'],
-  [['s3://b/', '', ''], 'ok', 'the backup location is s3://b/'],
   [['/srv/backups', '/srv/backups'], 'ok', 'the backup location is /srv/backups'],
   [['off', 'off'], 'notice', 'no scheduled backups'],
 ])('members with the places %j get the severity %s', (places, severity, text) => {
   const findings = judgeBackups(
-    places.map((backupTo, at) => ({ memberId: at + 1, backupTo })),
+    places.map((backupTo, at) => ({ memberId: at + 1, backupTo, backupsShareDisk: false })),
     [],
   );
   expect(findings).toMatchObject([{ severity, message: expect.stringContaining(text) }]);
 });
 
 it('leaves different locations to the alarm, and calls none of them OK', () => {
-  const nodes = ['s3://b/', 'off'].map((backupTo, at) => ({ memberId: at + 1, backupTo }));
+  const nodes = ['s3://b/', 'off'].map((backupTo, at) => ({
+    memberId: at + 1,
+    backupTo,
+    backupsShareDisk: false,
+  }));
   expect(judgeBackups(nodes, [])).toEqual([]);
 });
 
-it('says nothing about members of an earlier version', () => {
-  expect(judgeBackups([{ memberId: 1, backupTo: '' }], [])).toEqual([]);
-});
-
 it('does not call the place OK while backups fail, or while no leader saves any', () => {
-  const nodes = [{ memberId: 1, backupTo: 's3://b/' }];
+  const nodes = [{ memberId: 1, backupTo: 's3://b/', backupsShareDisk: false }];
   expect(judgeBackups(nodes, [{ kind: 'BACKUP_OVERDUE' }])).toEqual([]);
   expect(judgeBackups(nodes, undefined)).toEqual([]);
 });

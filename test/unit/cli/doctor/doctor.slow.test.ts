@@ -72,7 +72,6 @@ it('reports a node without TLS once, and in its own words', async () => {
 
 it.each([
   ['GATEWAY_GONE', 'ERROR', 2, 'error'],
-  ['EVENTS_REFUSED', 'ERROR', 2, 'error'],
   ['GRACE_PERIOD_SHORT', 'ERROR', 2, 'error'],
   ['PURGE_BLOCKED', 'ERROR', 2, 'error'],
   ['TIME_UNKNOWN', 'ERROR', 2, 'error'],

@@ -5,11 +5,10 @@ import { readCurrent } from '../../../../src/catalog/queries.js';
 import { parseTime } from '../../../../src/cli/flags/parsers.js';
 import type { CliIo } from '../../../../src/cli/io.js';
 import { csvLine } from '../../../../src/cli/terminal/csv.js';
-import { type PolicyAnswer, SextonClient, type Stream } from '../../../../src/client/index.js';
+import { type PolicyAnswer, type Stream } from '../../../../src/client/index.js';
 import { guardAlarms } from '../../../../src/node/status/alarms.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import { clock, World } from '../../reports/audit/world.js';
-import { openSession } from '../../catalog/support/memory-catalog.js';
 import { run } from '../run.js';
 
 let world: World;
@@ -357,33 +356,6 @@ describe('a time', () => {
       expect(() => parseTime(text, nowMs)).toThrow(/^It must be/);
     },
   );
-});
-
-it('doctor names the helpers and gateways that are too old for holds', async () => {
-  const client = new SextonClient({ endpoints: [server.address] });
-  const served = new AbortController();
-  onTestFinished(() => {
-    client.close();
-    served.abort();
-  });
-  await world.node.sessions.serve(served.signal);
-  await new Promise((onConfirmed) => {
-    void client.sessions.hold({
-      nodeId: 'http://new:8000',
-      drainedRevision: (revision) => revision,
-      onConfirmed,
-    });
-  });
-  for (const nodeId of ['http://old:8000', 'gateway host :8080', 'ingest-1', 'http://silent:8000']) {
-    const { session } = world.node.apply(openSession(nodeId));
-    if (nodeId.includes('silent')) continue;
-    const report = { drainedRevision: 0, takenUp: [], renewOnly: true, libraryLevel: 0 };
-    await world.node.sessions.asLeader()!.keepAlive({ ...report, sessionId: session!.id });
-  }
-  expect((await sexton('doctor')).stdout.match(/^WARNING +a .*/gm)).toEqual([
-    expect.stringMatching(/helper of version 0.3.0 or older .*: http:..old:8000$/),
-    expect.stringMatching(/gateway of version 0.3.0 or older .*: gateway host :8080$/),
-  ]);
 });
 
 it('doctor mentions a missing policy, and does not take it for a problem', async () => {

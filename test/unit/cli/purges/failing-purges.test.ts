@@ -38,7 +38,7 @@ it.each([
 });
 
 it.each([
-  ['VOTER', /^OK +no alarm so far, but .* whether member 2 is well .*too old/],
+  ['VOTER', /^OK +no alarm so far, but .* whether member 2 is well .*no report/],
   ['LEARNER', /all is well/],
 ])('status without the report of a %s begins with %s', (role, line) => {
   const members = [{ member: { memberId: 2, role }, reachable: true, alarmsReported: false }];

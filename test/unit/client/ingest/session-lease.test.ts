@@ -29,7 +29,7 @@ class Transport extends FakeIngestTransport {
     if (method !== 'ListSessions') return super.unary(endpoint, method, request, settings);
     this.unaries.push({ method, request: request as Record<string, unknown> });
     const answer = { sessions: this.sessions, nextPageToken: '', revision: this.revision };
-    return answer;
+    return answer as UnaryCalls[Method]['response'];
   }
 }
 
@@ -248,33 +248,20 @@ describe('a held session', () => {
   });
 });
 
-describe('a held session of a released program', () => {
-  it('has its watermark under the first name too', async () => {
-    expect(await cluster().hold()).toHaveProperty('floorRevision', 10);
-  });
-
-  it.each<[Partial<SessionLeaseOptions>, boolean, number]>([
-    [{}, false, 12],
-    [{ countsDeletes: true }, true, 0],
-    [{ countsDeletes: false }, false, 0],
-    [{ coversEarlier: false }, false, 0],
-    [{ takenUp: () => [] }, false, 0],
-  ])(
-    'with %o counts deletes: %s; after a lease and an upload deadline, for drains up to %d',
-    async (options, countsDeletes, countsDeletesUpTo) => {
-      const { clock, transport, hold, drain } = cluster();
-      let awaitedRevision = 12;
-      transport.onFrame = (link, { sequence }) =>
-        queueMicrotask(() => link.answer({ sequence: Number(sequence), awaitedRevision }));
-      drain(11);
-      await hold(options);
-      await clock.advance(30_000 + 60_000 - 1);
-      awaitedRevision = 14; // A later drain gets a wait of its own.
-      expect(transport.frames.at(-1)).toMatchObject({ countsDeletes, countsDeletesUpTo: 0 });
-      await clock.advance(1_000);
-      expect(transport.frames.at(-1)).toMatchObject({ countsDeletes, countsDeletesUpTo });
-    },
-  );
+it.each<[Partial<SessionLeaseOptions>, boolean]>([
+  [{}, false],
+  [{ countsDeletes: false }, false],
+  [{ countsDeletes: true }, true],
+])('a session with %o counts deletes: %s, however long a purge waits', async (options, countsDeletes) => {
+  const { clock, transport, hold, drain } = cluster();
+  transport.onFrame = (link, { sequence }) =>
+    queueMicrotask(() => link.answer({ sequence: Number(sequence), awaitedRevision: 12 }));
+  drain(11);
+  await hold(options);
+  await clock.advance(600_000);
+  const { sessionId, sequence, ...report } = transport.frames.at(-1)!;
+  expect([sessionId, sequence]).not.toContain(undefined);
+  expect(report).toEqual({ countsDeletes, drainedRevision: 11, libraryLevel: 2, takenUp: [] });
 });
 
 it('a sleep of the machine ends the lease, and the next report is sent at once', async () => {

@@ -8,7 +8,6 @@ import { streamServiceDefinition } from '../../../../src/rpc/proto.js';
 import { type Reason, SextonError } from '../../../../src/shared/errors.js';
 import { settle, VirtualClock } from '../../../support/clocks.js';
 
-const unimplemented = new SextonError('UNIMPLEMENTED', 'no such method');
 const { signal } = new AbortController();
 
 let clock: VirtualClock;
@@ -19,7 +18,6 @@ let shared: CallItem[];
 let single: { readonly method: UnaryMethod; readonly request: unknown; readonly settings: TrySettings }[];
 let cancelled: number;
 let refusal: SextonError | undefined;
-let disconnect: () => void;
 let streams: CallStreams;
 
 beforeEach(() => {
@@ -51,7 +49,6 @@ beforeEach(() => {
       return refusal === undefined ? Promise.resolve({ stream: null } as never) : Promise.reject(refusal);
     },
     errorOf: (_, status) => new SextonError(status.toString() as Reason, 'refused'),
-    onDisconnected: (_, callback) => (disconnect = callback),
   });
 });
 
@@ -80,34 +77,15 @@ it('methods that the stream does not carry, and calls before it may be opened, h
   expect(opened).toEqual([]);
 });
 
-it('an older node gets every call on a stream of its own, until the connection to it is replaced', async () => {
-  const answers = [create('a'), create('b')];
+it('a call to a node without the shared stream is repeated on its own, in the time that is left', async () => {
+  const answer = create('a');
   await settle();
   clock.advanceSync(100);
-  opened[0]?.onEnd(unimplemented);
-  await Promise.all(answers);
-  await create('c');
-  expect(opened).toHaveLength(1);
-  // The same request ids, and the time that is left.
+  opened[0]?.onEnd(new SextonError('UNIMPLEMENTED', 'unknown method'));
+  await answer;
   expect(single.map(({ request, settings }) => [request, settings.timeoutMs])).toEqual([
     [{ name: 'a', requestId: 'id of a' }, 800],
-    [{ name: 'b', requestId: 'id of b' }, 800],
-    [{ name: 'c', requestId: 'id of c' }, 900],
   ]);
-  disconnect();
-  create('d').catch(() => undefined);
-  expect(opened).toHaveLength(2);
-});
-
-it('a method that the node does not know inside the stream is called on its own', async () => {
-  const answer = create('app');
-  await settle();
-  opened[0]?.onAccepted();
-  opened[0]?.onAnswers([{ id: 1, result: 'error', bytes: Buffer.from('UNIMPLEMENTED') }]);
-  await answer;
-  expect(single).toHaveLength(1);
-  create('next').catch(() => undefined);
-  expect(opened).toHaveLength(1);
 });
 
 it('an answer that cannot be decoded leaves the outcome unknown', async () => {

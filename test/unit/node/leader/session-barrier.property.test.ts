@@ -72,7 +72,7 @@ it('follows its rule for any order of events, and reports each purge once when i
           { id, nodeId: `node-${id % 3}`, state: 'OPEN', scope },
           held.watermark,
           takenUp,
-          held.countsDeletes ? Infinity : 0,
+          held.countsDeletes,
         );
       };
       const ask = () => {

@@ -42,26 +42,6 @@ describe("a report of the tombstone's revision", () => {
     expect(world.freed).toEqual(['app']);
   });
 
-  it('lets only those purges begin whose drains it names, and whose tombstones it covers', async () => {
-    const id = world.open();
-    world.apply(create('first'));
-    const first = world.catalog.index;
-    world.apply(create('second'));
-    world.apply(markDeleted('first'));
-    world.apply(markDeleted('second'));
-    const reported = world.catalog.index;
-    world.apply(beginDrain(first));
-    const countsDeletesUpTo = world.catalog.index;
-    world.apply(beginDrain(readCurrent(world.catalog.store, '', 'second')!.incarnation));
-    const third = world.draining('third');
-    for (const name of ['first', 'second', 'third'])
-      expect(world.mayProceed(readCurrent(world.catalog.store, '', name)!)).toBe(false);
-    await world.keepAlive(id, reported, { countsDeletesUpTo });
-    expect(world.freed).toEqual(['first']);
-    const answer = await world.keepAlive(id, reported, { countsDeletesUpTo: third.drainRevision! });
-    expect([world.freed, answer.awaitedRevision]).toEqual([['first', 'second'], third.tombstoneRevision]);
-  });
-
   it('does not count for a later delete of the same stream', async () => {
     const id = world.open();
     world.apply(create('app'));

@@ -57,6 +57,26 @@ describe('the end of a drain', () => {
 });
 
 describe('a session of the helper', () => {
+  it.each([0, 1])('is refused at the library level %d, and keeps purges waiting', async (libraryLevel) => {
+    const id = open(undefined);
+    const stream = world.draining('web');
+    await expect(world.keepAlive(id, stream.drainRevision!, { libraryLevel })).rejects.toThrow(
+      `the helper for ${NODE} is too old`,
+    );
+    await world.clock.advance(2 * (TTL_MS + DEADLINE_MS));
+    expect([world.stateOf(id), world.mayProceed(stream)]).toEqual(['OPEN', false]);
+    expect(world.service.objectionTo(stream)).toContain('waits for a report of the helper');
+    await world.keepAlive(id, stream.drainRevision!, { libraryLevel: 2 });
+    expect(world.service.objectionTo(stream)).toBeUndefined();
+  });
+
+  it('is the only one that needs a library level', async () => {
+    for (const id of [world.open({}, NODE), open(undefined, 'writer-1'), world.open({}, 'gateway 1')]) {
+      const lease = await world.keepAlive(id, world.catalog.index, { libraryLevel: 0 });
+      expect(lease.leaseMs).toBe(TTL_MS);
+    }
+  });
+
   it.each(['INGEST', 'QUERY', 'STANDALONE', undefined] as const)(
     'of the kind %s never expires',
     async (kind) => {

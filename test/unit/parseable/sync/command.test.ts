@@ -63,7 +63,6 @@ describe('sexton parseable sync', () => {
       USER_ENV,
       /--ca-file: .* has no certificate/,
     ],
-    ['a lease that is too long', [...NODE, '--session-ttl', '2h'], USER_ENV, /between 5s and 1h/],
   ])('refuses %s', async (_what, args, env, message) => {
     const { status, stderr } = await run(['parseable', 'sync', ...NOBODY, ...args], { env });
     expect(status).toBe(3);

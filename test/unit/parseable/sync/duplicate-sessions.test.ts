@@ -52,10 +52,13 @@ const sessions: SessionsClient['sessions'] = {
       ...TIMES,
       ...unused,
       nodeId: NODE,
+      nodeKind: undefined,
+      nodeVersion: undefined,
+      libraryLevel: undefined,
       state: 'OPEN',
       leaseRemainingMs: TIMES.ttlMs - (nowMs - silentSinceMs),
     }));
-    return { sessions: listed, nextPageToken: '', revision: 1 };
+    return { sessions: listed, nextPageToken: '', releasedNodeIds: [], revision: 1 };
   },
 };
 

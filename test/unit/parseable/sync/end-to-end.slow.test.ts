@@ -152,7 +152,6 @@ interface Helper {
 function help(
   ingest: readonly FakeParseable[],
   query: readonly FakeParseable[] = [defaultQueryNode],
-  sessionTtlMs = 3_600_000,
   standalone: readonly FakeParseable[] = [],
 ): Helper {
   const own = newClient();
@@ -165,7 +164,6 @@ function help(
       discover: undefined,
       credentials: USER,
       deploymentId: undefined,
-      sessionTtlMs,
       uploadDeadlineMs: 1_000,
       callTimeoutMs: 1_000,
     },
@@ -340,7 +338,7 @@ describe('sexton parseable sync', () => {
   it('raises an alarm about a node that is down before any purge is due', async () => {
     const [up, down] = [await node(), await node()];
     await down.stop();
-    const { sync } = help([up, down], undefined, 5_000);
+    const { sync } = help([up, down]);
     await untilHeld([up, down]);
     await until(() => (sync.status().nodes[1]?.state === 'DOWN' ? true : undefined));
     const alarm = async () =>
@@ -358,7 +356,7 @@ describe('sexton parseable sync', () => {
 
   it('counts the objects for the receipt before a standalone node deletes them', async () => {
     const logs = await node('Standalone');
-    help([], [], undefined, [logs]);
+    help([], [], [logs]);
     await untilHeld([logs]);
     await createWeb();
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
@@ -372,7 +370,7 @@ describe('sexton parseable sync', () => {
 
   it('lets a standalone node delete a stream only without symbolic links', async () => {
     const logs = await node('Standalone');
-    const { sync } = help([], [], undefined, [logs]);
+    const { sync } = help([], [], [logs]);
     await untilHeld([logs]);
     await createWeb();
     const untilError = (text: RegExp) =>

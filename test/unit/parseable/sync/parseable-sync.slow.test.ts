@@ -365,7 +365,6 @@ describe('the catalog', () => {
         discover: undefined,
         credentials: USER,
         deploymentId: undefined,
-        sessionTtlMs: 3_600_000,
         uploadDeadlineMs: DEADLINE_MS,
         callTimeoutMs: 10_000,
       },

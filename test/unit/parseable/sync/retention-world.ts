@@ -54,8 +54,7 @@ export class RetentionWorld {
   }
 
   release(name: string): void {
-    const { hold: _, ...stream } = this.streams.get(name)!;
-    this.streams.set(name, stream);
+    this.streams.set(name, { ...this.streams.get(name)!, hold: undefined });
     this.#revision++;
   }
 

@@ -90,7 +90,6 @@ export function run(settings: Partial<ParseableSyncSettings>): ParseableSync {
       discover: undefined,
       credentials: USER,
       deploymentId: undefined,
-      sessionTtlMs: 3_600_000,
       uploadDeadlineMs: DEADLINE_MS,
       callTimeoutMs: 10_000,
       ...settings,
