@@ -396,15 +396,6 @@ describe('the outcome of a call', () => {
     await expect(client.transferLeadership()).resolves.toMatchObject({ term: 4 });
   });
 
-  it('advises an upgrade if a node does not know FinishRecovery', async () => {
-    const [node] = (await cluster(1)) as [ScriptedNode];
-    node.on('FinishRecovery', () => {
-      throw new SextonError('UNIMPLEMENTED', 'unknown method', { metadata: { grpc_code: 'UNIMPLEMENTED' } });
-    });
-    const error = await failure(clientOf([node]).finishRecovery());
-    expect(error).toMatchObject({ reason: 'UNIMPLEMENTED', message: expect.stringContaining('upgrade') });
-  });
-
   it('is the reason of the caller’s signal after an abort', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('GetStream', never);

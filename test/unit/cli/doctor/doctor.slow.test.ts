@@ -76,6 +76,7 @@ it.each([
   ['PURGE_BLOCKED', 'ERROR', 2, 'error'],
   ['TIME_UNKNOWN', 'ERROR', 2, 'error'],
   ['INSECURE', 'WARNING', 1, 'warning'],
+  ['STREAMS_UNCHECKED', 'NOTICE', 0, 'notice'],
 ])('%s is shown as %s, and the exit status and the JSON agree', async (kind, label, status, worst) => {
   const args = ['doctor', `--endpoints=${await startLeader([{ kind: `ALARM_KIND_${kind}` }])}`];
   const text = await run(args);

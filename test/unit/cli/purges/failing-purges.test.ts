@@ -67,7 +67,11 @@ it.each([
   ['DELETED', /waits for its turn or for the end of its last look$/m],
   ['PURGING', /waits for its turn$/m],
 ])('a queued purge of a %s stream says what it may wait for', (state, why) => {
-  const purge = { stream: stream(state, { phase: 'QUEUED' }), waitingNodeIds: [], takenUp: [] };
+  const purge = {
+    stream: { ...stream(state, { phase: 'QUEUED' }), holds: [] },
+    waitingNodeIds: [],
+    takenUp: [],
+  };
   expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);
 });
 

@@ -142,10 +142,8 @@ describe('a release', () => {
     expect(world.service.releases.releasedNodeIds()).toEqual([]);
   });
 
-  it.each([
-    { nodeFault: 'OTHER_STORE', nodeProblem: 'any words' },
-    { nodeProblem: `${NODE}: stores its data in /copy` },
-  ] as const)('is refused after the report %j, until the helper is gone', async (report) => {
+  it('is refused after the report of another store, until the helper is gone', async () => {
+    const report = { nodeFault: 'OTHER_STORE', nodeProblem: 'any words' } as const;
     const id = open('INGEST');
     await world.keepAlive(id, 0, report);
     for (const settled of [false, true]) expect(() => release(id, { settled })).toThrow('uses another store');

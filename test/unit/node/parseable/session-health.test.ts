@@ -97,7 +97,11 @@ describe('alarms', () => {
 
   it('name the problem of a node although no purge waits, and end with it', async () => {
     const id = world.open(HELPER, NODE);
-    await world.keepAlive(id, 0, { nodeDown: true, nodeProblem: `${NODE}: refuses the credentials` });
+    await world.keepAlive(id, 0, {
+      nodeDown: true,
+      nodeFault: 'REFUSES_HELPER',
+      nodeProblem: `${NODE}: refuses the credentials`,
+    });
     expect(alarms()).toEqual([expect.stringMatching(/^INGEST_NODE_DOWN: \S+ refuses the credentials\./)]);
     expect(alarms().join()).not.toContain('release');
     await world.keepAlive(id, 0);
