@@ -25,7 +25,7 @@ it('a new field needs only its proto file, and only the files that differ are wr
   await promisify(execFile)(process.execPath, [join(copy, 'proto/generate-types.js')]);
 
   expect(await readFile(generated('plain-types.ts'), 'utf8')).toContain(
-    'Undefined: no `lastSweepTimeMs` yet.\n   */\n  readonly lastSweepTimeMs?: number | undefined;',
+    'Undefined: no `lastSweepTimeMs` yet.\n   */\n  readonly lastSweepTimeMs: number | undefined;',
   );
   expect(await readFile(generated('to-plain.ts'), 'utf8')).toContain(
     'lastSweepTimeMs: plain.timeMs(wire.lastSweepTime),',

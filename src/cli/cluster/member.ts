@@ -166,7 +166,7 @@ function note({ member, promotable, promotionObstacle }: MemberProgress): string
   return promotionObstacle;
 }
 
-function addedText({ member, members, clusterId, joinArguments = [] }: AddMemberAnswer): string {
+function addedText({ member, members, clusterId, joinArguments }: AddMemberAnswer): string {
   // A voter has a directory, and must never start with an empty one.
   if (member.role === 'VOTER')
     return `member ${member.memberId} is a voter at ${printable(member.address)}\nNothing was changed. To replace it, follow docs/operating/members.md#replace-a-member\n`;

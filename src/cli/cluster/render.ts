@@ -71,7 +71,7 @@ function statusFields(
   isVerbose: boolean,
 ): readonly (readonly [string, string])[] {
   const { leader, leaderSinceMs, purges, objectStore, streamCounts, alarms } = status;
-  const { load, limits = [] } = objectStore;
+  const { load, limits } = objectStore;
   const fields: [string, string][] = [];
   const add = (label: string, text: string, isShown = true): void => {
     if (isShown) fields.push([label, text]);
@@ -108,7 +108,7 @@ function statusFields(
   for (const limit of limits) add('store limit', limit, isVerbose);
   if (nodes.length > 0 && nodes.every(({ backupTo }) => backupTo === 'off'))
     add('backups', 'none are scheduled, because --backup-to is off');
-  if (nodes.some(({ backupsShareDisk }) => backupsShareDisk === true))
+  if (nodes.some(({ backupsShareDisk }) => backupsShareDisk))
     add('backups', "on a member's own disk, and lost with it; see 'sexton doctor'");
   add('feature level', featureLevelText(status), status.featureLevel > 0);
   const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;

@@ -22,7 +22,7 @@ export function judgeBackups(
         CHECK_AGAIN,
       ),
     ];
-  const exposed = nodes.find(({ backupsShareDisk }) => backupsShareDisk === true);
+  const exposed = nodes.find(({ backupsShareDisk }) => backupsShareDisk);
   if (exposed !== undefined) {
     const message = `the backups in ${exposed.backupTo} are on the disk of member ${exposed.memberId}: they are lost with it, and cannot reveal its rollback`;
     return [notice(message, advice, CHECK_AGAIN)];

@@ -64,7 +64,7 @@ function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
   );
 }
 
-function pausedText({ paused = [], pausedCount = 0 }: RecoveryAnswer): string {
+function pausedText({ paused, pausedCount }: RecoveryAnswer): string {
   if (pausedCount === 0) return '';
   const more = pausedCount - paused.length;
   return (

@@ -152,7 +152,7 @@ function since(pause: Pause | undefined): string {
 
 function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
   if (purge === undefined) return '';
-  if (purge.awaitsApproval === true) return "waits for an admin's approval";
+  if (purge.awaitsApproval) return "waits for an admin's approval";
   const silent = new Set(silentNodeIds);
   const awaited = waitingNodeIds.map((id) => (silent.has(id) ? `${id} (down or silent)` : id));
   const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);

@@ -66,7 +66,7 @@ function obstacleOf(
   if (phase === 'BLOCKED') return { cause: blockedReason, text: `is BLOCKED: ${lastError}` };
   if (phase === 'PAUSED')
     return { cause: phase, text: `is PAUSED: 'sexton purge list ${streamWord(stream)}' says why` };
-  return awaitsApproval === true
+  return awaitsApproval
     ? {
         cause: 'approval',
         text: `waits for an admin's approval: 'sexton purge approve ${streamWord(stream)}', with that admin's credentials`,

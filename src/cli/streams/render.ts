@@ -112,10 +112,10 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
       `${phaseText(stream)}, ${hasCounts ? deleted : uncounted}` +
         (purge.uploadsAborted > 0 ? `, ${count(purge.uploadsAborted)} uploads` : ''),
     ]);
-    if (purge.gracePeriodRaised === true) fields.push(['grace period', "raised to the policy's minimum"]);
+    if (purge.gracePeriodRaised) fields.push(['grace period', "raised to the policy's minimum"]);
     if (purge.graceEnd !== undefined)
       fields.push(['grace ended', time(purge.graceEnd.endTimeMs) + by(purge.graceEnd.endedBy)]);
-    if (purge.awaitsApproval === true)
+    if (purge.awaitsApproval)
       fields.push(['waits for', "an admin's 'sexton purge approve NAME', with that admin's credentials"]);
     if (purge.approval !== undefined)
       fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);

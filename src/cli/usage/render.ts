@@ -89,8 +89,8 @@ export function totalsText(
   nowMs: number,
 ): string {
   const { live, deleted, unknown, residue, freed, damagedStreams } = totals;
-  const { internal = { objectCount: 0, byteCount: 0 }, acknowledgedStreams = 0 } = totals;
-  const { uncheckedStreams = 0, partlyCheckedStreams = 0, oversizedStreams = 0 } = totals;
+  const { internal, acknowledgedStreams } = totals;
+  const { uncheckedStreams, partlyCheckedStreams, oversizedStreams } = totals;
   const unchecked = Math.max(uncheckedStreams, oversizedStreams);
   const uncounted = uncountedText(totals);
   const isComplete = (scans.last?.incompleteReason ?? '') === '';
@@ -137,7 +137,7 @@ export function streamUsageText(
   nowMs: number,
   look: TableLook,
 ): string {
-  const { history, findings, retentionDays, verdict, leftOut = '' } = stream;
+  const { history, findings, retentionDays, verdict, leftOut } = stream;
   const name = qualifiedName(stream);
   const fields = renderFields([
     ['stream', `${name}, incarnation ${stream.incarnation}, ${stream.state}`],

@@ -68,7 +68,7 @@ async function run(stage: Stage): Promise<void> {
     return stream.state === 'DELETED';
   });
   await stage.mustHold(theirs.prefix, before, 'until the recovery is finished');
-  const { paused = [] } = await second.client.finishRecovery();
+  const { paused } = await second.client.finishRecovery();
   stage.must(
     paused.some(({ name }) => name === 'app'),
     'the delete during the recovery stays paused after its end',

@@ -43,6 +43,7 @@ async function startLeader(alarms: readonly object[] = []): Promise<string> {
       term: 3,
       leaderId: 1,
       version: packageVersion(),
+      backupTo: 's3://backups/',
       members: [member],
     }))
     .on('GetLeaderStatus', () => ({
@@ -112,7 +113,7 @@ describe('a bucket', () => {
         : undefined;
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
-    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 10 }, () => 'OK'));
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 11 }, () => 'OK'));
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 
