@@ -3,7 +3,6 @@ import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../cli
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
-  allHolds,
   by,
   holdText,
   bytes,
@@ -102,7 +101,7 @@ function obstacles(purge: Purge, summary: PurgeSummary, nowMs: number): string[]
   const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
   const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
   const texts = [
-    ...allHolds(purge.stream).map((each) => `held since ${holdText(each)}`),
+    ...purge.stream.holds.map((each) => `held since ${holdText(each)}`),
     ownPause(purge),
     isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
     delayOf(purge),
@@ -153,7 +152,7 @@ function since(pause: Pause | undefined): string {
 
 function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
   if (purge === undefined) return '';
-  if (purge.awaitsApproval === true) return "waits for an admin's approval";
+  if (purge.awaitsApproval) return "waits for an admin's approval";
   const silent = new Set(silentNodeIds);
   const awaited = waitingNodeIds.map((id) => (silent.has(id) ? `${id} (down or silent)` : id));
   const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);

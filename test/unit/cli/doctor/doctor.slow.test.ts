@@ -43,6 +43,7 @@ async function startLeader(alarms: readonly object[] = []): Promise<string> {
       term: 3,
       leaderId: 1,
       version: packageVersion(),
+      backupTo: 's3://backups/',
       members: [member],
     }))
     .on('GetLeaderStatus', () => ({
@@ -72,11 +73,11 @@ it('reports a node without TLS once, and in its own words', async () => {
 
 it.each([
   ['GATEWAY_GONE', 'ERROR', 2, 'error'],
-  ['EVENTS_REFUSED', 'ERROR', 2, 'error'],
   ['GRACE_PERIOD_SHORT', 'ERROR', 2, 'error'],
   ['PURGE_BLOCKED', 'ERROR', 2, 'error'],
   ['TIME_UNKNOWN', 'ERROR', 2, 'error'],
   ['INSECURE', 'WARNING', 1, 'warning'],
+  ['STREAMS_UNCHECKED', 'NOTICE', 0, 'notice'],
 ])('%s is shown as %s, and the exit status and the JSON agree', async (kind, label, status, worst) => {
   const args = ['doctor', `--endpoints=${await startLeader([{ kind: `ALARM_KIND_${kind}` }])}`];
   const text = await run(args);
@@ -112,7 +113,7 @@ describe('a bucket', () => {
         : undefined;
     const { status, stdout, stderr } = await examine(s3.storeUrl('logs'), s3.environment);
     expect([status, stderr]).toEqual([0, '']);
-    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 10 }, () => 'OK'));
+    expect(stdout.match(/^\S+/gm)).toEqual(Array.from({ length: 11 }, () => 'OK'));
     expect(s3.buckets.get('logs')?.objects.size).toBe(0);
   });
 

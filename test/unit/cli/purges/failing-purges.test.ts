@@ -38,7 +38,7 @@ it.each([
 });
 
 it.each([
-  ['VOTER', /^OK +no alarm so far, but .* whether member 2 is well .*too old/],
+  ['VOTER', /^OK +no alarm so far, but .* whether member 2 is well .*no report/],
   ['LEARNER', /all is well/],
 ])('status without the report of a %s begins with %s', (role, line) => {
   const members = [{ member: { memberId: 2, role }, reachable: true, alarmsReported: false }];
@@ -67,7 +67,11 @@ it.each([
   ['DELETED', /waits for its turn or for the end of its last look$/m],
   ['PURGING', /waits for its turn$/m],
 ])('a queued purge of a %s stream says what it may wait for', (state, why) => {
-  const purge = { stream: stream(state, { phase: 'QUEUED' }), waitingNodeIds: [], takenUp: [] };
+  const purge = {
+    stream: { ...stream(state, { phase: 'QUEUED' }), holds: [] },
+    waitingNodeIds: [],
+    takenUp: [],
+  };
   expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);
 });
 
