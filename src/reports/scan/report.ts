@@ -19,7 +19,7 @@ export interface ScannedStream extends StreamId {
   readonly isDamaged: boolean;
   /** Empty beyond the limit of findings, also if the stream is damaged. */
   readonly findings: readonly CheckFinding[];
-  /** Absent in the entries of releases up to 0.4.0. */
+  /** Absent in the first form of the stored entries. */
   readonly coverage?: Coverage | undefined;
   /** For the next check. It includes the retention policy that was last seen. */
   readonly memo: CheckMemo | undefined;

@@ -2,9 +2,8 @@
  * IngestService over real gRPC, with a leader and a follower: the leader answers, whichever node receives the
  * call.
  */
-import { Metadata, status } from '@grpc/grpc-js';
+import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { CLUSTER_UID_HEADER } from '../../../../src/rpc/cluster-uid.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
 import type { StorageAudits } from '../../../../src/server/audit/audit-storage.js';
@@ -156,8 +155,7 @@ describe('KeepAlive', () => {
         sequence: 1,
         leaseRemaining: { seconds: 30, nanos: 0 },
         drainedRevision: id,
-        // The tombstone, because this caller does not name the cluster.
-        awaitedRevision: dead - 1,
+        awaitedRevision: dead,
         revision: dead,
       });
       call.send(id, 2, dead);
@@ -166,13 +164,10 @@ describe('KeepAlive', () => {
     }
   });
 
-  it('awaits the drain of a stream, not its delete, from a caller that names the cluster and does not count deletes', async () => {
-    const metadata = new Metadata();
-    metadata.set(CLUSTER_UID_HEADER, 'a'.repeat(32));
-    vi.spyOn(follower.cluster, 'clusterUid').mockReturnValue('a'.repeat(32));
+  it('awaits the drain of a stream, not its delete, from a caller that does not count deletes', async () => {
     const id = await opened(atFollower);
     const dead = draining('app');
-    const call = new KeepAlives(atFollower, metadata);
+    const call = new KeepAlives(atFollower);
     call.send(id, 1, dead - 1);
     expect((await call.answer()).awaitedRevision).toBe(dead);
     call.send(id, 2, dead - 1, { countsDeletes: true });
