@@ -17,4 +17,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 1.7.1
+    newTag: 2.0.0
