@@ -14,6 +14,7 @@ import { folderOfMinute } from '../../../src/bucket-layout/parseable/keys.js';
 import { readOwnerMarker } from '../../../src/objectstore/owner-marker.js';
 import { StoreWatch } from '../../../src/purge/store/store-watch.js';
 import { IDLE_PURGES } from '../../../src/purge/purge-status.js';
+import { abortable, aborted } from '../../../src/shared/abort.js';
 import { deferred } from '../../../src/shared/deferred.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { systemRandom } from '../../../src/shared/random.js';
@@ -225,7 +226,6 @@ it("backups in the logs' bucket wait for its marker, and raise no alarm for a sh
   const node = { cluster, clock: world.clock, logger: silentLogger, backupMetrics };
   const { done } = backups.whileLeading(node, leader, ending.signal);
   await world.clock.advance(10 * MINUTE_MS);
-  await backups.saveBeforeStop();
   expect([listings, backups.alarms()]).toEqual([0, []]);
   owned.resolve();
   await world.clock.advance(4 * MINUTE_MS);
@@ -234,6 +234,43 @@ it("backups in the logs' bucket wait for its marker, and raise no alarm for a sh
   expect(backups.alarms()).toMatchObject([{ kind: 'BACKUP_OVERDUE' }]);
   ending.abort(new Error('leadership is over'));
   await done;
+});
+
+describe('the backup before a stop', () => {
+  /** The saves of the two schedules end only with their signals. Returns how many have begun before and after the stop. */
+  async function lead(ownedBucket?: () => Promise<void>) {
+    const { cluster } = nodes.node(1);
+    await nodes.until(() => cluster.clusterUid());
+    const begun: string[] = [];
+    const place = {
+      description: 'the bucket',
+      list: () => Promise.resolve([]),
+      save: (name: string, _content: unknown, signal: AbortSignal) =>
+        begun.push(name) <= 2 ? abortable(new Promise(() => undefined), signal) : Promise.resolve(),
+    } as unknown as BackupPlace;
+    const own = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom, ownedBucket);
+    const backupMetrics = { saved: () => undefined, failed: () => undefined };
+    const leader = Object.assign(world.lead().leader, {
+      reader: () => ({ get: () => undefined }),
+      store: world.store.as('leader'),
+    });
+    const node = { cluster, clock: world.clock, logger: silentLogger, backupMetrics };
+    const { done } = own.whileLeading(node, leader, ending.signal);
+    await world.clock.advance(MINUTE_MS);
+    const before = begun.length;
+    await world.clock.run(own.saveBeforeStop());
+    ending.abort(new Error('leadership is over'));
+    await done;
+    return [before, begun.length];
+  }
+
+  it('does not wait for the scheduled ones', async () => {
+    expect(await lead()).toEqual([2, 3]);
+  });
+
+  it("is not saved in a bucket that may be another cluster's", async () => {
+    expect(await lead(() => aborted(ending.signal))).toEqual([0, 0]);
+  });
 });
 
 it.each(['list', 'read'])('a term ends although a %s of the backups hangs', async (hanging) => {
