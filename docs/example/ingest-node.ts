@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { guardS3, SextonClient, type IngestSession } from 'sexton';
+import { guardS3, SextonClient, type IngestSession, type Stream } from 'sexton';
 import { drainSpool, PAUSE_MS } from './ingest-node/lanes.ts';
 import {
   INGEST_NODE_ID,
@@ -50,7 +50,7 @@ async function runSession(client: SextonClient): Promise<void> {
   let isOver = false;
   void session.ended.then(() => (isOver = true));
   const isWanted = (): boolean => !isOver && !signal.aborted;
-  const drained = drainSpool((name, file) => ingest(session, name, file), isWanted);
+  const drained = drainSpool((name, file) => ingest(client, session, name, file), isWanted);
   try {
     await Promise.race([drained, stopped]);
   } finally {
@@ -60,14 +60,30 @@ async function runSession(client: SextonClient): Promise<void> {
 }
 
 /** If this rejects, for whatever reason, the file stays in the spool and is tried again. */
-async function ingest(session: IngestSession, name: string, file: string): Promise<void> {
+async function ingest(
+  client: SextonClient,
+  session: IngestSession,
+  name: string,
+  file: string,
+): Promise<void> {
   const stream = await session.lookUp({ name });
   if (stream === undefined) return discard(name, file, 'no such stream is ACTIVE'); // The cluster has confirmed it.
   const path = join(INGEST_SPOOL, name, file);
-  if (await isOlderThan(stream, path)) return discard(name, file, 'it is older than the stream');
+  if (await isTooOld(client, stream, path)) return discard(name, file, 'it is older than the stream');
   const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
   if (s3 === undefined) await session.guard(stream, (signal) => copyToDirectory(path, key, signal));
   else await uploadToS3(guardS3(session, stream, s3), path, key);
   await rm(path);
   console.log(`stored ${key}`);
+}
+
+/** Such a file may have been written for an earlier stream of this name, whose data must not return. */
+async function isTooOld(client: SextonClient, stream: Stream, path: string): Promise<boolean> {
+  if (!(await isOlderThan(stream.createTimeMs ?? 0, path))) return false;
+  if (!stream.adopted) return true;
+  // An adopted stream is older than its `createTimeMs`, so the earlier deletes of its name decide.
+  const earlier = (await client.listIncarnations(stream)).filter(
+    (each) => each.incarnation < stream.incarnation,
+  );
+  return isOlderThan(Math.max(0, ...earlier.map(({ deleteTimeMs = 0 }) => deleteTimeMs)), path);
 }

@@ -49,19 +49,23 @@ class OlderFileError(NotAppliedError):
     """The file may have been written for an earlier stream of this name, whose data must not return."""
 
 
-def is_older_than(stream: Stream, modified_s: float) -> bool:
-    if stream.adopted:  # It is older than its `create_time`.
-        return False
-    began_s: float = stream.create_time.ToMilliseconds() / 1000 - CLOCK_SLACK_S
+def is_before(modified_s: float, cluster_time_s: float) -> bool:
     # A time in the future comes from a wrong clock, and says nothing about the file.
-    return modified_s < began_s <= time.time()
+    return modified_s < cluster_time_s - CLOCK_SLACK_S <= time.time()
+
+
+async def is_too_old(session: Session, stream: Stream, modified_s: float) -> bool:
+    if not is_before(modified_s, stream.create_time.ToMilliseconds() / 1000):
+        return False
+    # An adopted stream is older than its `create_time`, so the earlier deletes of its name decide.
+    return not stream.adopted or is_before(modified_s, await session.earlier_delete_s(stream))
 
 
 @asynccontextmanager
 async def first_permit(session: Session, name: str, path: Path) -> AsyncIterator[tuple[Stream, float]]:
     modified_s = path.stat().st_mtime
     async with session.permit(name) as (stream, deadline_s):
-        if is_older_than(stream, modified_s):
+        if await is_too_old(session, stream, modified_s):
             raise OlderFileError
         yield stream, deadline_s
 

@@ -30,7 +30,7 @@ from sexton.v1.ingest_service_pb2 import (
 from sexton.v1.ingest_service_pb2 import Session as OpenedSession
 from sexton.v1.ingest_service_pb2_grpc import IngestServiceStub
 from sexton.v1.stream_pb2 import STREAM_STATE_ACTIVE, Stream
-from sexton.v1.stream_service_pb2 import GetStreamRequest
+from sexton.v1.stream_service_pb2 import GetStreamRequest, ListStreamsRequest
 from sexton.v1.stream_service_pb2_grpc import StreamServiceStub
 
 CALL_TIMEOUT_S = 5
@@ -173,6 +173,25 @@ class Session:
             finally:
                 pin.until_s = settles_s
                 self._lease_timers.remove(lease)
+
+    async def earlier_delete_s(self, stream: Stream) -> float:
+        """When an earlier incarnation of the name was last deleted, or 0. Call it before your request."""
+        request = ListStreamsRequest(name_prefix=stream.name, show_deleted=True)
+        latest_s = 0.0
+        while True:
+            try:
+                with self._node() as (channel, headers):
+                    stub = StreamServiceStub(channel)
+                    page = await stub.ListStreams(request, metadata=headers, timeout=CALL_TIMEOUT_S)
+            except CallError as error:
+                raise NotAppliedError(str(error)) from error
+            for each in page.streams:  # The name comes before longer ones, with its oldest incarnation first.
+                if each.name != stream.name or each.incarnation >= stream.incarnation:
+                    return latest_s
+                latest_s = max(latest_s, each.delete_time.ToMilliseconds() / 1000)
+            if not page.next_page_token:
+                return latest_s
+            request.page_token = page.next_page_token
 
     async def keep_alive(self) -> None:
         """Rule 7. Returns when the session is over."""

@@ -35,18 +35,11 @@ export async function claim(name: string, file: string): Promise<string> {
   return claimed;
 }
 
-interface Stream {
-  readonly adopted?: boolean | undefined;
-  readonly createTimeMs?: number | undefined;
-}
-
-/** Such a file may have been written for an earlier stream of this name, whose data must not return. */
-export async function isOlderThan(stream: Stream, path: string): Promise<boolean> {
-  // An adopted stream is older than its `createTimeMs`.
-  if (stream.adopted === true) return false;
-  const beganMs = (stream.createTimeMs ?? 0) - CLOCK_SLACK_MS;
+/** Whether the file was last written before a time of the cluster. */
+export async function isOlderThan(timeMs: number, path: string): Promise<boolean> {
+  const limitMs = timeMs - CLOCK_SLACK_MS;
   // A time in the future comes from a wrong clock, and says nothing about the file.
-  return beganMs <= Date.now() && (await stat(path)).mtimeMs < beganMs;
+  return limitMs <= Date.now() && (await stat(path)).mtimeMs < limitMs;
 }
 
 /** Moves the file aside, because a person may still create or undelete its stream. */

@@ -211,8 +211,13 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   await mkdir(join(bucket, 'kept'), { recursive: true });
   await writeFile(join(bucket, 'kept/earlier.log'), 'earlier');
   await client.adoptStream({ name: 'adopted', prefix: 'kept/', as: 'ACTIVE', execute: true });
+  await client.createStream({ name: 'again' });
+  await client.deleteStream({ name: 'again' });
+  await mkdir(join(bucket, 'second'));
+  await writeFile(join(bucket, 'second/earlier.log'), 'earlier');
+  await client.adoptStream({ name: 'again', prefix: 'second/', as: 'ACTIVE', execute: true });
   const example = startExample(running, { INGEST_BUCKET: bucket }, language);
-  const names = ['web', 'chosen', 'adopted'];
+  const names = ['web', 'chosen', 'adopted', 'again'];
   for (const name of names) {
     await example.add(name, 'old', 'old', new Date(Date.now() - 3_600_000));
     await example.add(name, 'new', 'new');
@@ -222,7 +227,9 @@ it.each(EXAMPLES)('$name sets the files of an earlier stream of the name aside',
   expect(await textsIn(join(bucket, prefix))).toEqual(['new']);
   expect(await textsIn(join(bucket, 'data'))).toEqual(['new']);
   expect((await textsIn(join(bucket, 'kept'))).sort()).toEqual(['earlier', 'new', 'old']);
-  for (const name of ['web', 'chosen']) expect(await example.waiting(`.discarded/${name}`)).toEqual(['old']);
+  expect((await textsIn(join(bucket, 'second'))).sort()).toEqual(['earlier', 'new']);
+  for (const name of ['web', 'chosen', 'again'])
+    expect(await example.waiting(`.discarded/${name}`)).toEqual(['old']);
   expect((await client.sessions.listPage()).sessions).toMatchObject([{ uploadDeadlineMs: 600_000 }]);
 });
 

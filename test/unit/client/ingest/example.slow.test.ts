@@ -18,13 +18,13 @@ const PROGRAM = `import { S3Client } from '@aws-sdk/client-s3';
 import { SextonClient } from 'sexton-client';
 const client = new SextonClient();
 const INGEST_SPOOL = '', INGEST_NODE_ID = 'n1';
-const join = () => {}, rm = join, discard = join, isOlderThan = join, console = { log: join };
+const join = () => {}, rm = join, discard = join, isTooOld = join, console = { log: join };
 const s3 = undefined;
 const copyToDirectory = (path, key) => new S3Client().send({ Key: key.replace('n1.', '') });
 async function ingest(files) {
   ${QUOTED}
   const session = await client.openIngestSession({ nodeId: 'n1' });
-  for await (const { stream, name } of files) await ingest(session, stream, name);
+  for await (const { stream, name } of files) await ingest(client, session, stream, name);
   await session.close();
   client.close();
 }`;
