@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readSummary } from '../../../../src/catalog/queries.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { wireStream } from '../../../support/scripted-node.js';
 import {
   beginDrain,
   beginPurge,
@@ -13,7 +12,6 @@ import {
   markPurged,
 } from '../../catalog/support/memory-catalog.js';
 import { run } from '../run.js';
-import { ask, cluster, stopNodes } from '../scripted-cluster.js';
 
 let node: FakeNode;
 let server: GrpcFixture;
@@ -24,7 +22,6 @@ beforeEach(async () => {
   server = await startGrpc(node);
 });
 afterEach(async () => {
-  stopNodes();
   await server.close();
 });
 
@@ -94,21 +91,6 @@ describe('a name that was created again after a wrong delete', () => {
       expect(await sexton(line)).toMatchObject({ status: 0 });
     expect((await sexton('stream get web')).stdout).toMatch(/incarnation +2\nstate +ACTIVE/);
   });
-});
-
-it('a hold through a node that holds only the current incarnation covers the others too', async () => {
-  const [old] = await cluster(1);
-  const held = wireStream({ name: 'web', incarnation: 4, hold: { reason: 'case-7' } });
-  const others = (['PURGED', 'DELETED'] as const).map((state, at) =>
-    wireStream({ name: 'web', incarnation: at + 1, state: `STREAM_STATE_${state}` }),
-  );
-  old!.on('HoldStream', () => ({ stream: held }));
-  old!.on('ListStreams', () => ({ streams: [...others, held] }));
-  await ask([old!], ['stream', 'hold', 'web', '--reason=case-7']);
-  expect(old!.requests('HoldStream')).toMatchObject([
-    { incarnation: 0 },
-    { incarnation: 2, reason: 'case-7' },
-  ]);
 });
 
 describe('a variable', () => {

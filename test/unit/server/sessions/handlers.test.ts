@@ -3,7 +3,7 @@
  * call.
  */
 import { status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
 import type { StorageAudits } from '../../../../src/server/audit/audit-storage.js';
