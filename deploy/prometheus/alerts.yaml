@@ -708,17 +708,6 @@ groups:
             Start the helper, or see its log. If it runs without a node that was removed for good, run
             `sexton parseable release URL`.
 
-      - alert: SextonEventsRefused
-        expr: max by (job, namespace) (sexton_alarms{kind="events_refused"}) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: 'Clients still send to deleted streams of {{ $labels.job }}, which will be purged'
-          description: >-
-            `sexton status` names the streams. If a delete was a mistake, run `sexton stream undelete NAME` before the grace
-            period ends. Otherwise stop the clients.
-
       - alert: SextonRetentionNotSuspended
         expr: max by (job, namespace) (sexton_alarms{kind="retention_not_suspended"}) > 0
         # Each new hold raises the alarm for about a minute.
