@@ -102,7 +102,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-token-means-another-bucket',
     about: 'A listing that lags for a moment raises a critical alarm. All purges still finish.',
-    edits: [{ file: COMPARISON, find: 'nowMs - sinceMs >= MISSING_AFTER_MS', replace: 'true' }],
+    edits: [{ file: COMPARISON, find: 'askedMs - sinceMs >= MISSING_AFTER_MS', replace: 'true' }],
   },
   {
     name: 'store-watch-gives-up',

@@ -36,3 +36,34 @@ it.each([
   expect(hasFailed).toBe(true);
   expect(comparison.problem).toBe(problem);
 });
+
+it('takes a token for missing only after a look that began late enough', async () => {
+  const clock = new VirtualClock();
+  let looks = 0;
+  const comparison = new BucketComparison({
+    processEpoch: 1,
+    tokens: {
+      write: async () => ({ isRetained: false }),
+      async has() {
+        // The process is frozen while the second answer is on its way.
+        if (++looks === 2) clock.advanceSync(60_000);
+        return false;
+      },
+    },
+    clock,
+    logger: silentLogger,
+    members: () => [1, 2],
+    isSilent: () => false,
+    changed: () => undefined,
+    fatal: (error) => expect.unreachable(String(error)),
+  });
+  comparison.receive(2, { process: '2', receiverProcess: '1', token: '2-1', finding: 'found' });
+  const relationAfter = async (count: number) => {
+    for (let ticks = 0; ticks < 100 && looks < count; ticks++) {
+      comparison.tick();
+      await clock.advance(100);
+    }
+    return comparison.relationTo(2);
+  };
+  expect([await relationAfter(2), await relationAfter(3)]).toEqual(['doubted', 'other']);
+});
