@@ -68,6 +68,12 @@ export class Gateway {
     return (await createStream(this.#createDeps, STREAM, {}, new AbortController().signal)).kind === 'ready';
   }
 
+  /** Whether the gateway answers a read of the stream's details itself, as it does for a deleted stream. */
+  hidesStream(): boolean {
+    const route = { kind: 'detail', stream: STREAM, writes: false } as const;
+    return decide(route, this.#link.knowledge(), RULES).kind === 'refuse';
+  }
+
   /** Returns the id of the event if the gateway acknowledges it. */
   async send(node: ParseableNode): Promise<number | undefined> {
     const decision = decide({ kind: 'events', streams: [STREAM] }, this.#link.knowledge(), RULES);

@@ -41,8 +41,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'watch-resumes-without-a-listing',
-    about:
-      'After a rollback of the disks, a gateway keeps refusing the events of a stream whose delete is lost.',
+    about: 'After a rollback of the disks, a gateway keeps hiding a stream whose delete is lost.',
     edits: [
       {
         file: WATCH,

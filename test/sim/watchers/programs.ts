@@ -51,6 +51,10 @@ export class Programs {
     return (await this.#gateway.send(this.#site.writers[0])) !== undefined;
   }
 
+  hidesStream(): boolean {
+    return this.#gateway.hidesStream();
+  }
+
   memberWatchedBy(host: string): Machine {
     return this.#stage.members.find((member) => member.host === this.#watchedHosts.get(host))!;
   }

@@ -56,7 +56,8 @@ async function revisionsUsedAgain(stage: Stage): Promise<void> {
   await rollBack();
   await change(stage);
   stage.network.healAll();
-  await stage.until(() => programs.passesEvent(), 'the gateway to pass events of the stream that is back');
+  await stage.until(() => !programs.hidesStream(), 'the gateway to show the stream that is back');
+  await stage.until(() => programs.passesEvent(), 'the gateway to pass its events');
 }
 
 async function catalogStaysBehind(stage: Stage): Promise<void> {
@@ -117,7 +118,7 @@ async function deleteAfterSnapshot(
   await rollBack();
   await stage.wait(SETTLE_MS);
   await stage.client.deleteStream({ ...STREAM, gracePeriodMs: HOUR_MS });
-  await stage.until(async () => !(await programs.passesEvent()), 'the gateway to refuse events');
+  await stage.until(() => programs.hidesStream(), 'the gateway to hide the stream');
   return { programs, rollBack };
 }
 
