@@ -78,7 +78,9 @@ async function dataOfOthers(stage: Stage, keys: readonly string[]): Promise<void
   const { oracle } = await withParseable(stage, 'standalone');
   const metadata = encodeStreamJson({ createdAt: '2025-01-01T00:00:00+00:00', manifests: [] });
   const key = PREFIX + random.pick(keys);
-  bucket.contents.put({ key, body: metadata, lastModifiedMs: bucket.wallMs() - DAY_MS });
+  // A file that is older than the stream stops the purge by its age alone.
+  const ageMs = random.pick([0, DAY_MS]);
+  bucket.contents.put({ key, body: metadata, lastModifiedMs: bucket.wallMs() - ageMs });
   oracle.protect(`${key} belongs to somebody else`);
   await client.deleteStream({ ...STREAM, gracePeriodMs: random.pick([0, 0, 5_000]) });
   await oracle.demandBlocked();
