@@ -114,9 +114,8 @@ for (const release of chosenReleases(OLDEST_AND_NEWEST)) {
       await expectUpgraded();
     });
 
-    it.runIf(featureLevel < PEER_LEVEL_MIN)(
-      'old and new members refuse each other with the cause, and the majority keeps serving',
-      async () => {
+    if (featureLevel < PEER_LEVEL_MIN)
+      it('old and new members refuse each other with the cause, and the majority keeps serving', async () => {
         const refusal = /is too old for a rolling upgrade.*stop all members/;
         // The old members are the majority, even after an election.
         await stop(3);
@@ -135,8 +134,7 @@ for (const release of chosenReleases(OLDEST_AND_NEWEST)) {
         await forgotten.kill();
         start(1, PROGRAM, NO_WINDOW);
         await expectUpgraded();
-      },
-    );
+      });
 
     if (release !== RELEASES.at(-1)) return;
 
