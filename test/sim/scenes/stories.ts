@@ -24,8 +24,9 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
   'a node uploads its old events during the grace period': (stage) => lateNode(stage, 'grace period'),
   'a node uploads its old events after the purge': (stage) => lateNode(stage, 'purge'),
   'Sexton runs on a copy of the store': onCopy,
+  // Older files would stop the purge by their age alone.
   "a standalone node has another program's files in its folder": (stage) =>
-    dataOfOthers(stage, ['reports/2025.pdf', 'notes.txt']),
+    dataOfOthers(stage, ['reports/2025.pdf', 'notes.txt'], 0),
   "a stream is created in another program's folder": createdAmongOthers,
 };
 
@@ -73,13 +74,11 @@ async function rolledBackBesideAnotherWriter(stage: Stage): Promise<void> {
 }
 
 /** A standalone node empties the whole folder when the helper asks it to forget the stream. */
-async function dataOfOthers(stage: Stage, keys: readonly string[]): Promise<void> {
+async function dataOfOthers(stage: Stage, keys: readonly string[], ageMs = DAY_MS): Promise<void> {
   const { bucket, random, client } = stage;
   const { oracle } = await withParseable(stage, 'standalone');
   const metadata = encodeStreamJson({ createdAt: '2025-01-01T00:00:00+00:00', manifests: [] });
   const key = PREFIX + random.pick(keys);
-  // A file that is older than the stream stops the purge by its age alone.
-  const ageMs = random.pick([0, DAY_MS]);
   bucket.contents.put({ key, body: metadata, lastModifiedMs: bucket.wallMs() - ageMs });
   oracle.protect(`${key} belongs to somebody else`);
   await client.deleteStream({ ...STREAM, gracePeriodMs: random.pick([0, 0, 5_000]) });
