@@ -60,6 +60,8 @@ export class Witnesses {
   /** When the term began, or before this leader's latest backup. */
   #revision: number;
   #firstNames: ReadonlySet<string> | undefined;
+  /** The latest answer of {@link list}. */
+  #listed: readonly string[] = [];
   /** The backups that this leader has reported as newer. */
   readonly #newer = new Set<string>();
   /** Those of them that have no `.keep` yet, with the cause. */
@@ -98,14 +100,19 @@ export class Witnesses {
     const [unprotected] = this.#unprotected;
     if (unprotected !== undefined)
       throw new Error(`${unprotected[0]}${KEEP_SUFFIX} cannot be saved: ${unprotected[1]}`);
+    this.#listed = names;
     return names;
   }
 
   /** Leaves the generation file of a saved backup. `revision`: of the catalog before the backup began. */
   async add(backup: string, revision: number, signal: AbortSignal): Promise<void> {
-    const { place, catalog, clock, logger } = this.#deps;
+    const { place, catalog, clock, logger, leading } = this.#deps;
     this.#saved = backup;
-    const names = await this.list();
+    const names = await this.list().catch((error: unknown) => {
+      if (!leading.aborted || isUnrecoverable(error)) throw error;
+      // If all members stop, the term can end during the last backup. The listing before that backup then serves.
+      return this.#listed;
+    });
     const [uid, before] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined || before === undefined) return;
     // Until its resume, a catalog that was rolled back must not accuse the right one, to which the operator may still return.
@@ -120,7 +127,7 @@ export class Witnesses {
     this.#revision = Math.max(this.#revision, revision);
     const witness = { backup, uid, generation: readGeneration(catalog()) ?? before, revision };
     await place.save(witnessName(witness), Readable.from([]), signal);
-    await this.#removeEarlier(witness, names);
+    if (!leading.aborted) await this.#removeEarlier(witness, names);
   }
 
   async #look(): Promise<readonly string[]> {

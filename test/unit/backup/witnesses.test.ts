@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { abortablePlace } from '../../../src/backup/abortable-place.js';
 import { backupName, RECENT_SUFFIX, witnessName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { Witnesses } from '../../../src/backup/witnesses.js';
@@ -47,15 +48,18 @@ function leader(earlier: readonly Command[]) {
   const log: Command[] = [];
   const apply = (command: Command) => (log.push(command), catalog.apply(command));
   earlier.forEach(apply);
+  const term = new AbortController();
   const witnesses = new Witnesses({
-    place,
+    place: abortablePlace(place, term.signal),
     clusterId: 'logs',
     catalog: () => catalog.store,
     propose: (command) =>
-      faults.hasMajority ? Promise.resolve(apply(command)) : Promise.reject(new Error('no majority')),
+      faults.hasMajority && !term.signal.aborted
+        ? Promise.resolve(apply(command))
+        : Promise.reject(new Error('no majority')),
     clock,
     logger: silentLogger,
-    leading: signal,
+    leading: term.signal,
   });
   return {
     log,
@@ -64,8 +68,9 @@ function leader(earlier: readonly Command[]) {
     meta: () => readMeta(catalog.store),
     generation: () => readGeneration(catalog.store),
     isOutdated: () => witnesses.look().then(() => readMeta(catalog.store).pausedByRestore),
-    async backUp(): Promise<string> {
+    async backUp({ outlastsTerm = false } = {}): Promise<string> {
       await witnesses.list();
+      if (outlastsTerm) term.abort(new Error('the other members have stopped'));
       clock.advanceSync(1_000);
       const name = backupName('logs', clock.wallMs(), RECENT_SUFFIX);
       files.set(name, new Error('a backup with a witness is not read'));
@@ -123,6 +128,21 @@ it('a leader that wakes up from a snapshot with memory finds the later witness',
   const { right } = await history();
   await leader([...right.log, create('api')]).backUp();
   expect(await right.isOutdated()).toBe(true);
+});
+
+it('a backup that outlasts its term shows a later rollback, and leaves the right catalog alone', async () => {
+  const { right } = await history();
+  const snapshot = [...right.log];
+  right.apply(create('api'));
+  const backup = await right.backUp({ outlastsTerm: true });
+  expect(await leader(right.log).isOutdated()).toBe(false);
+  expect(await leader(snapshot).witnesses.list()).toContain(`${backup}.keep`);
+});
+
+it('a rolled-back catalog does not accuse the right one with a backup that outlasts its term', async () => {
+  const { right, snapshot } = await history();
+  await leader(snapshot).backUp({ outlastsTerm: true });
+  expect(await leader(right.log).isOutdated()).toBe(false);
 });
 
 it('the revision shows the loss of a backup that found no majority', async () => {

@@ -2,7 +2,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { backupName } from '../../../src/backup/backup-names.js';
+import { backupName, RECENT_SUFFIX } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import {
   type BackupMember,
@@ -187,6 +187,17 @@ it('a stream that cannot be listed does not hide the new events of the next one'
   expect(await alarmsAfter(3)).toMatch(/^PURGE_BLOCKED: stream api/);
 });
 
+/** Begins a term of the backups, with an empty catalog. */
+function leadWith(scheduled: ScheduledBackups, logger = silentLogger) {
+  const backupMetrics = { saved: () => undefined, failed: () => undefined };
+  const leader = Object.assign(world.lead().leader, {
+    reader: () => ({ get: () => undefined }),
+    store: world.store.as('leader'),
+  });
+  const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger, backupMetrics };
+  return scheduled.whileLeading(node, leader, ending.signal);
+}
+
 it('backups are overdue while their place cannot be written', async () => {
   const location = join(nodes.directory, 'backups');
   backups = await openScheduledBackups({ location, everyMs: HOUR_MS, keepCount: 2 }, {
@@ -194,13 +205,7 @@ it('backups are overdue while their place cannot be written', async () => {
     env: {},
   } as BackupMember);
   await writeFile(location, 'not a directory');
-  const backupMetrics = { saved: () => undefined, failed: () => undefined };
-  const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger: silentLogger, backupMetrics };
-  const leader = Object.assign(world.lead().leader, {
-    reader: () => ({ get: () => undefined }),
-    store: world.store.as('leader'),
-  });
-  const { done } = backups.whileLeading(node, leader, ending.signal);
+  const { done } = leadWith(backups);
   // The listing is repeated once after a second, and then the first failure raises the alarm.
   await expect.poll(() => world.clock.advance(100).then(() => backups?.alarms())).toHaveLength(1);
   await until(/^BACKUP_OVERDUE: .*(ENOTDIR|EEXIST).*$/);
@@ -218,13 +223,7 @@ it("backups in the logs' bucket wait for its marker, and raise no alarm for a sh
   const place = { description: 'the bucket', list: down } as unknown as BackupPlace;
   const owned = deferred<void>();
   backups = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom, () => owned.promise);
-  const backupMetrics = { saved: () => undefined, failed: () => undefined };
-  const leader = Object.assign(world.lead().leader, {
-    reader: () => ({ get: () => undefined }),
-    store: world.store.as('leader'),
-  });
-  const node = { cluster, clock: world.clock, logger: silentLogger, backupMetrics };
-  const { done } = backups.whileLeading(node, leader, ending.signal);
+  const { done } = leadWith(backups);
   await world.clock.advance(10 * MINUTE_MS);
   expect([listings, backups.alarms()]).toEqual([0, []]);
   owned.resolve();
@@ -249,13 +248,7 @@ describe('the backup before a stop', () => {
         begun.push(name) <= 2 ? abortable(new Promise(() => undefined), signal) : Promise.resolve(),
     } as unknown as BackupPlace;
     const own = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom, ownedBucket);
-    const backupMetrics = { saved: () => undefined, failed: () => undefined };
-    const leader = Object.assign(world.lead().leader, {
-      reader: () => ({ get: () => undefined }),
-      store: world.store.as('leader'),
-    });
-    const node = { cluster, clock: world.clock, logger: silentLogger, backupMetrics };
-    const { done } = own.whileLeading(node, leader, ending.signal);
+    const { done } = leadWith(own);
     await world.clock.advance(MINUTE_MS);
     const before = begun.length;
     await world.clock.run(own.saveBeforeStop());
@@ -270,6 +263,34 @@ describe('the backup before a stop', () => {
 
   it("is not saved in a bucket that may be another cluster's", async () => {
     expect(await lead(() => aborted(ending.signal))).toEqual([0, 0]);
+  });
+
+  it.each([
+    ['no failure if it was saved', () => Promise.resolve(), []],
+    [
+      'the failure if it was not saved',
+      () => Promise.reject(new Error('full')),
+      ['the last backup before the stop failed'],
+    ],
+  ])('outlasts the term, and logs %s', async (_what, outcome, expected) => {
+    const { cluster } = nodes.node(1);
+    await nodes.until(() => cluster.clusterUid());
+    const place = {
+      description: 'the bucket',
+      list: () => Promise.resolve([]),
+      save: (name: string, _content: unknown, signal: AbortSignal) => {
+        if (!name.endsWith(RECENT_SUFFIX)) return abortable(new Promise(() => undefined), signal);
+        ending.abort(new Error('the other members have stopped'));
+        return outcome();
+      },
+    } as unknown as BackupPlace;
+    const errors: unknown[] = [];
+    const logger = { ...silentLogger, error: (_fields: unknown, text?: string) => void errors.push(text) };
+    const own = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom);
+    const { done } = leadWith(own, logger);
+    await world.clock.run(own.saveBeforeStop());
+    await done;
+    expect(errors).toEqual(expected);
   });
 });
 
