@@ -6,6 +6,7 @@ import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
+import { SERVICE_DIRECTORY } from '../shared/own-tokens.js';
 import { neededRole, refusedStream } from '../shared/refusal-texts.js';
 import { quoted, shellWord, streamWord } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
@@ -189,8 +190,12 @@ function repeatAdvice(
   if (reason === 'STORAGE_NOT_READY' && command?.name() !== 'inspect')
     return 'Correct the cause, and repeat the command.';
   const credentials = '--token-file FILE, or --tls-cert-file FILE and --tls-key-file FILE';
-  if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED')
-    return `Repeat the command with valid credentials: ${credentials}.`;
+  if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED') {
+    const advice = `Repeat the command with valid credentials: ${credentials}.`;
+    return (command?.getOptionValue('tokenFile') ?? command?.getOptionValue('tlsCertFile')) === undefined
+      ? `${advice} Or, on the machine of 'parseable run', repeat it with sudo. It then finds a token in ${SERVICE_DIRECTORY} or in SEXTON_DATA_DIR.`
+      : advice;
+  }
   if (reason !== 'PERMISSION_DENIED') return undefined;
   const role = neededRole(rawMessage);
   return `Repeat the command as a principal ${role === undefined ? 'that may do this' : `with the role ${role}`}: ${credentials}.`;

@@ -109,6 +109,12 @@ it.each([
   expect((await adviceAfter('stream delete web', error))[0]).toMatch(advice);
 });
 
+it('suggests sudo only to a caller without credentials', async () => {
+  const refusal = new SextonError('UNAUTHENTICATED', 'send a token');
+  expect((await adviceAfter('stream delete web', refusal))[0]).toContain('with sudo');
+  expect((await adviceAfter('stream delete web --token-file=old', refusal))[0]).not.toContain('sudo');
+});
+
 it.each([
   ['is missing', undefined, "ls -la 'DIRECTORY'"],
   ['is damaged', 'SEXTON-BACKUP 1\nabc', 'sexton backup verify ANOTHER_BACKUP'],
