@@ -193,7 +193,7 @@ function repeatAdvice(
   if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED') {
     const advice = `Repeat the command with valid credentials: ${credentials}.`;
     return (command?.getOptionValue('tokenFile') ?? command?.getOptionValue('tlsCertFile')) === undefined
-      ? `${advice} Or, on the machine of 'parseable run', repeat it with sudo. It then finds a token in ${SERVICE_DIRECTORY} or in SEXTON_DATA_DIR.`
+      ? `${advice} Or, on the machine of 'parseable run', repeat it with sudo. If its --data-dir is not ${SERVICE_DIRECTORY}, begin with: sudo SEXTON_DATA_DIR=DIRECTORY`
       : advice;
   }
   if (reason !== 'PERMISSION_DENIED') return undefined;
