@@ -60,8 +60,6 @@ export class Witnesses {
   /** When the term began, or before this leader's latest backup. */
   #revision: number;
   #firstNames: ReadonlySet<string> | undefined;
-  /** The latest answer of {@link list}. */
-  #listed: readonly string[] = [];
   /** The backups that this leader has reported as newer. */
   readonly #newer = new Set<string>();
   /** Those of them that have no `.keep` yet, with the cause. */
@@ -100,19 +98,14 @@ export class Witnesses {
     const [unprotected] = this.#unprotected;
     if (unprotected !== undefined)
       throw new Error(`${unprotected[0]}${KEEP_SUFFIX} cannot be saved: ${unprotected[1]}`);
-    this.#listed = names;
     return names;
   }
 
   /** Leaves the generation file of a saved backup. `revision`: of the catalog before the backup began. */
   async add(backup: string, revision: number, signal: AbortSignal): Promise<void> {
-    const { place, catalog, clock, logger, leading } = this.#deps;
+    const { place, catalog, clock, logger } = this.#deps;
     this.#saved = backup;
-    const names = await this.list().catch((error: unknown) => {
-      if (!leading.aborted || isUnrecoverable(error)) throw error;
-      // If all members stop, the term can end during the last backup. The listing before that backup then serves.
-      return this.#listed;
-    });
+    const names = await this.list();
     const [uid, before] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined || before === undefined) return;
     // Until its resume, a catalog that was rolled back must not accuse the right one, to which the operator may still return.
@@ -127,7 +120,7 @@ export class Witnesses {
     this.#revision = Math.max(this.#revision, revision);
     const witness = { backup, uid, generation: readGeneration(catalog()) ?? before, revision };
     await place.save(witnessName(witness), Readable.from([]), signal);
-    if (!leading.aborted) await this.#removeEarlier(witness, names);
+    await this.#removeEarlier(witness, names);
   }
 
   async #look(): Promise<readonly string[]> {
@@ -202,9 +195,9 @@ export class Witnesses {
     if (hasFeature(catalog(), 'raiseGeneration')) await propose({ kind: 'raiseGeneration', generation });
   }
 
-  /** Each kind of backups keeps one generation file. */
+  /** Each kind of backups keeps one generation file. Only a leader removes the others. */
   async #removeEarlier(witness: Witness, names: readonly string[]): Promise<void> {
-    const { place, clusterId, logger } = this.#deps;
+    const { place, clusterId, logger, leading } = this.#deps;
     const suffix = witness.backup.endsWith(RECENT_SUFFIX) ? RECENT_SUFFIX : SUFFIX;
     const earlier = witnessesOf(clusterId, names, suffix)
       .filter(({ uid }) => uid === witness.uid)
@@ -213,9 +206,11 @@ export class Witnesses {
     const facts = { backupUid: witness.uid, clusterUid: witness.uid, newerCount: 1, keepCount: 1 };
     for (const name of earlier.slice(0, REMOVALS_MAX)) {
       const clearance = clearBackup({ ...facts, name, isClusterPaused: false });
-      if (typeof clearance === 'string') continue;
+      if (typeof clearance === 'string' || leading.aborted) continue;
       await place.remove(clearance).catch((error: unknown) => {
         if (isUnrecoverable(error)) throw error;
+        // The next leader tries again.
+        if (leading.aborted) return;
         const fields = { place: place.description, name, cause: errorText(error) };
         logger.warn({ event: 'backup.kept', ...fields }, 'an old generation file cannot be removed');
       });

@@ -2,7 +2,6 @@
 import { readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { abortablePlace } from '../../../src/backup/abortable-place.js';
 import { backupName, RECENT_SUFFIX, witnessName } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import { Witnesses } from '../../../src/backup/witnesses.js';
@@ -50,7 +49,7 @@ function leader(earlier: readonly Command[]) {
   earlier.forEach(apply);
   const term = new AbortController();
   const witnesses = new Witnesses({
-    place: abortablePlace(place, term.signal),
+    place,
     clusterId: 'logs',
     catalog: () => catalog.store,
     propose: (command) =>
@@ -68,9 +67,9 @@ function leader(earlier: readonly Command[]) {
     meta: () => readMeta(catalog.store),
     generation: () => readGeneration(catalog.store),
     isOutdated: () => witnesses.look().then(() => readMeta(catalog.store).pausedByRestore),
-    async backUp({ outlastsTerm = false } = {}): Promise<string> {
+    async backUp({ afterTerm = false } = {}): Promise<string> {
+      if (afterTerm) term.abort(new Error('the other members have stopped'));
       await witnesses.list();
-      if (outlastsTerm) term.abort(new Error('the other members have stopped'));
       clock.advanceSync(1_000);
       const name = backupName('logs', clock.wallMs(), RECENT_SUFFIX);
       files.set(name, new Error('a backup with a witness is not read'));
@@ -130,19 +129,21 @@ it('a leader that wakes up from a snapshot with memory finds the later witness',
   expect(await right.isOutdated()).toBe(true);
 });
 
-it('a backup that outlasts its term shows a later rollback, and leaves the right catalog alone', async () => {
+it('a backup after the term shows a later rollback, leaves the right catalog alone, and removes nothing', async () => {
   const { right } = await history();
   const snapshot = [...right.log];
   right.apply(create('api'));
-  const backup = await right.backUp({ outlastsTerm: true });
+  const backup = await right.backUp({ afterTerm: true });
+  expect([...files.keys()].filter((name) => name.endsWith('.witness'))).toHaveLength(2);
   expect(await leader(right.log).isOutdated()).toBe(false);
   expect(await leader(snapshot).witnesses.list()).toContain(`${backup}.keep`);
 });
 
-it('a rolled-back catalog does not accuse the right one with a backup that outlasts its term', async () => {
-  const { right, snapshot } = await history();
-  await leader(snapshot).backUp({ outlastsTerm: true });
-  expect(await leader(right.log).isOutdated()).toBe(false);
+it('an outdated catalog saves no backup after its term', async () => {
+  const { snapshot } = await history();
+  await expect(leader(snapshot).backUp({ afterTerm: true })).rejects.toThrow(
+    'the other members have stopped',
+  );
 });
 
 it('the revision shows the loss of a backup that found no majority', async () => {

@@ -1,8 +1,8 @@
 /** Stops each duty in turn, and reads the leader's status. The members are real, and their duties run in virtual time. */
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { backupName, RECENT_SUFFIX } from '../../../src/backup/backup-names.js';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { backupName, RECENT_SUFFIX, witnessesOf } from '../../../src/backup/backup-names.js';
 import type { BackupPlace } from '../../../src/backup/backup-place.js';
 import {
   type BackupMember,
@@ -23,7 +23,7 @@ import type { StoreRequest } from '../../support/memory-bucket.js';
 import { MemoryObjectStore, storeError } from '../../support/memory-object-store.js';
 import { NodeCluster } from '../../support/node-cluster.js';
 import { PurgeWorld } from '../purge/purge-world.js';
-import { TestCatalog } from '../catalog/support/memory-catalog.js';
+import { RAISE_LEVEL, TestCatalog } from '../catalog/support/memory-catalog.js';
 
 let nodes: NodeCluster;
 let world = new PurgeWorld();
@@ -187,11 +187,11 @@ it('a stream that cannot be listed does not hide the new events of the next one'
   expect(await alarmsAfter(3)).toMatch(/^PURGE_BLOCKED: stream api/);
 });
 
-/** Begins a term of the backups, with an empty catalog. */
-function leadWith(scheduled: ScheduledBackups, logger = silentLogger) {
+/** Begins a term of the backups. By default, their rollback check sees an empty catalog. */
+function leadWith(scheduled: ScheduledBackups, { logger = silentLogger, catalog = new TestCatalog() } = {}) {
   const backupMetrics = { saved: () => undefined, failed: () => undefined };
   const leader = Object.assign(world.lead().leader, {
-    reader: () => ({ get: () => undefined }),
+    reader: () => catalog.store,
     store: world.store.as('leader'),
   });
   const node = { cluster: nodes.node(1).cluster, clock: world.clock, logger, backupMetrics };
@@ -265,6 +265,50 @@ describe('the backup before a stop', () => {
     expect(await lead(() => aborted(ending.signal))).toEqual([0, 0]);
   });
 
+  /** The term ends, and then the node stops. Returns the revisions in the generation files of recent backups. */
+  async function stopAfterTerm(successor: 'none' | 'before the stop' | 'during the stop') {
+    const { cluster } = nodes.node(1);
+    await nodes.until(() => cluster.clusterUid());
+    const applied = vi.spyOn(cluster, 'appliedIndex').mockReturnValue(7);
+    onTestFinished(() => applied.mockRestore());
+    const follow = () => {
+      if (cluster.appliedIndex() === 7) world.stream('later', 0);
+      applied.mockReturnValue(8);
+    };
+    const saved: string[] = [];
+    const place = {
+      description: 'the bucket',
+      list() {
+        if (ending.signal.aborted && successor === 'during the stop') follow();
+        return Promise.resolve([]);
+      },
+      save: (name: string) => Promise.resolve(void saved.push(name)),
+    } as unknown as BackupPlace;
+    const catalog = new TestCatalog();
+    catalog.apply(RAISE_LEVEL);
+    catalog.apply({ kind: 'assignClusterUid', clusterUid: 'a'.repeat(32) });
+    catalog.apply({ kind: 'raiseGeneration', generation: 1 });
+    const own = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom);
+    const { done } = leadWith(own, { catalog });
+    ending.abort(new Error('leadership is over'));
+    await done;
+    if (successor === 'before the stop') follow();
+    await world.clock.run(own.saveBeforeStop());
+    return witnessesOf(cluster.clusterId, saved, RECENT_SUFFIX).map(({ revision }) => revision);
+  }
+
+  it.each(['none', 'during the stop'] as const)(
+    'is saved after the term, with its last revision (successor: %s)',
+    async (successor) => {
+      const { revision } = world.catalog.summary();
+      expect(await stopAfterTerm(successor)).toEqual([revision]);
+    },
+  );
+
+  it('is left to a successor', async () => {
+    expect(await stopAfterTerm('before the stop')).toEqual([]);
+  });
+
   it.each([
     ['no failure if it was saved', () => Promise.resolve(), []],
     [
@@ -287,7 +331,7 @@ describe('the backup before a stop', () => {
     const errors: unknown[] = [];
     const logger = { ...silentLogger, error: (_fields: unknown, text?: string) => void errors.push(text) };
     const own = scheduledBackups(place, { everyMs: HOUR_MS, keepCount: 2 }, systemRandom);
-    const { done } = leadWith(own, logger);
+    const { done } = leadWith(own, { logger });
     await world.clock.run(own.saveBeforeStop());
     await done;
     expect(errors).toEqual(expected);
