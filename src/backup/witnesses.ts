@@ -89,11 +89,10 @@ export class Witnesses {
   }
 
   /** A rollback check for those that change the backup location or rely on its marks. It also rejects while a newer backup is not protected. */
-  async list(): Promise<readonly string[]> {
-    const { clock, leading } = this.#deps;
+  async list(signal = this.#deps.leading): Promise<readonly string[]> {
     const names = await this.look().catch((error: unknown) => {
       if (isUnrecoverable(error)) throw error;
-      return delay(clock, LOOK_AGAIN_MS, leading).then(() => this.look());
+      return delay(this.#deps.clock, LOOK_AGAIN_MS, signal).then(() => this.look());
     });
     const [unprotected] = this.#unprotected;
     if (unprotected !== undefined)
@@ -105,7 +104,7 @@ export class Witnesses {
   async add(backup: string, revision: number, signal: AbortSignal): Promise<void> {
     const { place, catalog, clock, logger } = this.#deps;
     this.#saved = backup;
-    const names = await this.list();
+    const names = await this.list(signal);
     const [uid, before] = [readClusterUid(catalog()), readGeneration(catalog())];
     if (uid === undefined || before === undefined) return;
     // Until its resume, a catalog that was rolled back must not accuse the right one, to which the operator may still return.

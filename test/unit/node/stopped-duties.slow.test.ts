@@ -265,7 +265,7 @@ describe('the backup before a stop', () => {
     expect(await lead(() => aborted(ending.signal))).toEqual([0, 0]);
   });
 
-  /** The term ends, and then the node stops. Returns the revisions in the generation files of recent backups. */
+  /** The node stops a minute after its term, and one listing fails. Returns the recent generation files, and the revision at the stop. */
   async function stopAfterTerm(successor: 'none' | 'before the stop' | 'during the stop') {
     const { cluster } = nodes.node(1);
     await nodes.until(() => cluster.clusterUid());
@@ -276,9 +276,11 @@ describe('the backup before a stop', () => {
       applied.mockReturnValue(8);
     };
     const saved: string[] = [];
+    let failures = 0;
     const place = {
       description: 'the bucket',
       list() {
+        if (ending.signal.aborted && failures++ === 0) return Promise.reject(new Error('reset'));
         if (ending.signal.aborted && successor === 'during the stop') follow();
         return Promise.resolve([]);
       },
@@ -292,21 +294,24 @@ describe('the backup before a stop', () => {
     const { done } = leadWith(own, { catalog });
     ending.abort(new Error('leadership is over'));
     await done;
+    await world.clock.advance(MINUTE_MS);
     if (successor === 'before the stop') follow();
+    const { revision } = world.catalog.summary();
     await world.clock.run(own.saveBeforeStop());
-    return witnessesOf(cluster.clusterId, saved, RECENT_SUFFIX).map(({ revision }) => revision);
+    return { files: witnessesOf(cluster.clusterId, saved, RECENT_SUFFIX), revision };
   }
 
   it.each(['none', 'during the stop'] as const)(
-    'is saved after the term, with its last revision (successor: %s)',
+    'is saved after the term, with its last time and revision (successor: %s)',
     async (successor) => {
-      const { revision } = world.catalog.summary();
-      expect(await stopAfterTerm(successor)).toEqual([revision]);
+      const backup = backupName(nodes.node(1).cluster.clusterId, world.clock.wallMs(), RECENT_SUFFIX);
+      const { files, revision } = await stopAfterTerm(successor);
+      expect(files).toMatchObject([{ backup, revision }]);
     },
   );
 
   it('is left to a successor', async () => {
-    expect(await stopAfterTerm('before the stop')).toEqual([]);
+    expect((await stopAfterTerm('before the stop')).files).toEqual([]);
   });
 
   it.each([
