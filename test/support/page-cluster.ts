@@ -21,9 +21,9 @@ const HOUR_MS = 3_600_000;
 const MIB = 1024 ** 2;
 
 export class PageCluster {
-  /** Entries are applied with times that lie this far in the past. */
-  #pastMs = 0;
-  readonly #clock: Clock = { ...systemClock, wallMs: () => Date.now() - this.#pastMs };
+  /** The time of the entry that is being applied. It must be the same on all members, because deadlines are part of keys. */
+  #entryMs: number | undefined;
+  readonly #clock: Clock = { ...systemClock, wallMs: () => this.#entryMs ?? Date.now() };
   readonly nodes = MEMBERS.map((memberId) => new FakeNode({ memberId, clock: this.#clock }));
   readonly #grpc: GrpcFixture[] = [];
   readonly #ended = new AbortController();
@@ -77,9 +77,9 @@ export class PageCluster {
 
   /** On each member, as the log would. */
   apply(command: Command, hoursAgo = 0): ProposeResult {
-    this.#pastMs = hoursAgo * HOUR_MS;
+    this.#entryMs = Date.now() - hoursAgo * HOUR_MS;
     const [result] = this.nodes.map((node) => node.apply(command));
-    this.#pastMs = 0;
+    this.#entryMs = undefined;
     return result!;
   }
 
