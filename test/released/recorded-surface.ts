@@ -7,8 +7,8 @@ import type { Release } from './releases.js';
 const FILE = new URL('recordings/surface.txt', import.meta.url);
 const USER_PAGES = ['README.md', 'proto/INGEST_CLIENT.md', 'deploy', 'docs', ':!docs/internals'];
 
-/** What this version has removed on purpose. The upgrade guide has the step for each. */
-const WITHDRAWN: ReadonlySet<string> = new Set(['enum AlarmKind.ALARM_KIND_EVENTS_REFUSED 38']);
+/** What has been removed on purpose since that release. The upgrade guide has the step for each. */
+const WITHDRAWN: ReadonlySet<string> = new Set();
 
 export function recordedSurface(): string[] {
   const lines = readFileSync(FILE, 'utf8').trimEnd().split('\n');

@@ -26,4 +26,5 @@ export const RELEASES: readonly Release[] = [
   { name: '709d1b94', commit: '709d1b94245191dd623a89ac1c774c2440372834', featureLevel: 44 },
   { name: 'eddb8449', commit: 'eddb8449a814525c35827e9317ca9b852fc4268f', featureLevel: 44 },
   { name: '460e767b', commit: '460e767bc15bf625091902795d28adbd3e2e302f', featureLevel: 44 },
+  { name: '50a40294', commit: '50a402949655a1630645fe92ddbf8f17bcfc2da7', featureLevel: 45 },
 ];
