@@ -94,7 +94,7 @@ function derPrivateKey(bytes: Buffer): KeyObject {
   );
 }
 
-/** Returns the blocks whose label matches `labels`. If there are none, the error says what the file contains instead. */
+/** Returns the blocks with a label that matches `labels`. If there are none, the error says what the file contains instead. */
 function blocksOf(bytes: Buffer, wanted: string, labels: RegExp): readonly [Block, ...Block[]] {
   const blocks = splitBundle(bytes);
   const [first, ...others] = blocks.filter(({ label }) => labels.test(label));
