@@ -7,7 +7,7 @@
  * The checksum covers the length and the message. Every byte of the file is therefore checked, and the file ends with its
  * trailer. Reading and writing need memory for one frame.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { BackupHeader__Output } from '../generated/sexton/v1/BackupHeader.js';
 import type { BackupResponse, BackupResponse__Output } from '../generated/sexton/v1/BackupResponse.js';
 import { clusterServiceDefinition } from '../rpc/proto.js';

@@ -3,7 +3,7 @@
  * at a time.
  */
 import { createHash } from 'node:crypto';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { readDigest, readSummary } from '../catalog/queries.js';
 import type { BackupResponse } from '../generated/sexton/v1/BackupResponse.js';
 import type { Member as WireMember } from '../generated/sexton/v1/Member.js';

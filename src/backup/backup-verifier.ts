@@ -5,7 +5,7 @@
  * The checksums need no knowledge of the records. An older program can therefore save the backup of a newer cluster.
  */
 import { createHash } from 'node:crypto';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import { CLUSTER_UID_KEY, LOST_REVISIONS_KEY, META_KEY } from '../catalog/keys.js';
 import { readDigest, readMeta, readSummary } from '../catalog/queries.js';

@@ -8,8 +8,8 @@
  * detects garbage before any part of it is used. It is neither a secret nor a signature: a forged token only
  * makes a page start at another key, which any caller may request anyway.
  */
-import { crc32c } from '@node-rs/crc32';
 import { createHash } from 'node:crypto';
+import { crc32c } from 'node:zlib';
 import { BinaryReader, BinaryWriter, DecodeError } from '../../shared/binary.js';
 import type { Revision } from '../../shared/ids.js';
 import type { Violations } from './violations.js';

@@ -5,7 +5,7 @@
  * The file has two slots of 4 KiB, which were written alternately. Each has a sequence number and a checksum. A crash can
  * tear only the slot that was being written, and that one was not acknowledged yet. Two bad slots are therefore damage.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import { BinaryReader, DecodeError } from '../../shared/binary.js';
 import { errorText } from '../../shared/error-text.js';

@@ -6,7 +6,7 @@
  * so an interrupted creation can start again. If the identity file is missing although other files exist, it was lost. That
  * is damage, and not a first start.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { assertKnownLevel, type FeatureLevel } from '../../catalog/cluster/feature-level.js';
 import type { MemberId } from '../../raft/types.js';
 import { checkVersion, NewerVersionError } from '../../shared/binary.js';

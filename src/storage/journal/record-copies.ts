@@ -15,7 +15,7 @@
  * - An adjacent copy has no such bytes. A record counts only with its checksum, its own position and the id of this directory.
  *   Names, labels and prefixes cannot spell one, because they contain no control characters.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { BinaryReader, BinaryWriter } from '../../shared/binary.js';
 import { BLOCK_BYTES, LAYOUT, type Layout, type Place } from './layout.js';
 

@@ -2,7 +2,7 @@
  * LevelDB stores masked CRC-32C values (util/crc32c.h): rotated right by 15 bits, plus a constant. A plain CRC over bytes
  * that contain CRCs would be weak.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 
 const MASK_DELTA = 0xa282ead8;
 

@@ -9,7 +9,7 @@
  *
  * Not a defence against somebody who writes entries on purpose: CRC is no signature.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 
 export type Chain = number;
 

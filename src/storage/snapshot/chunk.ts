@@ -8,7 +8,7 @@
  * Each chunk can be decoded and verified alone. Sequence numbers and the end chunk show whether chunks are missing,
  * repeated or in the wrong order.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type { LogIndex } from '../../raft/types.js';
 import { BinaryReader, BinaryWriter, DecodeError, readVersion } from '../../shared/binary.js';
 import { asLogIndex } from '../../shared/ids.js';

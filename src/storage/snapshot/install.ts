@@ -4,7 +4,7 @@
  * change the state of the node. The transfer can resume, even after a restart, until it is aborted. The owner provides
  * `commit`, one synced batch that swaps the generations (`storage/durable-node-storage.ts`).
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { assert } from '../../shared/assert.js';
 import { DecodeError } from '../../shared/binary.js';
 import { catalogOperations } from '../catalog-space.js';

@@ -7,7 +7,7 @@
  * are remembered for each sent chunk of 192 KiB. With them a transfer can resume in the middle without reading the earlier
  * chunks again.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { assert } from '../../shared/assert.js';
 import type { StoredCatalogView } from '../catalog-space.js';
 import type { KeyValueStore } from '../key-value-store.js';

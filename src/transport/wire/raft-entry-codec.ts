@@ -2,7 +2,7 @@
  * Log entries as protobuf (sexton/raft/v1: Entry). A received entry is complete, has a known kind and a
  * matching checksum; otherwise reading it throws a WireError. Its `data` is a view into the frame.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/configuration-codec.js';
 import { COUNT_MAX } from '../../raft/message-validation.js';
 import type { Entry, EntryPayload, LogIndex, Term } from '../../raft/types.js';

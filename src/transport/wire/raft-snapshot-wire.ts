@@ -3,7 +3,7 @@
  * checksums. The receiver refuses everything that is out of order, damaged or incomplete, so that only a
  * complete snapshot is swapped in.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import type {
   InstallSnapshotRequest,
   InstallSnapshotRequest__Output,

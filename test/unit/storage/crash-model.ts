@@ -3,7 +3,7 @@
  * that was acknowledged is there, nothing is there that was never written, and a healthy disk is never
  * called damaged.
  */
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { expect } from 'vitest';
 import type { Entry, HardState, LogIndex } from '../../../src/raft/types.js';
 import type { NodeStorage, SnapshotHeader, SnapshotInstall } from '../../../src/storage/node-storage.js';

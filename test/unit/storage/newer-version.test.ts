@@ -1,7 +1,7 @@
 /** What a newer program has written is not damage: the refusal says to use that program, and nothing else. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from 'node:zlib';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { featureLevelWrite } from '../../../src/catalog/cluster/feature-level.js';
