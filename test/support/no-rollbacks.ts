@@ -5,6 +5,7 @@ import type { RollbackCheck } from '../../src/purge/rollback/history-check.js';
 export const NO_ROLLBACKS: RollbackCheck = {
   knowledge: 'recent',
   isBlank: false,
+  isBucketConfirmed: true,
   refresh: () => Promise.resolve('recent'),
   assertMarkerReadable: () => Promise.resolve(),
 };

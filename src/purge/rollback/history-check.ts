@@ -39,6 +39,7 @@ type Look = (signal: AbortSignal) => Promise<unknown>;
 interface Term {
   readonly startMs: number;
   readonly leading: AbortSignal;
+  readonly bucketDoubt: PurgeCluster['bucketDoubt'];
   /** The purger's listeners for a change of the pause. */
   readonly listeners: Set<(stream: undefined) => void>;
   isLookWanted?: boolean;
@@ -50,7 +51,10 @@ interface Term {
 }
 
 /** What the handlers of calls need. */
-export type RollbackCheck = Pick<HistoryCheck, 'knowledge' | 'refresh' | 'isBlank' | 'assertMarkerReadable'>;
+export type RollbackCheck = Pick<
+  HistoryCheck,
+  'knowledge' | 'refresh' | 'isBlank' | 'isBucketConfirmed' | 'assertMarkerReadable'
+>;
 
 export class HistoryCheck {
   readonly #deps: HistoryCheckDeps;
@@ -90,6 +94,11 @@ export class HistoryCheck {
     const { bucketId, streams } = this.#deps.summary();
     this.#isEstablished = bucketId !== undefined || Object.values(streams).some((count) => count > 0);
     return !this.#isEstablished;
+  }
+
+  /** The leader has found its cluster's marker in this term. A copy of the bucket has it too, so the other voters must agree. */
+  get isBucketConfirmed(): boolean {
+    return this.#term?.ownsBucket === true && this.#term.bucketDoubt() === undefined;
   }
 
   /** For a create in a blank catalog, because its first stream admits the writers. Rejects with STORAGE_NOT_READY. */
@@ -142,7 +151,12 @@ export class HistoryCheck {
     lookAtBackups: (() => Promise<unknown>) | undefined,
     leading: AbortSignal,
   ): { readonly cluster: CheckedCluster; readonly identity: CatalogIdentity; readonly done: Promise<void> } {
-    const term: Term = { startMs: this.#deps.clock.monotonicMs(), leading, listeners: new Set() };
+    const term: Term = {
+      startMs: this.#deps.clock.monotonicMs(),
+      leading,
+      bucketDoubt: () => cluster.bucketDoubt(),
+      listeners: new Set(),
+    };
     this.#term = term;
     leading.addEventListener('abort', () => {
       this.#term = undefined;

@@ -27,7 +27,7 @@ import {
   toSession,
 } from './messages.js';
 import type { RelayMembers } from './relay-call.js';
-import type { RenewalDeps } from './renewal.js';
+import { announcedBucket, type RenewalDeps } from './renewal.js';
 
 export interface SessionHandlersDeps extends WriterDeps, Pick<RenewalDeps, 's3Bucket'> {
   readonly cluster: ClusterApi;
@@ -72,7 +72,7 @@ async function openSession(
   // A repetition was sent later than the request that opened the session. Its holder counts the lease from
   // the repetition, so the leader must do the same.
   const record = changed ? session : await held.renew(session.id);
-  return { session: toSession(record, cluster.clusterUid(), record.ttlMs), s3Bucket: deps.s3Bucket ?? '' };
+  return { session: toSession(record, cluster.clusterUid(), record.ttlMs), s3Bucket: announcedBucket(deps) };
 }
 
 /** Undefined when this node does not lead. */

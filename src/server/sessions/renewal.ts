@@ -32,7 +32,7 @@ export type RenewalOutcome = ResponseOf<'KeepAlive'> | SextonError;
 export interface RenewalDeps {
   readonly sessions: SessionsApi;
   readonly cluster: ClusterApi;
-  readonly history: Pick<HistoryCheck, 'knowledge'>;
+  readonly history: Pick<HistoryCheck, 'knowledge' | 'isBucketConfirmed'>;
   /** Undefined: the store is not S3. */
   readonly s3Bucket?: string | undefined;
 }
@@ -57,7 +57,7 @@ export async function renewAsLeader(
     if (sessionId === undefined) return neverExisted(frame.sessionId);
     const lease = await sessions.keepAlive({ sessionId, ...fromKeepAlive(frame, 0), by, scope }, heldMs);
     const inheritedRevision = Math.min(doubtedUpTo(deps), lease.revision);
-    return toKeepAliveResponse(frame.sequence, lease, inheritedRevision, deps.s3Bucket);
+    return toKeepAliveResponse(frame.sequence, lease, inheritedRevision, announcedBucket(deps));
   } catch (error) {
     if (error instanceof SextonError) return error;
     throw error;
@@ -73,4 +73,9 @@ export function neverExisted(sessionId: string): SextonError {
 /** A gateway's refusal of events is a discard too. A leader without a rollback check cannot vouch for any tombstone. */
 function doubtedUpTo({ history, sessions }: RenewalDeps): number {
   return ALLOWED[history.knowledge].discard ? (sessions.recovery()?.inheritedUpTo ?? 0) : Infinity;
+}
+
+/** Writers refuse every other bucket, so a wrong setting of this member must not reach them. Empty: they keep the name that they know. */
+export function announcedBucket({ history, s3Bucket = '' }: RenewalDeps): string {
+  return history.isBucketConfirmed ? s3Bucket : '';
 }

@@ -50,6 +50,7 @@ async function uploadsArrive(stage: Stage, client: SextonClient): Promise<void> 
   stage.must(Metadata?.['node'] === 'steady', 'its metadata arrives');
   await s3.deleteObject(small);
 
+  await stage.until('the leader has confirmed its bucket', () => session.s3Bucket === Bucket);
   const refusal = await s3.putObject({ ...small, Bucket: `${Bucket}-2`, Body: 'hello' }).catch(String);
   stage.must(
     typeof refusal === 'string' && refusal.includes('the cluster purges only'),

@@ -3,7 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
 import { readSummary } from '../../../../src/catalog/queries.js';
 import type { Command } from '../../../../src/catalog/types.js';
-import type { PurgeCluster } from '../../../../src/purge/purge-cluster.js';
+import type { BucketDoubt, PurgeCluster } from '../../../../src/purge/purge-cluster.js';
 import { HistoryCheck } from '../../../../src/purge/rollback/history-check.js';
 import { delay } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
@@ -27,6 +27,7 @@ function member({ isBound = true, hasBackups = true } = {}) {
     listings: 0,
     listingMs: 0,
     down: '',
+    doubt: undefined as BucketDoubt | undefined,
     answered: Promise.resolve(),
   };
   const reach = (part: string) =>
@@ -50,6 +51,7 @@ function member({ isBound = true, hasBackups = true } = {}) {
     summary,
     propose: (command: Command) => Promise.resolve(catalog.apply(command)),
     onStreamChanged: () => () => undefined,
+    bucketDoubt: () => world.doubt,
   } as unknown as PurgeCluster;
   const list = () => (world.listings++, delay(clock, world.listingMs).then(() => reach('place')));
   return {
@@ -72,6 +74,22 @@ it('an empty catalog waits for its bucket without a limit, and takes no stream w
   });
   identity.ownsBucket();
   expect([check.isBlank, check.knowledge]).toEqual([false, 'earlier']);
+});
+
+it('confirms a bucket only by its marker in this term, and while the other voters agree', () => {
+  const { world, check, lead } = member();
+  expect(check.isBucketConfirmed).toBe(false);
+  const { identity } = lead();
+  expect(check.isBucketConfirmed).toBe(false);
+  identity.ownsBucket();
+  expect(check.isBucketConfirmed).toBe(true);
+  for (const isShown of [false, true]) {
+    world.doubt = { isShown, message: 'it may be a copy' };
+    expect(check.isBucketConfirmed).toBe(false);
+  }
+  world.doubt = undefined;
+  leading.abort(new Error('deposed'));
+  expect(check.isBucketConfirmed).toBe(false);
 });
 
 it('an empty catalog lets a create try again if its bucket is only slow', async () => {

@@ -10,6 +10,7 @@ import type { StorageAudits } from '../../../../src/server/audit/audit-storage.j
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { failure, type GrpcFixture, startGrpc, unary } from '../../../support/grpc-fixture.js';
+import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 import { KeepAlives } from './keep-alives.js';
 
 let leader: FakeNode;
@@ -129,20 +130,29 @@ describe('OpenSession', () => {
   });
 });
 
-it("tells writers the leader's S3 bucket, on any node", async () => {
-  expect((await open(atLeader)).s3Bucket).toBe('');
-  const onS3 = await startGrpc(leader, { audits: { store: { s3Bucket: 'logs' } } as StorageAudits });
-  onTestFinished(() => onS3.close());
-  for (const node of [leader, follower]) node.setLeader({ id: 1, address: onS3.address });
-  for (const at of [onS3, atFollower]) {
-    const { session, s3Bucket } = await open(at);
-    expect(s3Bucket).toBe('logs');
-    const id = Number(session?.sessionId);
-    const call = new KeepAlives(at);
-    call.send(id, 1, id);
-    expect(await call.answer()).toMatchObject({ s3Bucket: 'logs' });
-  }
-});
+it.each([
+  [true, 'logs'],
+  [false, ''],
+])(
+  "names the leader's S3 bucket on any node, but only if it is confirmed: %s",
+  async (isBucketConfirmed, named) => {
+    expect((await open(atLeader)).s3Bucket).toBe('');
+    const onS3 = await startGrpc(leader, {
+      audits: { store: { s3Bucket: 'logs' } } as StorageAudits,
+      history: { ...NO_ROLLBACKS, isBucketConfirmed },
+    });
+    onTestFinished(() => onS3.close());
+    for (const node of [leader, follower]) node.setLeader({ id: 1, address: onS3.address });
+    for (const at of [onS3, atFollower]) {
+      const { session, s3Bucket } = await open(at);
+      expect(s3Bucket).toBe(named);
+      const id = Number(session?.sessionId);
+      const call = new KeepAlives(at);
+      call.send(id, 1, id);
+      expect(await call.answer()).toMatchObject({ s3Bucket: named });
+    }
+  },
+);
 
 describe('KeepAlive', () => {
   it('renews the lease, records what has drained, and returns the awaited revision, on any node', async () => {
