@@ -101,8 +101,10 @@ export interface DeploymentFormat {
   urlOfNode(bytes: Uint8Array): string | undefined;
   /** Below it, the system marks the prefixes that it is deleting itself. */
   readonly deletionsFolder: string;
-  /** The same text for every spelling of a stream's prefix, there or in the bucket. Undefined: no stream has it. */
-  deletionId(prefix: string): string | undefined;
+  /** The keys that the marker of a prefix can have. While one exists, the system empties the prefix, also after a restart. */
+  deletionMarkerKeys(prefix: string): readonly string[];
+  /** For an operator: why such a marker stays, and what ends it. */
+  readonly stuckDeletionAdvice: string;
   /** A stream that the system creates for itself. */
   isInternalStream(name: string): boolean;
   /** The internal stream with values of every field of every stream. */

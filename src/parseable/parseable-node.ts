@@ -17,7 +17,8 @@
  *
  * - An answer counts only from a node that has just identified itself, with these credentials, as a Parseable node of
  *   the right kind. A 404 counts only with Parseable's own text.
- * - A delete is done only if the node answers 200 or 404. With 202 it continues in the background.
+ * - With 200 or 202, the node has let go of the stream. After 202 it may still empty the prefix, and only its marker in the
+ *   bucket shows the end of that. The leader waits for it: see purge/streams/writers-delete.ts.
  * - A Parseable with tenants takes the tenant from the credentials, whatever the request says. A request about a stream
  *   of any other tenant would reach the stream of the same name in that tenant, and is therefore never sent.
  * - Credentials are sent only to the configured node. No text made here contains them.
@@ -32,7 +33,6 @@ import {
   IMPOSSIBLE_NAME,
   isHotTierNotFound,
   isStreamNotFound,
-  isTestedVersion,
   parseJson,
   parseObject,
   parseRetention,
@@ -104,13 +104,6 @@ export class StreamProblem extends Error {
   override readonly name = 'StreamProblem';
 }
 
-/** The node has accepted a delete, and has not finished it. */
-export class DeleteUnfinished extends StreamProblem {
-  constructor() {
-    super('answered 202: it deletes the stream in the background, and has not finished');
-  }
-}
-
 export interface NodeIdentity {
   /** The node's own words, such as `Distributed (Ingest)`. */
   readonly mode: string;
@@ -148,7 +141,7 @@ const LIST_BYTES_MAX = 4 * 1024 * 1024;
 const EXCERPT_CHARS_MAX = 500;
 
 /**
- * A standalone node keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. On a
+ * A standalone node of 2.9.5 keeps a stream in memory as long as its own delete fails, and loads only streams with metadata when it starts. On a
  * local disk, a folder that a failed delete has left without metadata keeps it from starting.
  */
 const CANNOT_DELETE_ADVICE =
@@ -163,9 +156,7 @@ export class ParseableNode {
   readonly #http: HttpPort;
   /** Undefined: the node has not identified itself yet. */
   #hasTenants: boolean | undefined;
-  #isVersionTested = true;
   #reportedKind: NodeKind | undefined;
-  #hasDeletedInBackground = false;
 
   constructor(url: string, kind: NodeKind, settings: NodeSettings, port: HttpPort) {
     this.url = url;
@@ -227,7 +218,6 @@ export class ParseableNode {
         isTemporary: probe.status >= 500,
       });
     this.#hasTenants = found;
-    this.#isVersionTested = isTestedVersion(identity.version);
     return identity;
   }
 
@@ -248,15 +238,6 @@ export class ParseableNode {
     );
   }
 
-  /**
-   * A node that deletes in the background denies holding the stream from the start. Only its answer to another delete
-   * shows whether it has finished. An earlier run of the helper may have started such a delete. This is therefore assumed
-   * of every untested version that would empty a draining prefix.
-   */
-  get mayDeleteInBackground(): boolean {
-    return this.#hasDeletedInBackground || (this.kind === 'standalone' && !this.#isVersionTested);
-  }
-
   /** Whether requests to this node reach the streams of this tenant. False before {@link identify} has succeeded. */
   servesTenant(tenant: string): boolean {
     if (this.#hasTenants === undefined) return false;
@@ -272,10 +253,6 @@ export class ParseableNode {
     assert(clearance.scope === prefixOf(stream), 'the clearance is for another stream');
     const path = this.#deletePath(name);
     const answer = await this.#call('DELETE', path, tenantHeaders(tenant), ANSWER_BYTES_MAX, signal);
-    if (answer.status === 202) {
-      this.#hasDeletedInBackground = true;
-      throw new DeleteUnfinished();
-    }
     if (answer.status >= 200 && answer.status < 300) return true;
     if (isStreamNotFound(answer, name)) return false;
     const advice = this.kind === 'standalone' && answer.status === 500 ? `. ${CANNOT_DELETE_ADVICE}` : '';

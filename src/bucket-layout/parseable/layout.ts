@@ -3,27 +3,28 @@ import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import type { BucketLayout, DeploymentFormat } from '../bucket-layout.js';
 import { parseObject } from '../json-object.js';
 import type { LiveFormat } from '../live-format.js';
-import { ownerOf, isTenantName } from '../segments.js';
+import { ownerOf } from '../segments.js';
 import { isInternalStream } from './internal-streams.js';
 import { PARSEABLE_KEYS } from './keys.js';
 import { explainEdit, explainFinding } from './live-explanations.js';
 import { manifestParser, snapshotParser } from './live-files.js';
 import { classifyLiveKey, folderOfDay, idOf, POLICY_FILE, streamOfStatistics } from './live-keys.js';
 import { schemaParser } from './live-schema.js';
-import { prefixOfParseableStream, streamNameOf } from './prefix.js';
+import { parseableStreamOfPrefix, prefixOfParseableStream, streamNameOf } from './prefix.js';
 import { isStreamJson, METADATA_KEYS_PREFIX } from './stream-metadata.js';
 
 const REGISTERED_NODE = /^\.parseable\/(ingestor|querier|indexer|prism)\.([^/]+)\.json$/;
 const NO_TENANT = 'DEFAULT_TENANT';
+const DELETIONS_FOLDER = '.tombstones/';
 
 /**
  * What Parseable keeps outside its users' streams. Pure.
  *
  *   .parseable/.parseable.json                  the deployment; it can contain password hashes
  *   .parseable/<type>.<node>.json               one for each node; it contains a login
- *   .tombstones/[<tenant>/]<stream>/<marker>    written by newer versions before they delete a stream, and removed at the end
+ *   .tombstones/[<tenant>/]<stream>/.tombstone  written by version 3 before it deletes a stream, and removed at the end
  *
- * In a marker, the tenant without a name may be called `DEFAULT_TENANT`. The marker's own name differs between versions.
+ * Parseable reads only that key. On a local disk, its empty folder stays for good.
  */
 const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
   key: '.parseable/.parseable.json',
@@ -42,15 +43,17 @@ const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
     const address = parseObject(bytes)?.['domain_name'];
     return typeof address === 'string' && URL.canParse(address) ? new URL(address).origin : undefined;
   },
-  deletionsFolder: '.tombstones/',
-  deletionId(prefix) {
-    const segments = prefix.slice(0, -1).split('/');
-    const name = streamNameOf(segments.pop() ?? '');
-    const tenant = segments.pop() ?? NO_TENANT;
-    if (name === undefined || segments.length > 0 || (tenant !== NO_TENANT && !isTenantName(tenant)))
-      return undefined;
-    return `${tenant}/${name}`;
+  deletionsFolder: DELETIONS_FOLDER,
+  deletionMarkerKeys(prefix) {
+    // On a local disk, Parseable does not encode names.
+    const stream = parseableStreamOfPrefix(prefix);
+    const plain = stream === undefined ? prefix : `${stream.tenant && `${stream.tenant}/`}${stream.name}/`;
+    return Array.from(new Set([prefix, plain]), (folder) => `${DELETIONS_FOLDER}${folder}.tombstone`);
   },
+  stuckDeletionAdvice:
+    "A large stream takes time. If this lasts, Parseable's log has the cause. A query node tries again only when it starts, so restart it. " +
+    "On a local disk, give all of the stream's folder to Parseable's user with chown -R. " +
+    'See docs/parseable/alarms.md#a-delete-that-parseable-does-not-finish',
   isInternalStream,
   fieldStatsStream: 'pstats',
 };

@@ -2,8 +2,7 @@
  * Collects the facts for the gate right before each request that makes a node forget a stream. The request is destructive, and must
  * therefore pass the gate (P13): an ingest node drops the events that it has staged, and other nodes also empty the prefix in the bucket.
  *
- * - The node is asked first whether it holds the stream. A node that does not hold it receives no delete, unless
- *   a purge waits for it and it may still be deleting the stream in the background.
+ * - The node is asked first whether it holds the stream. A node that does not hold it receives no delete.
  * - The stream, the pause of the cluster and the helper's own session are read last, linearizably, and for every request. The watch
  *   may lag, and it reports neither holds nor pauses. Only an open session keeps the name from becoming free during the request.
  * - Parseable knows a stream only by its name. While a stream drains, the time of creation shows whether the node holds
@@ -70,24 +69,22 @@ export class ForgetPermission {
 
   /**
    * Rejects with {@link StreamProblem} when the request must wait or the facts are unknown, with {@link NodeProblem}
-   * when the node fails, and with SextonError when the cluster does. `onHeld` is called if the node holds the stream.
+   * when the node fails, and with SextonError when the cluster does.
    */
-  async whileDraining(tombstone: Tombstone, signal: AbortSignal, onHeld: () => void): Promise<Permission> {
+  async whileDraining(tombstone: Tombstone, signal: AbortSignal): Promise<Permission> {
     const { node } = this.#deps;
     const entry = await node.entryOf(tombstone, signal);
-    if (entry !== undefined) onHeld();
-    if (entry === undefined && !node.mayDeleteInBackground) return 'absent';
+    if (entry === undefined) return 'absent';
     const facts = await this.#readCatalog(tombstone, signal);
     if (facts.stream?.state !== 'PURGING' || facts.stream.purge?.beginTimeMs !== undefined) return 'over';
     const isDiscarded = facts.stream.purge?.discardNewWrites === true;
-    const occupant = isDiscarded || entry === undefined ? 'none' : occupantOf(entry, facts);
+    const occupant = isDiscarded ? 'none' : occupantOf(entry, facts);
     // The purge spares a later incarnation too, and adopts it.
     if (occupant === 'other') return 'absent';
     // Somebody may have put the stream back, and a second delete could destroy its last copy. The purge asks an operator.
-    if (facts.stream.purge?.wasEmptied === true && entry?.hasMetadata === true && !isDiscarded)
-      return 'absent';
+    if (facts.stream.purge?.wasEmptied === true && entry.hasMetadata && !isDiscarded) return 'absent';
     const permission = this.#passGate(tombstone, facts, occupant);
-    const empties = permission !== 'over' && this.#deps.node.kind === 'standalone' && entry !== undefined;
+    const empties = permission !== 'over' && node.kind === 'standalone';
     if (!empties || this.#counted.has(tombstone)) return permission;
     await this.#deps.amender.recordContents(tombstone, signal);
     this.#counted.add(tombstone);

@@ -65,8 +65,6 @@ export interface AnswerTimes {
 
 interface Task extends DrainingStream {
   hasAcknowledged: boolean;
-  /** The last delete was answered with 202. */
-  isAccepted: boolean;
   /** Since when the node has not been seen to hold the stream. Undefined: it must acknowledge first. */
   quietSinceMs: number | undefined;
   isTakenUp: boolean;
@@ -134,7 +132,6 @@ export class ForgetPlan {
     const task: Task = {
       tombstone,
       hasAcknowledged: false,
-      isAccepted: false,
       quietSinceMs: undefined,
       isTakenUp: false,
       clientSeenTimeMs: undefined,
@@ -212,7 +209,6 @@ export class ForgetPlan {
     if (task === undefined) return;
     task.request = undefined;
     task.isSent = false;
-    task.isAccepted = false;
     task.attempts = 0;
     this.#setProblem(task, undefined);
     const { uploadDeadlineMs } = this.#options;
@@ -232,27 +228,10 @@ export class ForgetPlan {
     this.#putAt(task, askAgainTimeMs(answeredMs, task.quietSinceMs, uploadDeadlineMs));
   }
 
-  /** The node deletes the stream in the background. That is not an acknowledgement: call {@link failed} next. */
-  accepted(request: ForgetRequest): void {
-    const task = this.#taskOf(request);
-    if (task !== undefined) task.isAccepted = true;
-  }
-
   /** The whole node has failed, and may restart before its next answer. */
   nodeFailed(): void {
     this.#nodeFailures += 1;
     for (const task of this.#tasks.values()) task.quietSinceMs = undefined;
-  }
-
-  /**
-   * The node holds the stream before the request. After a delete in the background, this is the only sign of clients that
-   * never stop, because no request is ever acknowledged.
-   */
-  seenHeld(request: ForgetRequest, wallMs: number): void {
-    const task = this.#taskOf(request);
-    if (task?.isAccepted !== true) return;
-    task.isAccepted = false;
-    this.#takeUp(task, wallMs);
   }
 
   /** The node could not forget this stream. Other streams are not affected. */

@@ -8,7 +8,7 @@ import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import type { Tombstone } from '../catalog-step.js';
-import { DeleteUnfinished, NodeProblem, type ParseableNode, StreamProblem } from '../parseable-node.js';
+import { NodeProblem, type ParseableNode, StreamProblem } from '../parseable-node.js';
 import { ConfirmationPlan, type ConfirmRequest } from './confirmation-plan.js';
 import type { ForgetPermission } from './forget-permission.js';
 import { ForgetPlan, type ForgetPlanOptions, type ForgetRequest } from './forget-plan.js';
@@ -73,7 +73,6 @@ export class NodeDuties {
     if (drain !== undefined)
       await this.#drain(drain, signal).catch((error: unknown) => {
         const problem = this.#problemOf(drain, error, signal);
-        if (problem instanceof DeleteUnfinished) drains.accepted(drain);
         if (problem instanceof NodeProblem) drains.withdrawn(drain, clock.monotonicMs(), problem.message);
         else drains.failed(drain, clock.monotonicMs(), problem.message);
         throw problem;
@@ -92,9 +91,7 @@ export class NodeDuties {
     const { tombstone } = request;
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
-    const permission = await this.#deps.permission.whileDraining(tombstone, signal, () =>
-      drains.seenHeld(request, clock.wallMs()),
-    );
+    const permission = await this.#deps.permission.whileDraining(tombstone, signal);
     if (permission === 'again') {
       drains.withdrawn(request, clock.monotonicMs());
       return;

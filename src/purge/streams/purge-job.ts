@@ -7,6 +7,7 @@
  *
  * Beside a distributed Parseable, the proof leads to markEmptied instead, and the stream releases its slot (P15). When all nodes have
  * answered, another attempt lists again, and commits markPurged. If something has appeared meanwhile, the purge starts over.
+ * No attempt begins or succeeds while Parseable's own delete of the prefix is unfinished (`writers-delete.ts`).
  *
  * Every step may end with a failure of the store or with a stop. `settle` converts either into one outcome and, if the
  * stream's phase changes, into one log entry. Nothing here waits for a retry: the stream releases its slot, and the
@@ -34,6 +35,7 @@ import { retried } from '../pass/request-retry.js';
 import { firstSweepTimeMs } from '../sweep/schedule.js';
 import type { PurgeAttempt } from './purge-attempt.js';
 import { assertNotReturned } from './returned-stream.js';
+import { assertNoWritersDelete, awaitWritersDelete } from './writers-delete.js';
 
 export type AttemptOutcome =
   | { readonly kind: 'purged' }
@@ -94,9 +96,11 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
   const log = logFieldsOf(stream);
   let outcome: AttemptOutcome;
   try {
+    await awaitWritersDelete(attempt.deletion);
     const recreated = await (stream.purge.emptied === undefined
       ? deleteAllButNewIncarnation(attempt.deletion)
       : listAgain(attempt.deletion));
+    await assertNoWritersDelete(attempt.deletion);
     await assertSameBucket(attempt.deletion);
     outcome = await finish(attempt, recreated);
   } catch (error) {

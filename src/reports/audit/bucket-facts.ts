@@ -115,6 +115,7 @@ const DELETIONS_MAX = 100_000;
  * Parseable empties.
  */
 class ParseableDeletions {
+  /** By key. */
   readonly #markers = new Map<string, Listed>();
   readonly #format: DeploymentFormat;
 
@@ -128,11 +129,7 @@ class ParseableDeletions {
     const folder = format.deletionsFolder;
     for await (const objects of lister.objects(folder)) {
       for (const marker of objects) {
-        const { key, current } = marker;
-        const stream = current
-          ? format.deletionId(key.slice(folder.length, key.lastIndexOf('/') + 1))
-          : undefined;
-        if (stream !== undefined) deletions.#markers.set(stream, marker);
+        if (marker.current && !marker.key.endsWith('/')) deletions.#markers.set(marker.key, marker);
         if (deletions.#markers.size > DELETIONS_MAX)
           throw new ListingFailed(
             folder,
@@ -144,8 +141,10 @@ class ParseableDeletions {
   }
 
   markerOf(prefix: string): Listed | undefined {
-    const id = this.#format.deletionId(prefix);
-    return id === undefined ? undefined : this.#markers.get(id);
+    return this.#format
+      .deletionMarkerKeys(prefix)
+      .map((key) => this.#markers.get(key))
+      .find((marker) => marker !== undefined);
   }
 
   /** Names the marker; undefined: Parseable is not deleting the stream with this prefix. */

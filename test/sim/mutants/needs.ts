@@ -169,7 +169,11 @@ export const NEEDS: Readonly<Record<string, Need>> = {
 
   'helper-ignores-the-cluster-pause': parseable((plan) => plan.guardFaults.includes('cluster pause')),
   'helper-ignores-the-stream-pause': parseable((plan) => plan.guardFaults.includes('stream pause')),
-  'background-delete-counts-as-done': parseable((plan) => plan.ingestNodes === 0 && plan.deletesInBackground),
+  'background-delete-counts-as-done': parseable((plan) => plan.deletesInBackground),
+  'marker-ignored-after-the-confirmations': parseable(
+    (plan) => plan.ingestNodes > 0 && plan.deletesInBackground,
+  ),
+  'accepted-delete-counts-as-not-held': parseable((plan) => plan.ingestNodes > 0 && plan.deletesInBackground),
   'ingest-node-not-asked-again': parseable((plan) => plan.ingestNodes > 0 && plan.drainFault === 'restart'),
   'receipt-without-what-a-node-deleted': parseable((plan) => plan.ingestNodes === 0),
   'receipt-without-staged-events': parseable((plan) => plan.ingestNodes > 0 && plan.drainFault === 'give up'),

@@ -1,6 +1,7 @@
 import type { Mutant } from './mutant.js';
 
 const CHECK = 'src/parseable/sync/forget-permission.ts';
+const MARKER = 'src/purge/streams/writers-delete.ts';
 
 /** Bugs that harm an unpatched Parseable. */
 export const PARSEABLE_MUTANTS: readonly Mutant[] = [
@@ -64,12 +65,37 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'background-delete-counts-as-done',
     about:
-      'A node has answered a delete with 202 and denies the stream. The helper reports it as drained while it still deletes (P3).',
+      'A node has answered a delete with 202 and denies the stream. The purge ends while its marker exists (P15).',
     edits: [
       {
-        file: CHECK,
-        find: 'entry === undefined && !node.mayDeleteInBackground',
-        replace: 'entry === undefined',
+        file: MARKER,
+        find: 'if (deployment === undefined) return;',
+        replace: 'if (deployment === undefined || patienceMs >= 0) return;',
+      },
+    ],
+    world: 'parseable',
+  },
+  {
+    name: 'marker-ignored-after-the-confirmations',
+    about: 'The purge looks for the marker only before the query node gets its delete (P15).',
+    edits: [
+      {
+        file: MARKER,
+        find: 'if (deployment === undefined) return;',
+        replace: 'if (deployment === undefined || stream.purge.emptied) return;',
+      },
+    ],
+    world: 'parseable',
+  },
+  {
+    name: 'accepted-delete-counts-as-not-held',
+    about:
+      'The helper takes 202 for a node that did not hold the stream, and does not begin the upload deadline again (P3).',
+    edits: [
+      {
+        file: 'src/parseable/parseable-node.ts',
+        find: 'answer.status < 300) return true;',
+        replace: 'answer.status < 300) return answer.status === 200;',
       },
     ],
     world: 'parseable',

@@ -1,19 +1,22 @@
 /**
  * What a purge leaves on Parseable's nodes. Its receipt names the staged events of a node that it did not wait for, and has no
- * exact count below what a node deleted. No ingest node keeps the purged stream in its memory.
+ * exact count below what a node deleted. No ingest node keeps the purged stream in its memory, and no marker of a
+ * node's own delete is left.
  */
 import { hasFeature } from '../../../src/catalog/cluster/feature-level.js';
 import { readReceipt } from '../../../src/catalog/purges/receipts.js';
 import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/catalog/types.js';
 import type { Committed } from '../committed-log.js';
+import type { SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';
 import { isDraining } from './guard-faults.js';
 import type { Incarnations } from './incarnations.js';
-import { isStreamJson, nameOf } from './layout.js';
+import { isStreamJson, markerKey, nameOf } from './layout.js';
 import type { ParseableNode } from './node.js';
 
 export interface AftermathOracleDeps {
   readonly catalog: CatalogReader;
+  readonly bucket: SimulatedBucket;
   readonly nodes: readonly ParseableNode[];
   /** The operator has given up this node, and it is still down. */
   readonly isAway: (node: ParseableNode) => boolean;
@@ -83,6 +86,13 @@ export class AftermathOracle {
       ...this.#givenUpAt.keys(),
     ]);
     this.#checkReceipt(after);
+    if (this.#deps.bucket.keys(markerKey(after.name)).length > 0)
+      this.#deps.violated(
+        new Violation(
+          'a purge outlasts the delete of a node',
+          `${after.name} is PURGED, and still has its marker`,
+        ),
+      );
   }
 
   hasMissed({ url }: ParseableNode, { incarnation }: StreamRecord): boolean {

@@ -18,7 +18,7 @@ import type { Scheduler } from '../scheduler.js';
 import { SimulatedClock } from '../simulated-clock.js';
 import type { Trace } from '../trace.js';
 import { isDraining } from './guard-faults.js';
-import { isParquet, nameOf } from './layout.js';
+import { isParquet, markerKey, nameOf } from './layout.js';
 import type { ParseableNode } from './node.js';
 
 export interface CaretakerDeps {
@@ -57,6 +57,8 @@ export class Caretaker {
   readonly #clock: SimulatedClock;
   readonly #scope = new ProcessScope(CARETAKER);
   readonly #reasons = new Set<string>();
+  /** By name: the attempts of its purge at the last restart. */
+  readonly #restartedAt = new Map<string, number>();
   #everyMs = 0;
 
   constructor(deps: CaretakerDeps) {
@@ -105,8 +107,23 @@ export class Caretaker {
       this.#stepIn(stream, `${state}, ${obstacle}`);
       await client.retryPurge({ name, incarnation, discardNewWrites: true });
     }
+    if (state === 'PURGING') this.#restartIfMarked(stream);
     if (state === 'PURGED' && this.#isUnclear(stream)) await this.#decide(stream);
     if (state === 'PURGED') await this.#restartIfAsked(stream);
+  }
+
+  /** A query node repeats a failed delete only when it starts. The operator follows the advice of the purge, once for each failure. */
+  #restartIfMarked({ name, purge }: StreamRecord): void {
+    const { nodes, trace } = this.#deps;
+    const query = nodes.find(({ kind, isUp }) => kind === 'query' && isUp);
+    if (query === undefined || purge.phase !== 'RETRYING' || !purge.lastError?.includes(markerKey(name)))
+      return;
+    if (this.#restartedAt.get(name) === purge.attempts) return;
+    this.#restartedAt.set(name, purge.attempts);
+    trace.write(CARETAKER, () => `restarts ${query.host} because of the marker of ${name}`);
+    this.#reasons.add('PURGING, restarts a query node for its marker');
+    query.kill();
+    query.start();
   }
 
   /** Only the alarm makes the operator restart a node. */

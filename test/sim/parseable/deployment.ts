@@ -89,7 +89,6 @@ export class Deployment {
     });
     this.#forgets = new ForgetOracle({ nowMs: () => scheduler.nowMs, violated: deps.violated });
     this.#quietNodes = new QuietNodes({
-      isDeleting: (host, name) => this.#nodes.some((each) => each.host === host && each.isDeleting(name)),
       uploadDeadlineMs: plan.times.uploadDeadlineMs,
       nowMs: () => scheduler.nowMs,
       violated: deps.violated,

@@ -113,11 +113,12 @@ export class Incarnations {
   /** Called when a node begins to empty the prefix of a stream. */
   deletes(name: string, node: string, lookedMs: number | undefined): void {
     this.#deletes.set(`${node} ${name}`, lookedMs);
+    this.#deletes.set(name, lookedMs);
   }
 
-  /** The time of the last check before the node's last such delete. Undefined: there was no check. */
-  lookedBeforeDeleteMs(name: string, node: string): number | undefined {
-    return this.#deletes.get(`${node} ${name}`);
+  /** The time of the last check before the last such delete of the node, or of any node. Undefined: there was no check. */
+  lookedBeforeDeleteMs(name: string, node?: string): number | undefined {
+    return this.#deletes.get(node === undefined ? name : `${node} ${name}`);
   }
 
   /** Called when metadata of an incarnation is in the bucket. */

@@ -1,12 +1,12 @@
 /**
  * One process of an ingest node, or of a Parseable that consists of a single process. It accepts events, stages and uploads
- * them, and forgets streams on request. It behaves like Parseable v2.9.5.
+ * them, and forgets streams on request. It behaves like Parseable 2.9.5, or like version 3 with its deletes in the background.
  *
  * The process trusts its memory: it never checks again whether a known stream still has metadata in the bucket. The first event
  * for an unknown stream loads or creates it.
  */
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { delay } from '../../../src/shared/clock.js';
+import { ACCEPTED, BackgroundDeletes, BEING_DELETED } from './background-deletes.js';
 import type { BucketIncarnation } from './incarnations.js';
 import {
   decodeStreamJson,
@@ -41,8 +41,6 @@ export interface IngestProcessDeps extends ProcessDeps {
   readonly staging: Staging;
   /** The deployment is a single process. Its objects contain no node id, and its delete empties the prefix. */
   readonly standalone: boolean;
-  /** As proposed for later versions. Until a delete has finished, the node denies the stream and answers deletes with 202. */
-  readonly deletesInBackground: boolean;
 }
 
 /** A stream in the memory of a node. */
@@ -65,12 +63,15 @@ export class IngestProcess implements NodeProcess {
   readonly #memory = new Map<string, Entry>();
   /** Streams that are being loaded or created. New events wait for this. */
   readonly #takingUp = new Map<string, Promise<Entry>>();
-  readonly #deleting = new Set<string>();
+  /** Undefined: version 2.9.5. */
+  readonly #deletes: BackgroundDeletes | undefined;
   readonly #cycle: UploadCycle;
   #isServing = false;
 
   constructor(deps: IngestProcessDeps) {
     this.#deps = deps;
+    if (deps.deletesInBackground)
+      this.#deletes = new BackgroundDeletes(deps, (name) => this.#memory.delete(name));
     this.#cycle = new UploadCycle({
       ...deps,
       fileId: this.#fileId,
@@ -85,6 +86,7 @@ export class IngestProcess implements NodeProcess {
   async start(): Promise<void> {
     const { bucket, clock, times, staging } = this.#deps;
     const names = new Set((await bucket.list('')).filter(isStreamJson).map(nameOf));
+    for (const name of (await this.#deletes?.markedNames()) ?? []) names.delete(name);
     for (const name of names)
       this.#memory.set(name, { ...(await this.#load(name)), sinceMs: this.#deps.nowMs() });
     this.#isServing = true;
@@ -102,45 +104,48 @@ export class IngestProcess implements NodeProcess {
         for (const name of [...this.#memory.keys()]) await this.#cycle.run(name);
       },
     );
+    const deletes = this.#deletes;
+    if (deletes !== undefined)
+      void forever(
+        clock,
+        () => times.uploadMs,
+        () => this.#followMarkers(deletes),
+      );
   }
 
   async handle(request: NodeRequest): Promise<NodeAnswer> {
-    const { standalone, deletesInBackground } = this.#deps;
+    const { standalone } = this.#deps;
     if (!this.#isServing) return { status: 503, body: 'starting' };
     const { method, path, stream } = request;
     if (method === 'GET' && path === '/api/v1/about')
-      return about(
-        standalone ? 'Standalone' : 'Distributed (Ingest)',
-        this.#deps.store,
-        request,
-        deletesInBackground ? { version: 'v3.0.0' } : {},
-      );
+      return about(standalone ? 'Standalone' : 'Distributed (Ingest)', this.#deps.store, request, this.#deps);
     try {
       if (method === 'POST' && stream !== undefined) return await this.#ingest(stream);
-      if (standalone && method === 'GET' && path === LIST_PATH) return await listStreams(this.#deps.bucket);
+      if (standalone && method === 'GET' && path === LIST_PATH)
+        return await listStreams(this.#deps.bucket, await this.#deletes?.markedNames());
       const { name = '', what } = streamCall(request) ?? {};
       if (what === 'GET info') return this.#info(name);
-      if (what === 'DELETE sync' && !standalone) return this.#forget(name, request.lookedMs);
-      if (what === 'DELETE' && deletesInBackground) return this.#deleteLater(name, request.lookedMs);
-      return what === 'DELETE' && standalone ? await this.#delete(name, request.lookedMs) : notFound(name);
+      if (what !== (standalone ? 'DELETE' : 'DELETE sync')) return notFound(name);
+      if (this.#deletes !== undefined) return await this.#deleteLater(this.#deletes, name, request.lookedMs);
+      return standalone ? await this.#delete(name, request.lookedMs) : this.#forget(name, request.lookedMs);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       return FAILED;
     }
   }
 
+  /** A flagged stream takes no events, and no later stream inherits anything from it. */
   entryOf(name: string): Entry | undefined {
-    return this.#memory.get(name);
+    return this.#isFlagged(name) ? undefined : this.#memory.get(name);
   }
 
-  isDeleting(name: string): boolean {
-    return this.#deleting.has(name);
+  #isFlagged(name: string): boolean {
+    return this.#deletes?.flagged.has(name) === true;
   }
 
   #info(name: string): NodeAnswer {
     const { host, incarnations, nowMs } = this.#deps;
-    if (this.#deleting.has(name)) return notFound(name);
-    const entry = this.#memory.get(name);
+    const entry = this.entryOf(name);
     if (entry !== undefined) return ok(JSON.stringify({ createdAt: new Date(createdMsOf(entry)) }));
     incarnations.notified(name, host, nowMs());
     return notFound(name);
@@ -148,8 +153,10 @@ export class IngestProcess implements NodeProcess {
 
   async #ingest(name: string): Promise<NodeAnswer> {
     const { incarnations, host, nowMs, clock, staging, note } = this.#deps;
-    if (this.#deleting.has(name)) return { status: 409, body: 'being deleted' };
+    if (!this.#memory.has(name) && this.#deletes !== undefined && (await this.#deletes.isMarked(name)))
+      return BEING_DELETED;
     if (!this.#memory.has(name)) await this.#takeUp(name);
+    if (this.#isFlagged(name)) return BEING_DELETED;
     const entry = this.#memory.get(name);
     // The stream was forgotten in the meantime.
     if (entry === undefined) return FAILED;
@@ -235,20 +242,42 @@ export class IngestProcess implements NodeProcess {
     return ok(`log stream ${name} deleted`);
   }
 
-  /** The job often lasts longer than the upload deadline. It ends with the process. */
-  #deleteLater(name: string, lookedMs: number | undefined): NodeAnswer {
-    const { clock, random, times } = this.#deps;
-    if (!this.#memory.has(name)) return this.#forget(name, lookedMs);
-    if (!this.#deleting.has(name)) {
-      this.#deleting.add(name);
-      void delay(clock, random.between(0, 4 * times.uploadDeadlineMs))
-        .then(() => this.#delete(name, lookedMs))
-        .catch((error: unknown) => {
-          if (!(error instanceof ObjectStoreError)) throw error;
-        })
-        .finally(() => this.#deleting.delete(name));
+  async #deleteLater(
+    deletes: BackgroundDeletes,
+    name: string,
+    lookedMs: number | undefined,
+  ): Promise<NodeAnswer> {
+    const { standalone } = this.#deps;
+    if (!this.#memory.has(name))
+      return standalone && (await deletes.isMarked(name)) ? ACCEPTED : this.#forget(name, lookedMs);
+    if (this.#isFlagged(name)) return ACCEPTED;
+    if (standalone) await deletes.mark(name, lookedMs);
+    this.#flag(deletes, name, lookedMs);
+    if (standalone) deletes.startJob(name);
+    return ACCEPTED;
+  }
+
+  /** The stream stays in memory, without its staged events. */
+  #flag(deletes: BackgroundDeletes, name: string, lookedMs: number | undefined): void {
+    const { host, staging, incarnations, nowMs, note } = this.#deps;
+    deletes.flagged.add(name);
+    note(() => `flags ${name}`);
+    incarnations.notified(name, host, nowMs());
+    incarnations.dropped(this.#memory.get(name)?.incarnation, staging.removeAll(name), nowMs(), lookedMs);
+  }
+
+  /** In each cycle, a node flags the streams that have a marker. A standalone node repeats their jobs, and an ingest node forgets the others. */
+  async #followMarkers(deletes: BackgroundDeletes): Promise<void> {
+    const { standalone, incarnations } = this.#deps;
+    const flagged = [...deletes.flagged];
+    const marked = await deletes.markedNames();
+    for (const name of marked) {
+      const entry = this.entryOf(name);
+      if (entry !== undefined && (await deletes.isMarked(name)) && entry === this.entryOf(name))
+        this.#flag(deletes, name, incarnations.lookedBeforeDeleteMs(name));
+      if (standalone) deletes.startJob(name);
     }
-    return { status: 202, body: `log stream ${name} is being deleted` };
+    if (!standalone) for (const name of flagged) if (!marked.includes(name)) deletes.evict(name);
   }
 
   /** Deletes all objects below the prefix without version ids, and then does the same as {@link #forget}. */

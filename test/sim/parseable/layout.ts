@@ -6,6 +6,7 @@
  *   NAME/.stream/.ingestor.ID.stream.json            of one ingest node; lists its manifests
  *   NAME/date=D/ingestor.ID.manifest.json            of one ingest node and day; lists parquet files
  *   NAME/date=D/hour=H/minute=M/ID.N.data.parquet    the events that the node accepted in that minute
+ *   .tombstones/NAME/.tombstone                      version 3: a node deletes the stream
  */
 
 export interface ManifestItem {
@@ -29,6 +30,16 @@ const METADATA = '.stream/';
 
 export function prefixOf(name: string): string {
   return `${name}/`;
+}
+
+export const MARKERS_PREFIX = '.tombstones/';
+
+export function markerKey(name: string): string {
+  return `${MARKERS_PREFIX}${name}/.tombstone`;
+}
+
+export function markedName(key: string): string {
+  return nameOf(key.slice(MARKERS_PREFIX.length));
 }
 
 /** The name of the stream to which a key belongs. */

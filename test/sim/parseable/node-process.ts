@@ -37,6 +37,8 @@ export interface ProcessDeps {
   readonly bucket: BucketAccess;
   /** The location that the node reports for its store. */
   readonly store: string;
+  /** Version 3 instead of 2.9.5. */
+  readonly deletesInBackground: boolean;
   readonly clock: SimulatedClock;
   readonly random: Prng;
   readonly times: ParseableTimes;
@@ -59,9 +61,10 @@ export function about(
   mode: string,
   store: string,
   { namesTenant }: NodeRequest,
-  { version = 'v2.9.5', hasHotTier = false } = {},
+  { deletesInBackground = false, hasHotTier = false } = {},
 ): NodeAnswer {
   if (namesTenant === true) return { status: 400, body: 'Unexpected header found- x-p-tenant' };
+  const version = deletesInBackground ? 'v3.2.10' : 'v2.9.5';
   const hotTier = hasHotTier ? 'Enabled' : 'Disabled';
   return ok(JSON.stringify({ version, mode, hotTier, deploymentId: DEPLOYMENT_ID, store: { path: store } }));
 }
@@ -99,10 +102,10 @@ export function deletedBy(request: NodeRequest): string | undefined {
  * GET /api/v1/logstream: the names of all streams with metadata in the bucket. It lists folder by folder, like a real node, so
  * that its cost does not depend on the amount of data.
  */
-export async function listStreams(bucket: BucketAccess): Promise<NodeAnswer> {
+export async function listStreams(bucket: BucketAccess, marked: readonly string[] = []): Promise<NodeAnswer> {
   const names = (await bucket.topFolders()).map((folder) => folder.slice(0, -1));
   const listed: { readonly name: string }[] = [];
-  for (const name of names)
+  for (const name of names.filter((each) => !marked.includes(each)))
     if ((await bucket.list(metadataPrefix(name))).some(isStreamJson)) listed.push({ name });
   return ok(JSON.stringify(listed));
 }

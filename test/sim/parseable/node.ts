@@ -26,7 +26,6 @@ export type ParseableKind = 'ingest' | 'query' | 'standalone';
 export interface ParseableNodeDeps {
   readonly host: string;
   readonly kind: ParseableKind;
-  /** Applies only to a standalone node. */
   readonly deletesInBackground: boolean;
   /** Applies only to a query node. */
   readonly hasHotTier?: boolean;
@@ -109,12 +108,6 @@ export class ParseableNode {
   incarnationOf(name: string): BucketIncarnation | undefined {
     const process = this.#running?.process;
     return process instanceof QueryProcess ? process.incarnationOf(name) : this.entryOf(name)?.incarnation;
-  }
-
-  /** A delete that the node has answered with 202 is still running. */
-  isDeleting(name: string): boolean {
-    const process = this.#running?.process;
-    return process instanceof IngestProcess && process.isDeleting(name);
   }
 
   start(): void {
@@ -207,9 +200,7 @@ export class ParseableNode {
   #process(deps: ProcessDeps): NodeProcess {
     const { kind, registered, call } = this.#deps;
     if (kind !== 'query') {
-      const standalone = kind === 'standalone';
-      const deletesInBackground = standalone && this.#deps.deletesInBackground;
-      return new IngestProcess({ ...deps, staging: this.staging, standalone, deletesInBackground });
+      return new IngestProcess({ ...deps, staging: this.staging, standalone: kind === 'standalone' });
     }
     return new QueryProcess({
       ...deps,

@@ -27,7 +27,7 @@ export interface ParseableTimes {
 export interface ParseablePlan {
   /** 0: a single process ingests and queries. */
   readonly ingestNodes: number;
-  /** A single process is of a later version, which answers a delete with 202 and carries it out later. */
+  /** The nodes are of version 3: see `background-deletes.ts`. */
   readonly deletesInBackground: boolean;
   /** The helper asks such a query node about each draining stream, which makes the node load it. */
   readonly hasHotTier: boolean;
@@ -54,7 +54,7 @@ export function parseablePlanOf(random: Prng): ParseablePlan {
   const cycleMaxMs = random.between(1_000, 2_000);
   const plan = {
     ingestNodes: random.pick([0, 1, 2, 2, 3]),
-    deletesInBackground: random.fork('job').chance(0.3),
+    deletesInBackground: random.fork('job').chance(0.5),
     hasHotTier: random.fork('hot tier').chance(0.5),
     times: {
       flushMs,

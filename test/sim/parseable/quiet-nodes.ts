@@ -1,7 +1,6 @@
 /**
  * P3 for unpatched nodes: clients can make a node load a stream again at any time, even immediately after it has forgotten it.
- * Therefore a purge begins only if the helper has not found the stream on any node with a session for one upload deadline,
- * and no such node is still deleting it in the background.
+ * Therefore a purge begins only if the helper has not found the stream on any node with a session for one upload deadline.
  */
 import type { SessionId } from '../../../src/catalog/types.js';
 import type { Committed } from '../committed-log.js';
@@ -10,7 +9,6 @@ import { nameOf } from './layout.js';
 
 export interface QuietNodesDeps {
   readonly uploadDeadlineMs: number;
-  readonly isDeleting: (host: string, name: string) => boolean;
   readonly nowMs: () => number;
   readonly violated: (violation: Violation) => void;
 }
@@ -55,15 +53,6 @@ export class QuietNodes {
       if (letGo?.sessionId !== id) continue;
       // The leader had decided before it could know the session, which is then as late as if it had opened after the purge began.
       if (appendedMs <= committedMs) continue;
-      if (this.#deps.isDeleting(host, name)) {
-        violated(
-          new Violation(
-            'a delete in the background is not done',
-            `the purge of ${name} begins while ${host} still deletes it`,
-          ),
-        );
-        return;
-      }
       const quietMs = nowMs() - letGo.heardMs;
       if (quietMs >= uploadDeadlineMs * TOLERANCE) continue;
       const facts = `the purge of ${name} begins ${quietMs.toFixed(0)} ms after ${host} was found to hold it; uploads take up to ${uploadDeadlineMs} ms`;

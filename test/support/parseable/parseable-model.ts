@@ -1,11 +1,14 @@
 /**
- * The behaviour of one node of Parseable 2.9, without a network: its users, the streams in its memory and in its bucket, and its
+ * The behaviour of one node of Parseable, without a network: its users, the streams in its memory and in its bucket, and its
  * answers. fake-parseable.ts serves it. The simulator has a model of its own, in which each access to the bucket takes time and
  * can fail.
  *
  * When an event names a stream that the node does not hold, the node loads the stream from the bucket or creates it
  * there. In both cases it writes its own metadata with an empty list of manifests, and everything that it uploaded
  * before becomes invisible.
+ *
+ * With {@link ParseableModel.deletesInBackground}, a delete only flags the stream and writes a marker. The test decides when the node's
+ * job runs, and a job that never runs is one that has failed.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 
@@ -48,6 +51,10 @@ export abstract class ParseableModel {
   readonly events: { readonly stream: string; readonly body: string }[] = [];
   mode: Mode;
   version = 'v2.9.5';
+  /** As version 3 does. */
+  deletesInBackground = false;
+  /** The streams in memory that a delete has flagged. The node denies them. */
+  readonly #deleting = new Set<string>();
   deploymentId = '01ARZ3NDEKTSV4RRFFQ69G5FAV';
   /** Deletes of these names alone are answered with 500. */
   readonly poisoned = new Set<string>();
@@ -79,8 +86,9 @@ export abstract class ParseableModel {
     this.bucket.set(this.#metadataKey(stream), '0');
   }
 
-  /** A client sends one event; 200 in any case. */
+  /** A client sends one event. */
   post(stream: string, body = ''): NodeAnswer {
+    if (this.#isBeingDeleted(stream)) return beingDeleted(stream);
     this.create(stream);
     this.staged.set(stream, (this.staged.get(stream) ?? 0) + 1);
     this.events.push({ stream, body });
@@ -95,6 +103,18 @@ export abstract class ParseableModel {
     this.bucket.set(`${stream}/date=2026-01-01/${this.id}.${this.bucket.size}.parquet`, String(events));
     const before = this.bucket.get(this.#metadataKey(stream));
     if (before !== undefined) this.bucket.set(this.#metadataKey(stream), String(Number(before) + events));
+  }
+
+  /** The job of a query or standalone node, or the next cycle of an ingest node, which keeps a flagged stream while it has a marker. */
+  finishDeletes(): void {
+    for (const stream of this.#deleting) {
+      if (this.#isIngest && this.bucket.has(markerOf(stream))) continue;
+      this.#deleting.delete(stream);
+      this.streams.delete(stream);
+      if (this.#isIngest) continue;
+      this.#empty(stream);
+      this.bucket.delete(markerOf(stream));
+    }
   }
 
   /** What a query counts: the events in the manifests of all nodes. */
@@ -148,6 +168,7 @@ export abstract class ParseableModel {
       if (headers.authorization !== EDITOR) return FORBIDDEN;
       if (method === 'DELETE')
         return below === (this.#isIngest ? '/sync' : '') ? this.#delete(name) : NO_ROUTE;
+      if (this.#isBeingDeleted(stream)) return beingDeleted(name);
       if (this.streams.has(stream)) return { status: 400, body: `Logstream ${name} already exists` };
       if (headers['x-p-custom-partition'] === 'bad') return { status: 400, body: 'invalid partition' };
       this.create(stream);
@@ -155,6 +176,7 @@ export abstract class ParseableModel {
     }
     if (method === 'POST' && headers['content-length'] === '0')
       return { status: 400, body: 'Content type error' };
+    if (this.#deleting.has(stream)) return method === 'POST' ? beingDeleted(name) : notFound(name);
     if (this.mode === 'Distributed (Query)' && this.#isInBucket(stream)) this.streams.add(stream);
     if (!this.streams.has(stream)) return notFound(name);
     if (method === 'POST' && below === '') return this.post(stream, body);
@@ -171,12 +193,33 @@ export abstract class ParseableModel {
   #delete(name: string): NodeAnswer {
     if (this.poisoned.has(name)) return { status: 500, body: `cannot remove ${name}` };
     const stream = this.#streamOf(name);
+    if (this.deletesInBackground) return this.#flag(name);
     if (this.streams.delete(stream)) this.staged.delete(stream);
     else if (this.#isIngest || !this.#isInBucket(stream)) return notFound(name);
     this.inHotTier.delete(stream);
-    if (!this.#isIngest)
-      for (const key of this.bucket.keys()) if (key.startsWith(`${stream}/`)) this.bucket.delete(key);
+    if (!this.#isIngest) this.#empty(stream);
     return { status: 200, body: `log stream ${name} deleted` };
+  }
+
+  #flag(name: string): NodeAnswer {
+    const stream = this.#streamOf(name);
+    if (!this.#isIngest && this.#isBeingDeleted(stream) && !this.streams.has(stream))
+      return { status: 202, body: `log stream ${name} deletion already in progress` };
+    if (!this.streams.has(stream) && (this.#isIngest || !this.#isInBucket(stream))) return notFound(name);
+    this.streams.add(stream);
+    this.#deleting.add(stream);
+    this.staged.delete(stream);
+    this.inHotTier.delete(stream);
+    if (!this.#isIngest) this.bucket.set(markerOf(stream), '');
+    return { status: 202, body: `log stream ${name} deletion started` };
+  }
+
+  #empty(stream: string): void {
+    for (const key of this.bucket.keys()) if (key.startsWith(`${stream}/`)) this.bucket.delete(key);
+  }
+
+  #isBeingDeleted(stream: string): boolean {
+    return this.#deleting.has(stream) || this.bucket.has(markerOf(stream));
   }
 
   /** Removes only the first row of the address. */
@@ -195,7 +238,12 @@ export abstract class ParseableModel {
     for (const key of this.bucket.keys()) {
       const [name = ''] = key.slice(this.#streamOf('').length).split('/');
       // Parseable never lists a name that it encodes in its keys.
-      if (/^[\w-]+$/.test(name) && isMetadataOf(this.#streamOf(name), key)) names.add(name);
+      if (
+        /^[\w-]+$/.test(name) &&
+        isMetadataOf(this.#streamOf(name), key) &&
+        !this.bucket.has(markerOf(this.#streamOf(name)))
+      )
+        names.add(name);
     }
     return json(Array.from(names, (name) => ({ name })));
   }
@@ -213,12 +261,22 @@ export abstract class ParseableModel {
   }
 
   #isInBucket(stream: string): boolean {
-    return [...this.bucket.keys()].some((key) => isMetadataOf(stream, key));
+    return (
+      !this.bucket.has(markerOf(stream)) && [...this.bucket.keys()].some((key) => isMetadataOf(stream, key))
+    );
   }
 }
 
 function isMetadataOf(stream: string, key: string): boolean {
   return key.startsWith(`${stream}/.stream/`) && key.endsWith('stream.json');
+}
+
+function markerOf(stream: string): string {
+  return `.tombstones/${stream}/.tombstone`;
+}
+
+function beingDeleted(name: string): NodeAnswer {
+  return { status: 409, body: `${name} is being deleted` };
 }
 
 function json(value: unknown): NodeAnswer {

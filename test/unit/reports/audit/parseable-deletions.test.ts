@@ -13,14 +13,14 @@ const GROESSE = 'Gr%C3%B6%C3%9Fe';
 /** The prefix of the stream, and the marker of its deletion. */
 const MARKED: readonly (readonly [string, string])[] = [
   ['web', '.tombstones/web/.tombstone'],
-  ['web', '.tombstones/web/marker'],
-  ['web', '.tombstones/DEFAULT_TENANT/web/.tombstone'],
   ['acme/web', '.tombstones/acme/web/.tombstone'],
   [GROESSE, `.tombstones/${GROESSE}/.tombstone`],
   [GROESSE, '.tombstones/Größe/.tombstone'],
-  ['Größe', `.tombstones/${GROESSE}/.tombstone`],
+  ['Größe', '.tombstones/Größe/.tombstone'],
 ];
 const OTHERS = [
+  '.tombstones/web/',
+  '.tombstones/web/.tombstone.bak',
   '.tombstones/web2/.tombstone',
   '.tombstones/other/web/.tombstone',
   '.tombstones/a/b/web/.tombstone',
@@ -58,7 +58,7 @@ describe("Parseable's own deletion in progress", () => {
     await expect(inspect(world, prefix, 'ACTIVE')).resolves.toMatchObject({ objects: 5 });
   });
 
-  it.each(OTHERS)('of another stream does not count for this one: %s', async (marker) => {
+  it.each(OTHERS)('is not shown by any other key: %s', async (marker) => {
     const world = markedWorld('web', marker);
     expect((await world.audit()).findings).toMatchObject([
       { prefix: 'web/', adoptable: true, note: undefined },

@@ -153,8 +153,13 @@ describe('a directory', () => {
 
   it("calls a folder residue only when Parseable's own delete is overdue", async () => {
     const root = directoryWith(
-      { ...DEPLOYMENT, [`going/${FILE}`]: 'PAR1', [`stuck/${FILE}`]: 'PAR1', '.tombstones/stuck/marker': '' },
-      { '.tombstones/going/marker': '' },
+      {
+        ...DEPLOYMENT,
+        [`going/${FILE}`]: 'PAR1',
+        [`stuck/${FILE}`]: 'PAR1',
+        '.tombstones/stuck/.tombstone': '',
+      },
+      { '.tombstones/going/.tombstone': '' },
     );
     expect(kindsOf(await inspectAt(root))).toEqual({ 'going/': 'UNCLEAR', 'stuck/': 'RESIDUE' });
   });
