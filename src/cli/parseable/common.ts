@@ -1,5 +1,6 @@
 /** Code that the commands of `sexton parseable` share: flags, the files that flags name, the log and the status. */
 import type { Log } from '../../parseable/log.js';
+import { errorText } from '../../shared/error-text.js';
 import { parseCertificates } from '../../shared/pem-file.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import { readUserFile } from '../../shared/user-file.js';
@@ -53,7 +54,9 @@ export function logger(io: CliIo, flags: ClientFlags): Log {
   return (level, fields, message) => {
     if (silent) return;
     const time = new Date().toISOString();
-    io.stderr(jsonLine({ time, level, message, ...fields }));
+    // JSON has no form for an error.
+    const err = fields['err'] === undefined ? undefined : errorText(fields['err']);
+    io.stderr(jsonLine({ time, level, message, ...fields, err }));
   };
 }
 

@@ -30,7 +30,7 @@ import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
-import { withoutDead, type StreamList } from './list-filter.js';
+import type { StreamList } from './list-filter.js';
 import {
   parseListen,
   LIST_BYTES_MAX,
@@ -39,7 +39,7 @@ import {
   type Pools,
 } from './options.js';
 import { hasSmallBody, QueryBodies } from './query-bodies.js';
-import { maskQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
+import { filterQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
 import { retryLater, type Refusal } from './refusal.js';
 import { maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
@@ -385,27 +385,35 @@ export class GatewayServer {
   async #list(exchange: Exchange, list: StreamList): Promise<void> {
     const isDead = (name: string): boolean => this.#isDead(exchange, name);
     await this.#forwardAndEdit(exchange, { answerBytesMax: LIST_BYTES_MAX }, (body, status) =>
-      status === 200 ? withoutDead(list, body, isDead) : undefined,
+      status === 200 ? list(body, isDead) : undefined,
     );
   }
 
   async #query(asked: Exchange, call: QueryCall): Promise<void> {
     const { req, res, wish } = asked;
     // Events wait while the gateway examines a body, so a stranger may not make it examine a large one.
-    if (!hasSmallBody(req) && !(await this.#hasLogin(asked))) return;
+    const isSmall = hasSmallBody(req);
+    if (!isSmall && !(await this.#hasLogin(asked))) return;
     if (wish === 'continue') res.writeContinue();
     const exchange = { ...asked, wish: 'nothing' } as const;
-    const body = await this.#queryBodies.read(req, res);
-    if (!Buffer.isBuffer(body)) {
-      if (body !== undefined) this.#refuse(exchange, body);
+    const read = await this.#queryBodies.read(req, res);
+    if (!Buffer.isBuffer(read)) {
+      if (read !== undefined) this.#refuse(exchange, read);
       return;
     }
-    const masked = maskQuery(call, body.toString('utf8'), (name) => this.#isDead(exchange, name));
-    if (masked === undefined) await this.#forward(exchange, { to: 'query', counts: [] }, body);
-    else {
-      const options = { body: Buffer.from(masked.body), answerBytesMax: SHORT_ANSWER_BYTES_MAX };
-      await this.#forwardAndEdit(exchange, options, (answer) => unmaskAnswer(masked, answer));
+    const isDead = (name: string): boolean => this.#isDead(exchange, name);
+    const { body, deadName, list } = filterQuery(call, read, isDead);
+    if (deadName === undefined && list === undefined) {
+      await this.#forward(exchange, { to: 'query', counts: [] }, body);
+      return;
     }
+    // An answer that the gateway has read has other headers, which would show a stranger that the stream is dead.
+    if (isSmall && !(await this.#hasLogin(exchange))) return;
+    const answerBytesMax = list === undefined ? SHORT_ANSWER_BYTES_MAX : LIST_BYTES_MAX;
+    await this.#forwardAndEdit(exchange, { body, answerBytesMax }, (answer) => {
+      const listed = list?.(answer, isDead) ?? answer;
+      return deadName === undefined ? listed : unmaskAnswer(deadName, listed);
+    });
   }
 
   /** `edit` returns undefined to leave the answer as it is. */

@@ -1,49 +1,65 @@
-/** Removes dead streams from the lists of streams that Parseable's API and its console use. Pure. */
-import { isObject } from '../../bucket-layout/json-pieces.js';
-import { parseJson } from '../node-answers.js';
+/** Removes dead streams from the lists of streams that Parseable's API, its console and its tools use. Pure. */
+import { isObject, type JsonObject } from '../../bucket-layout/json-pieces.js';
+import { parseJson, parseObject } from '../node-answers.js';
 
-export interface StreamList {
-  readonly method: string;
-  readonly path: string;
-  /** The member of the answer that holds the items. Absent: the answer itself. */
-  readonly member?: string;
-  /** The name of the stream that an item stands for, if any. */
-  readonly streamOf: (item: Readonly<Record<string, unknown>>) => unknown;
+export type IsDead = (name: string) => boolean;
+
+/** Edits an answer. Undefined: it has no dead stream or another form, and must be passed on unchanged. */
+export type StreamList = (answer: string, isDead: IsDead) => string | undefined;
+
+/** The name of the stream that an item stands for, if any. */
+type StreamOf = (item: JsonObject) => unknown;
+
+/** `member`: of the answer, which holds the items. Absent: the answer itself. */
+export function withoutItems(streamOf: StreamOf, member?: string): StreamList {
+  return (answer, isDead) => {
+    const parsed = parseJson(answer);
+    const outer = isObject(parsed) ? parsed : {};
+    const left = liveItems(member === undefined ? parsed : outer[member], streamOf, isDead);
+    return left && JSON.stringify(member === undefined ? left : { ...outer, [member]: left });
+  };
 }
 
-const LISTS: readonly StreamList[] = [
-  { method: 'GET', path: 'api/v1/logstream', streamOf: (item) => item['name'] },
-  { method: 'GET', path: 'api/prism/v1/home', member: 'datasets', streamOf: (item) => item['title'] },
-  {
-    method: 'GET',
-    path: 'api/prism/v1/home/search',
-    member: 'resources',
-    streamOf: (item) => (item['resource_type'] === 'DataSet' ? item['name'] : undefined),
-  },
-  { method: 'POST', path: 'api/prism/v1/datasets', streamOf: (item) => item['stream'] },
-];
-
-/** `segments`: of the path, decoded. Undefined: the answer to this request is not a list of streams. */
-export function listAt(method: string, segments: readonly (string | undefined)[]): StreamList | undefined {
-  // An encoded slash does not separate segments.
-  const path = segments.map((segment) => encodeURIComponent(segment ?? '')).join('/');
-  return LISTS.find((list) => list.method === method && list.path === path);
+/** A tool's answer has its result twice: as a value, and as text. */
+export function withoutToolItems(answer: string, isDead: IsDead): string | undefined {
+  const outer = parseObject(answer);
+  const content = outer?.['structuredContent'];
+  const found = isObject(content) ? content['result'] : undefined;
+  const result = isObject(found) ? liveChoice(found, isDead) : liveItems(found, nameOfItem, isDead);
+  if (result === undefined) return undefined;
+  const text = JSON.stringify(result);
+  return JSON.stringify({ ...outer, content: [{ type: 'text', text }], structuredContent: { result } });
 }
 
-/** Undefined: the body has no dead stream or another form, and must be passed on unchanged. */
-export function withoutDead(
-  { member, streamOf }: StreamList,
-  body: string,
-  isDead: (name: string) => boolean,
-): string | undefined {
-  const parsed = parseJson(body);
-  const outer = isObject(parsed) ? parsed : {};
-  const items = member === undefined ? parsed : outer[member];
+/** `choice`: the result of a tool that chooses streams for a question. Undefined: it has no dead stream. */
+function liveChoice(choice: JsonObject, isDead: IsDead): JsonObject | undefined {
+  const lists = Object.entries(choice).flatMap(([member, items]) => {
+    const left = liveItems(items, nameOfItem, isDead);
+    return left === undefined ? [] : [[member, left] as const];
+  });
+  if (lists.length === 0) return undefined;
+  const live: Record<string, unknown> = { ...choice, ...Object.fromEntries(lists) };
+  const removed = countOf(choice['datasets']) - countOf(live['datasets']);
+  if (typeof live['activeDatasetCount'] === 'number') live['activeDatasetCount'] -= removed;
+  if (countOf(live['datasets']) + countOf(live['candidates']) > 0) return live;
+  const { confidence: _confidence, reason: _reason, ...rest } = live;
+  return { ...rest, status: 'not_found' };
+}
+
+function nameOfItem(item: JsonObject): unknown {
+  return item['name'];
+}
+
+function countOf(items: unknown): number {
+  return Array.isArray(items) ? items.length : 0;
+}
+
+/** An item may also be just a name. Undefined: `items` is no list, or has no dead stream. */
+function liveItems(items: unknown, streamOf: StreamOf, isDead: IsDead): unknown[] | undefined {
   if (!Array.isArray(items)) return undefined;
   const left = (items as unknown[]).filter((item) => {
-    const name = isObject(item) ? streamOf(item) : undefined;
+    const name = isObject(item) ? streamOf(item) : item;
     return typeof name !== 'string' || !isDead(name);
   });
-  if (left.length === items.length) return undefined;
-  return JSON.stringify(member === undefined ? left : { ...outer, [member]: left });
+  return left.length === items.length ? undefined : left;
 }

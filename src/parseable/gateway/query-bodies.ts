@@ -1,6 +1,6 @@
 /** Reads the bodies of queries into memory, within limits on the size and the time of each one, and on the size of all. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { brotliDecompressSync, gunzipSync, inflateSync, zstdDecompressSync } from 'node:zlib';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { bodyBytesOf } from './headers.js';
@@ -13,10 +13,12 @@ const HELD_BYTES_MAX = 256 * 1_048_576;
 /** The gateway examines such a body within a few milliseconds. */
 const SMALL_BODY_BYTES_MAX = 16_384;
 
-const DECODERS = new Map([
+/** Parseable takes a body in any other encoding as it is. */
+const DECODERS = new Map<string, (body: Buffer, options: { maxOutputLength: number }) => Buffer>([
   ['gzip', gunzipSync],
   ['deflate', inflateSync],
   ['br', brotliDecompressSync],
+  ['zstd', zstdDecompressSync],
 ]);
 
 const TOO_LARGE: Refusal = {
@@ -27,7 +29,11 @@ const TOO_LARGE: Refusal = {
 
 /** Whether the head shows that the body is cheap to examine. */
 export function hasSmallBody({ headers }: IncomingMessage): boolean {
-  return (bodyBytesOf(headers) ?? 0) <= SMALL_BODY_BYTES_MAX && headers['content-encoding'] === undefined;
+  return (bodyBytesOf(headers) ?? 0) <= SMALL_BODY_BYTES_MAX && !DECODERS.has(encodingOf(headers));
+}
+
+function encodingOf(headers: IncomingHttpHeaders): string {
+  return headers['content-encoding']?.toLowerCase() ?? 'identity';
 }
 
 export class QueryBodies {
@@ -65,7 +71,7 @@ export class QueryBodies {
         if (refusal !== undefined) end(refusal);
       };
       const onEnd = (): void => {
-        const body = decoded(Buffer.concat(chunks), req.headers['content-encoding']);
+        const body = decoded(Buffer.concat(chunks), encodingOf(req.headers));
         end(Buffer.isBuffer(body) ? (hold(body.length - bytes) ?? body) : body);
       };
       const timer = this.#clock.setTimer(this.#timeoutMs, () =>
@@ -80,14 +86,9 @@ export class QueryBodies {
   }
 }
 
-function decoded(body: Buffer, header = 'identity'): Buffer | Refusal {
-  const encoding = header.toLowerCase();
-  if (encoding === 'identity') return body;
+function decoded(body: Buffer, encoding: string): Buffer | Refusal {
   const decode = DECODERS.get(encoding);
-  if (decode === undefined) {
-    const error = `the gateway cannot read a query in the encoding ${header}; use gzip, deflate, br or none`;
-    return { status: 415, reason: 'INVALID_ARGUMENT', error };
-  }
+  if (decode === undefined) return body;
   try {
     return decode(body, { maxOutputLength: BODY_BYTES_MAX });
   } catch (error) {

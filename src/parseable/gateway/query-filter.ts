@@ -1,60 +1,60 @@
 /**
  * Keeps queries from reading dead streams. Pure. The node gets the same request for a stream that cannot exist, so that it checks
- * the login and words the answer itself. The answer then gets the name that the client has used.
+ * the permission and words the answer itself. The answer then gets the name that the client has used.
  */
-import { isObject } from '../../bucket-layout/json-pieces.js';
-import { IMPOSSIBLE_NAME, parseJson } from '../node-answers.js';
+import { IMPOSSIBLE_NAME } from '../node-answers.js';
+import { stringAt, type Step } from './json-strings.js';
+import type { IsDead, StreamList } from './list-filter.js';
 import { tablesOf } from './sql-tables.js';
 
-/** A call that reads the streams which its body names. */
-export interface QueryCall {
-  readonly path: string;
-  /** The member of the body that names them. Parseable also accepts a list of values, in which this one comes first. */
-  readonly member: string;
-  readonly isSql?: true;
+/** The members that name the streams of a read. */
+interface Members {
+  readonly names?: readonly string[];
+  readonly sql?: readonly string[];
 }
 
-const CALLS: readonly QueryCall[] = [
-  { path: 'api/v1/query', member: 'query', isSql: true },
-  { path: 'api/v1/counts', member: 'stream' },
-  { path: 'api/v1/query/context', member: 'dataset' },
-  { path: 'api/prism/v1/dataset_stats', member: 'datasetName' },
-];
-
-/** `segments`: of the path, decoded. A proxy behind the gateway may drop empty ones. */
-export function queryCallAt(
-  method: string,
-  segments: readonly (string | undefined)[],
-): QueryCall | undefined {
-  if (method !== 'POST') return undefined;
-  const path = segments.filter((segment) => segment !== '').join('/');
-  return CALLS.find((call) => call.path === path);
+/** Its members are among the tool's arguments. */
+export interface ToolCall extends Members {
+  readonly list?: StreamList;
 }
 
-export interface MaskedQuery {
-  /** The first dead stream that the request names. */
-  readonly name: string;
-  readonly body: string;
+/** A call that reads the streams which its body names. Except for tools, it has one such member, which is its first. */
+export type QueryCall = Members | { readonly toolNamed: (name: string) => ToolCall };
+
+export interface FilteredQuery {
+  /** For the node. */
+  readonly body: Buffer;
+  /** A dead stream that the request names. */
+  readonly deadName: string | undefined;
+  /** Present if the answer lists streams. */
+  readonly list: StreamList | undefined;
 }
 
-/** Undefined: the body names no dead stream, or is not valid, and must be passed on unchanged. */
-export function maskQuery(
-  { member, isSql }: QueryCall,
-  body: string,
-  isDead: (name: string) => boolean,
-): MaskedQuery | undefined {
-  const parsed = parseJson(body);
-  const values = Array.isArray(parsed) ? (parsed as unknown[]) : undefined;
-  const members = isObject(parsed) ? parsed : {};
-  const value = values === undefined ? members[member] : values[0];
-  if (typeof value !== 'string') return undefined;
-  const name = (isSql ? [...tablesOf(value)] : [value]).find(isDead);
-  if (name === undefined) return undefined;
-  const mask = isSql ? `select * from "${IMPOSSIBLE_NAME}"` : IMPOSSIBLE_NAME;
-  const masked = values === undefined ? { ...members, [member]: mask } : [mask, ...values.slice(1)];
-  return { name, body: JSON.stringify(masked) };
+const TOOL_NAME: Step = { name: 'name', position: 0 };
+const TOOL_ARGUMENTS: Step = { name: 'arguments', position: 1 };
+/** The tools refuse `select *`. */
+const MASKED_SQL = `select 1 from "${IMPOSSIBLE_NAME}"`;
+
+export function filterQuery(call: QueryCall, asked: Buffer, isDead: IsDead): FilteredQuery {
+  const isTool = 'toolNamed' in call;
+  const read: ToolCall = isTool ? call.toolNamed(stringAt(asked, [TOOL_NAME])?.value ?? '') : call;
+  const { names = [], sql = [], list } = read;
+  let body = asked;
+  let deadName: string | undefined;
+  for (const name of [...names, ...sql]) {
+    const text = stringAt(body, isTool ? [TOOL_ARGUMENTS, { name }] : [{ name, position: 0 }]);
+    if (text === undefined) continue;
+    const isSql = sql.includes(name);
+    const dead = isSql ? tablesOf(text.value).find(isDead) : [text.value].find(isDead);
+    if (dead === undefined) continue;
+    // A piece of a string would keep the whole query on the heap until the answer.
+    deadName ??= structuredClone(dead);
+    const mask = Buffer.from(JSON.stringify(isSql ? MASKED_SQL : IMPOSSIBLE_NAME));
+    body = Buffer.concat([body.subarray(0, text.start), mask, body.subarray(text.end)]);
+  }
+  return { body, deadName, list };
 }
 
-export function unmaskAnswer({ name }: MaskedQuery, answer: string): string {
-  return answer.replaceAll(IMPOSSIBLE_NAME, () => name);
+export function unmaskAnswer(deadName: string, answer: string): string {
+  return answer.replaceAll(IMPOSSIBLE_NAME, () => deadName);
 }

@@ -1,5 +1,5 @@
 /**
- * Determines what a request asks of Parseable, from its method, target and headers. Pure.
+ * Determines what a request asks of Parseable, from its method, target and headers, by the table in calls.ts. Pure.
  *
  * - The target is forwarded byte for byte, and the gateway must read it exactly as the node will. A path is
  *   therefore read as Parseable's router (actix-web) reads it: split at literal slashes, each segment percent-decoded
@@ -15,8 +15,9 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseJson } from '../node-answers.js';
-import { listAt, type StreamList } from './list-filter.js';
-import { queryCallAt, type QueryCall } from './query-filter.js';
+import { callAt, CALLS, type Call } from './calls.js';
+import type { StreamList } from './list-filter.js';
+import type { QueryCall } from './query-filter.js';
 import type { StreamKey } from '../stream-key.js';
 
 export type Route =
@@ -56,17 +57,6 @@ export interface RequestHead {
 }
 
 export const FIREHOSE_HEADER = 'x-amz-firehose-common-attributes';
-const OTEL_SIGNALS = new Set(['logs', 'metrics', 'traces']);
-const HEALTH_PAGES = new Set(['liveness', 'readiness']);
-/**
- * The calls below `/api/v1/` that only the query node serves. They are no events, even if a client sets `X-P-Stream` on all of its
- * requests. The same holds for everything below `/api/prism/`.
- */
-const QUERY_NODE_CALLS = new Set(
-  `alert-target-policy alerts apikeys cluster correlation counts dashboards demodata filters llm o query role roles targets user users`.split(
-    ' ',
-  ),
-);
 /** A path with such a segment is a query, below whatever prefix. Prometheus's API accepts its reads by POST too. */
 const QUERY_SEGMENT = /^(?:query(?:_\w+)?|\w+_query|series|labels?|metadata|read|search)$/;
 const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
@@ -83,7 +73,8 @@ export function routeOf(head: RequestHead): Route {
   const query = target.indexOf('?');
   const path = query === -1 ? target : target.slice(0, query);
   const segments = path.slice(1).split('/').map(decodeOnce);
-  const read = strictRoute(head, segments);
+  const call = callAt(head.method, segments);
+  const read = call && strictRoute(head, segments, call);
   // A browser sends the request itself, and can read its refusal, only if the preflight succeeds.
   if (head.method === 'OPTIONS' && read?.kind === 'detail') return OTHER;
   if (read !== undefined) return read;
@@ -91,40 +82,38 @@ export function routeOf(head: RequestHead): Route {
     return ambiguous(
       'the path can be read in more than one way; write it as in the documentation of Parseable',
     );
-  const call = queryCallAt(head.method, segments);
-  if (call !== undefined) return { kind: 'query', call };
-  const namesStream = head.headers['x-p-stream'] !== undefined;
-  return namesStream && !isQueryNodeCall(segments) ? eventsByHeader(head) : OTHER;
-}
-
-function isQueryNodeCall(segments: readonly (string | undefined)[]): boolean {
-  if (segments.some((segment) => QUERY_SEGMENT.test(segment ?? ''))) return true;
-  const [first, second, third] = segments;
-  return first === 'api' && (second === 'prism' || QUERY_NODE_CALLS.has(third ?? ''));
+  // A proxy behind the gateway may drop empty segments.
+  const filled = segments.filter((segment) => segment !== '');
+  const lenient = callAt(head.method, filled);
+  if (lenient?.kind === 'query' || lenient?.kind === 'list') return lenient;
+  const isForQueryNode = lenient !== undefined || filled.some((part) => QUERY_SEGMENT.test(part ?? ''));
+  return head.headers['x-p-stream'] === undefined || isForQueryNode ? OTHER : eventsByHeader(head);
 }
 
 /** Undefined: to a strict reader, this is not an intercepted path. */
-function strictRoute(head: RequestHead, segments: readonly (string | undefined)[]): Route | undefined {
-  const [first, second, third, name, below] = segments;
-  if (first === 'sexton') return ownRoute(segments);
-  if (first === 'v1') {
-    return segments.length === 2 && OTEL_SIGNALS.has(second ?? '') ? eventsByHeader(head) : undefined;
+function strictRoute(
+  head: RequestHead,
+  segments: readonly (string | undefined)[],
+  call: Call,
+): Route | undefined {
+  const nameAt = call.prefix.length;
+  switch (call.kind) {
+    case 'events':
+      return eventsByHeader(head);
+    case 'stream':
+      return streamRoute(head, segments[nameAt]);
+    case 'detail':
+      return detailRoute(head, segments[nameAt], segments.slice(nameAt + 1));
+    case 'own':
+      return ownRoute(segments);
+    case 'queryNode':
+      return undefined;
+    case 'list':
+    case 'query':
+    case 'health':
+    case 'other':
+      return call;
   }
-  if (first !== 'api') return undefined;
-  if (second === 'v1' && segments.length === 3) {
-    if (third === 'ingest') return eventsByHeader(head);
-    if (HEALTH_PAGES.has(third ?? '') && READS.has(head.method)) return { kind: 'health' };
-  }
-  const list = listAt(head.method, segments);
-  if (list !== undefined) return { kind: 'list', list };
-  if (second === 'prism' && third === 'v1' && name === 'logstream' && segments.length > 4) {
-    return detailRoute(head, segments[4], segments.slice(5));
-  }
-  if (second !== 'v1' || third !== 'logstream') return undefined;
-  if (segments.length === 3) return OTHER;
-  if (name === 'schema' && below === 'detect' && segments.length === 5) return OTHER;
-  if (segments.length === 4) return streamRoute(head, name);
-  return detailRoute(head, name, segments.slice(4));
 }
 
 const OTHER: Route = { kind: 'other' };
@@ -264,14 +253,14 @@ function isGap(part: string, at: number, parts: readonly string[]): boolean {
   return part === '' && at < parts.length - 1;
 }
 
-const INTERCEPTED_WORDS = new Set(['logstream', 'ingest', 'sexton', ...OTEL_SIGNALS]);
+/** The paths at which a wrong reading could lose events or a stream. */
+const INTERCEPTED_PREFIXES = CALLS.filter(({ kind }) =>
+  ['events', 'stream', 'detail', 'own'].includes(kind),
+).map(({ prefix }) => prefix);
+const INTERCEPTED_WORDS = new Set(INTERCEPTED_PREFIXES.map((prefix) => prefix.at(-1)));
 
-function isIntercepted([first, second, third, fourth]: readonly string[]): boolean {
-  if (first === 'sexton') return true;
-  if (first === 'v1') return OTEL_SIGNALS.has(second ?? '');
-  if (first !== 'api') return false;
-  if (second === 'prism') return third === 'v1' && fourth === 'logstream';
-  return second === 'v1' && (third === 'logstream' || third === 'ingest');
+function isIntercepted(parts: readonly string[]): boolean {
+  return INTERCEPTED_PREFIXES.some((prefix) => prefix.every((word, at) => word === parts[at]));
 }
 
 function ambiguous(why: string): Route {

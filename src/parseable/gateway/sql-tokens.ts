@@ -1,6 +1,6 @@
 /**
- * Splits SQL into tokens by the rules of the dialect in which Parseable executes it, the generic one of DataFusion. Pure, and linear
- * in the length of the text. Text that is not valid gives some tokens too: Parseable refuses it anyway.
+ * Splits SQL into tokens by the rules of the dialects in which Parseable executes it. Pure, and linear in the length of the text. Text
+ * that is not valid gives some tokens too: Parseable refuses it anyway.
  */
 
 export interface SqlToken {
@@ -10,33 +10,66 @@ export interface SqlToken {
   readonly text: string;
 }
 
-/** A longer token comes before its own beginning. */
-const TOKEN =
-  /(?<blank>\s+|--[^\n]*)|(?<opening>\/\*!\d*|\/\*|[ex]?'|["`]|\$[\p{Alphabetic}\d_]*\$)|(?<word>[\p{Alphabetic}_#@][\p{Alphabetic}\d_#@$]*)|\d+(?:\.\d*)?(?:e[+-]?\d+)?|[^]/iuy;
+/** The patterns are sticky, and have no repeated group, which would need memory for each repetition. */
+export interface Dialect {
+  /** White space, or a comment to the end of the line. */
+  readonly blank: RegExp;
+  readonly word: RegExp;
+  /** Whether the contents of a comment that begins with `/*!` are executed. */
+  readonly hasHints: boolean;
+}
 
-export function* sqlTokens(sql: string): Generator<SqlToken, void, undefined> {
-  // The contents of a comment that begins with `/*!` are executed.
+export const DIALECTS: readonly Dialect[] = [
+  // Parseable 3 executes DataFusion's dialect for PostgreSQL. Every character outside ASCII is a letter there.
+  {
+    blank: /[\t-\r ]+|--[^\r\n]*/y,
+    word: /[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*/y,
+    hasHints: false,
+  },
+  // Parseable 2 executes the generic one.
+  {
+    blank: /\p{White_Space}+|--[^\n]*/uy,
+    word: /[\p{Alphabetic}_#@][\p{Alphabetic}\d_#@$]*/uy,
+    hasHints: true,
+  },
+];
+
+const OPENING = /\/\*|[exEX]?'|["`]|\$[\p{Alphabetic}\p{N}_]*\$/uy;
+const HINT = /\/\*!\d*/y;
+/** A word may follow a number without a space. */
+const NUMBER = /0x[\da-fA-F_]*|(?:\d[\d_]*\.?|\.\d)[\d_]*(?:[eE][+-]?\d[\d_]*)?L?/y;
+
+export function* sqlTokens(sql: string, dialect: Dialect): Generator<SqlToken, void, undefined> {
+  let at = 0;
+  const take = (pattern: RegExp): boolean => {
+    pattern.lastIndex = at;
+    if (!pattern.test(sql)) return false;
+    at = pattern.lastIndex;
+    return true;
+  };
   let isInHint = false;
-  for (let at = 0; at < sql.length;) {
+  while (at < sql.length) {
+    const start = at;
+    if (take(dialect.blank)) continue;
     if (isInHint && sql.startsWith('*/', at)) {
       isInHint = false;
       at += 2;
-      continue;
-    }
-    TOKEN.lastIndex = at;
-    const { 0: text = '', groups: { blank, opening, word } = {} } = TOKEN.exec(sql) ?? { groups: undefined };
-    at += text.length;
-    if (word !== undefined)
-      yield { kind: 'word', text: word.replace(/[A-Z]+/g, (upper) => upper.toLowerCase()) };
-    else if (opening === undefined) {
-      if (blank === undefined) yield { kind: 'other', text };
-    } else if (opening.startsWith('/*!')) isInHint = true;
-    else if (opening === '/*') at = afterComment(sql, at);
-    else {
+    } else if (dialect.hasHints && take(HINT)) isInHint = true;
+    else if (take(OPENING)) {
+      const opening = sql.slice(start, at);
+      if (opening === '/*') {
+        at = afterComment(sql, at);
+        continue;
+      }
       const closing = opening.startsWith('$') ? opening : opening.slice(-1);
       const end = closingAt(sql, at, closing, opening.length > closing.length);
       yield { kind: 'quoted', text: sql.slice(at, end) };
       at = end + closing.length;
+    } else if (take(dialect.word))
+      yield { kind: 'word', text: sql.slice(start, at).replace(/[A-Z]+/g, (upper) => upper.toLowerCase()) };
+    else {
+      if (!take(NUMBER)) at += 1;
+      yield { kind: 'other', text: sql.slice(start, at) };
     }
   }
 }

@@ -1,4 +1,8 @@
-/** Queries that Parseable executes. The streams `web` and `api` have the columns `n` and `web`. */
+/** Statements that Parseable 2 or 3 executes. The streams `web` and `api` have the columns `n`, `web` and `KEYWORD_COLUMNS`. */
+
+export const KEYWORD_COLUMNS: readonly string[] = 'as by from is join select union with values group'.split(
+  ' ',
+);
 
 export const QUERIES_OF_WEB: readonly string[] = [
   'select * from web',
@@ -33,6 +37,25 @@ export const QUERIES_OF_WEB: readonly string[] = [
   'select web.n from (with web as (select * from api) select * from web) w, web',
   'explain analyze select * from web',
   'describe web',
+  'describe select * from web',
+  'select n, as from web',
+  'select w.as from web w',
+  'select n as as from web',
+  'select n as from from web',
+  'select is distinct from web',
+  'select not n > 0 distinct from web',
+  'select group by from web',
+  'select web.n from api by, web',
+  'select web.n from api as join join web on true',
+  'select web.n from api join (select 1) b on by = 1 or select = 1, web',
+  'select 1Lfrom web',
+  'select 1_0.from web',
+  'select 1 -- a comment\rfrom web',
+  'select web.n from api €join, web',
+  "select 1 as €e, '\\' from web",
+  'with recursive web as (select n from web) select web.n from web, api',
+  'with recursive web as (select n from web union all select n from web where n < 0) select web.n from web, api',
+  'with recursive web as (select 0 n union select n from web union select 0) select web.n from web, api',
 ];
 
 /** `web` is something else in each of them. */
@@ -40,6 +63,10 @@ export const QUERIES_OF_API: readonly string[] = [
   'select web from api',
   "select n, web from api where web = 'from web' or web in ('x', 'web')",
   'select n as web from api',
+  'select n as from, web from api',
+  'select n, web from api where from = 1 group by from, web, n',
+  "select n from api where web is distinct from 'web'",
+  'select api.join web from api',
   'select web.n from api web',
   'select web.n from api as web',
   'select n, web from api group by n, web order by n desc, web',

@@ -1,6 +1,6 @@
 /** What the gateway shows of a deleted stream: nothing to a query, and nothing at all to a caller without a login. */
 import type { OutgoingHttpHeaders } from 'node:http';
-import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
+import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { IMPOSSIBLE_NAME } from '../../../../src/parseable/node-answers.js';
 import { WRITER } from '../../../support/parseable/parseable-model.js';
@@ -8,6 +8,7 @@ import { call, fakeNode, gateway, reasonOf, untilReady, useGatewayWorld } from '
 
 useGatewayWorld();
 
+const TOOL_CALL = '/api/prism/v1/llm/tools/call';
 const LOGIN = { authorization: WRITER };
 
 async function deployment() {
@@ -32,18 +33,24 @@ describe('queries', () => {
     return { node, world, ask };
   }
   const JOIN = JSON.stringify({ query: 'select * from api join web on true', startTime: '1h' });
-  const MASKED = JSON.stringify({ query: 'select * from "web"', startTime: '1h' });
+  const MASKED = JSON.stringify({ query: 'select 1 from "web"', startTime: '1h' });
 
   it.each([
-    ['/api/v1/query?fields=true', { query: 'select * from "web"', startTime: '1h' }],
-    ['/api/v1/%71uery', ['select * from "draining"', '1h', 'now']],
+    ['/api/v1/query?fields=true', { query: 'select 1 from "web"', startTime: '1h' }],
+    ['/api/v1/%71uery', ['select 1 from "draining"', '1h', 'now']],
     ['/api/v1/counts', { stream: 'web' }],
     ['/api/v1/query/context', { dataset: 'web' }],
     ['/api/prism/v1/dataset_stats', { datasetName: 'web' }],
+    ['/api/prism/v1/services/traces/list', { dataset: 'web' }],
+    ['/api/prism/v1/services/traces/detail', { dataset: 'web' }],
+    [TOOL_CALL, { name: 'query_sql', arguments: { query: 'select 1 from "web"' } }],
+    [TOOL_CALL, { arguments: { dataset: 'web' }, name: 'a_later_tool' }],
+    [TOOL_CALL, ['resolve_dataset', { query: 'errors from api', contextDataset: 'web' }]],
   ])('%s asks the node for a missing stream, and names the dead one in the answer', async (path, body) => {
     const { node, ask } = await asking();
     let received = '';
     node.handler = (request, response) =>
+      request.method === 'POST' &&
       request.on('data', (chunk: Buffer) => (received += chunk.toString())).pipe(response) === response;
     expect((await ask(path, JSON.stringify(body))).body).toBe(JSON.stringify(body));
     expect(received).toBe(JSON.stringify(body).replace(/web|draining/, IMPOSSIBLE_NAME));
@@ -52,13 +59,39 @@ describe('queries', () => {
   it.each([
     [{ 'transfer-encoding': 'chunked' }, JOIN],
     [{ expect: '100-continue' }, JOIN],
-    [{}, JOIN.replace('web', '\\u0077eb') + ' '.repeat(200_000)],
+    [{}, JOIN.replace('web', '\\u0077eb' + ' '.repeat(200_000))],
     [{ 'content-encoding': 'gzip' }, gzipSync(JOIN)],
     [{ 'content-encoding': 'deflate' }, deflateSync(JOIN)],
     [{ 'content-encoding': 'br' }, brotliCompressSync(JOIN)],
+    [{ 'content-encoding': 'ZSTD' }, zstdCompressSync(JOIN)],
+    [{ 'content-encoding': 'UTF-8' }, JOIN],
   ])('reads a body with %j', async (headers, body) => {
     const { ask } = await asking();
     expect((await ask('/api/v1/query', body, headers)).body).toBe(MASKED);
+  });
+
+  it('removes dead streams from the answer of a tool', async () => {
+    const { node, ask } = await asking();
+    const answerOf = (...names: string[]): string => {
+      const result = names.map((name) => ({ name }));
+      const content = [{ type: 'text', text: JSON.stringify(result) }];
+      return JSON.stringify({ content, structuredContent: { result }, isError: false });
+    };
+    node.handler = (request, response) =>
+      request.method === 'POST' && response.end(answerOf('api', 'web')) === response;
+    expect((await ask(TOOL_CALL, '{"name":"list_datasets"}')).body).toBe(answerOf('api'));
+  });
+
+  it('shows a caller without a login the same headers for a dead stream, however deep the body is', async () => {
+    const { node, world } = await deployment();
+    node.handler = ({ headers }, response) =>
+      response.writeHead(401, { 'x-accepted': headers['accept-encoding'] ?? '' }).end() === response;
+    for (const name of ['api', 'web']) {
+      const body = `{"stream":"${name}","more":${'['.repeat(8_000)}${']'.repeat(8_000)}}`;
+      const headers = { 'accept-encoding': 'gzip' };
+      const answer = await call(world.port, 'POST', '/api/v1/counts', { headers, body });
+      expect([answer.status, answer.headers['x-accepted']]).toEqual([401, 'gzip']);
+    }
   });
 
   it('leaves other queries as they are, and shows the stream again after an undelete', async () => {
@@ -78,7 +111,7 @@ describe('queries', () => {
     [413, {}, ' '.repeat(2_100_000)],
     [413, { 'content-encoding': 'gzip' }, gzipSync(' '.repeat(2_100_000))],
     [400, { 'content-encoding': 'gzip' }, JOIN],
-    [415, { 'content-encoding': 'zstd' }, JOIN],
+    [413, { 'content-encoding': 'zstd' }, zstdCompressSync(' '.repeat(2_100_000))],
   ])('answers %d to a body that it cannot examine, with %j', async (status, headers, body) => {
     const { ask } = await asking();
     const answer = await ask('/api/v1/query', body, headers);

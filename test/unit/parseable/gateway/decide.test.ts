@@ -22,7 +22,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   change: { kind: 'detail', stream: WEB, writes: true },
   removal: { kind: 'detail', stream: WEB, writes: true, removesRetention: true },
   hotTier: routeOf({ method: 'DELETE', target: '/api/v1/logstream/web/hottier', headers: {} }),
-  list: { kind: 'list', list: { method: 'GET', path: 'api/v1/logstream', streamOf: () => undefined } },
+  list: { kind: 'list', list: () => undefined },
   internal: { kind: 'internal' },
   other: { kind: 'other' },
 };
