@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from '../../bucket-layout/live-format.js';
 import { assertDefined } from '../../shared/assert.js';
-import { decodedPieces } from './zstd.js';
+import { blockingDecoder, decodedPieces, type Decoder } from './zstd.js';
 
 export interface ParsedFiles {
   readonly snapshot: Snapshot;
@@ -38,9 +38,9 @@ export interface MetadataParser {
   parse(request: ParseRequest, bytes: Uint8Array, signal: AbortSignal): Promise<ParseAnswer>;
 }
 
-/** For simulations, and for a process that has nothing else to protect. */
+/** For simulations. It has no limit on time, and keeps a whole file in memory. */
 export const IN_PROCESS_PARSER: MetadataParser = {
-  parse: (request, bytes) => Promise.resolve().then(() => parseFile(request, bytes)),
+  parse: (request, bytes) => parseFile(request, bytes, blockingDecoder),
 };
 
 /** The value of a field, or some items of a field that is a list. A result that is itself a list has the field ''. */
@@ -48,11 +48,15 @@ type Part = readonly [field: string, value: unknown];
 
 const ITEMS_PER_PART = 1_000;
 
-export function parseFile(request: ParseRequest, bytes: Uint8Array): ParseAnswer {
+export async function parseFile(
+  request: ParseRequest,
+  bytes: Uint8Array,
+  decode: Decoder,
+): Promise<ParseAnswer> {
   const format = assertDefined(layoutOf(request.stream).liveFormat, 'the layout has no metadata');
   const parser = format[`${request.kind}Parser`]();
   try {
-    for (const piece of decodedPieces(bytes, request.decodedBytesMax)) parser.push(piece);
+    for await (const piece of decodedPieces(bytes, request.decodedBytesMax, decode)) parser.push(piece);
     const parts: Uint8Array[] = [];
     let roomBytes = request.resultBytesMax;
     for (const part of partsOf(parser.end())) {

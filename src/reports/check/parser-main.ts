@@ -1,6 +1,7 @@
 /** The program that `parser-process.ts` starts. It parses one file after the other, and ends with its parent. */
 import { errorText } from '../../shared/error-text.js';
 import { parseFile, type ParseAnswer, type ParseRequest } from './parse-file.js';
+import { streamDecoder } from './zstd.js';
 
 /** A file arrives as `begin`, its pieces, and `parse`. */
 export type ToParser =
@@ -22,9 +23,9 @@ function send(message: FromParser): void {
   process.send?.(message);
 }
 
-function answer(request: ParseRequest): void {
+async function answer(request: ParseRequest): Promise<void> {
   try {
-    const result = parseFile(request, buffer.subarray(0, sizeBytes));
+    const result = await parseFile(request, buffer.subarray(0, sizeBytes), streamDecoder);
     if (result.kind === 'parsed') for (const bytes of result.parts) send({ kind: 'part', bytes });
     send(result.kind === 'parsed' ? { ...result, parts: [] } : result);
   } catch (error) {
@@ -39,5 +40,5 @@ process.on('message', (message: ToParser) => {
   } else if (message.kind === 'piece') {
     buffer.set(message.bytes, sizeBytes);
     sizeBytes += message.bytes.length;
-  } else answer(message.request);
+  } else void answer(message.request);
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { BUDGET_LIMITS, CheckBudget } from '../../../../src/reports/check/budget.js';
 import { check } from '../../../../src/reports/check/check.js';
 import type { CheckItem } from '../../../../src/reports/check/findings.js';
-import { IN_PROCESS_PARSER, parseFile } from '../../../../src/reports/check/parse-file.js';
+import { IN_PROCESS_PARSER, type MetadataParser } from '../../../../src/reports/check/parse-file.js';
 import { ObjectStoreError } from '../../../../src/objectstore/object-store.js';
 import { AssertionError } from '../../../../src/shared/assert.js';
 import * as files from '../../../sim/live/files.js';
@@ -28,11 +28,11 @@ describe('the budget', () => {
     const streams = fourStreams();
     let held = 0;
     let heldMax = 0;
-    const parse = async (...[request, bytes]: Parameters<typeof parseFile>) => {
+    const parse: MetadataParser['parse'] = async (request, bytes, signal) => {
       heldMax = Math.max(heldMax, ++held);
       await nextTurn();
       held--;
-      return parseFile(request, bytes);
+      return IN_PROCESS_PARSER.parse(request, bytes, signal);
     };
     // Each file reserves 1 MiB more than it has.
     streams.budget = new CheckBudget({ parse }, { ...BUDGET_LIMITS, storedBytesMax: 2.5 * 2 ** 20 });
