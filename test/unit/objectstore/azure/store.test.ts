@@ -1,5 +1,5 @@
 /** The Azure store on an imitation of the service: versions, expiry, refusals. `contract.test.ts` needs Azurite. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resolveAzureConfig } from '../../../../src/objectstore/azure/config.js';
 import { AzureStore } from '../../../../src/objectstore/azure/store.js';
 import { azureError } from '../../../../src/objectstore/azure/errors.js';
@@ -130,6 +130,47 @@ it('never takes a missing container or a foreign page for an empty prefix', asyn
     endpoint.intercept = () => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
     await expect(store.listObjects({ prefix: '' }, call), body).rejects.toMatchObject({ kind: 'TRANSIENT' });
   }
+});
+
+describe('a damaged listing does not pass for a short one', () => {
+  const PROPERTIES = '<Properties><Last-Modified>Thu, 01 Jan 2026 00:00:00 GMT</Last-Modified></Properties>';
+  const BLOB = `<Blob><Name>a</Name>${PROPERTIES}</Blob>`;
+  const MARKER = '<NextMarker>m&amp;</NextMarker>';
+  const answer = (content: string) =>
+    `<EnumerationResults ContainerName="logs">${content}</EnumerationResults>`;
+  const WHOLE = answer(`<Blobs>${BLOB}</Blobs>${MARKER}`);
+  const list = (body: string, delimiter?: '/') => {
+    endpoint.intercept = () => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
+    return store.listVersions({ prefix: '', ...(delimiter && { delimiter }) }, call);
+  };
+
+  it('while a whole one is read, with a declaration and line breaks too', async () => {
+    const body = `\ufeff<?xml version="1.0" encoding="utf-8"?>${WHOLE.replaceAll('><', '>\n<')}\n`;
+    expect(await list(body)).toMatchObject({ items: [{ key: 'a' }], next: '["m&",""]' });
+    for (const empty of ['<Blobs/><NextMarker/>', '<Blobs></Blobs>'])
+      expect(await list(answer(empty))).toMatchObject({ items: [], next: undefined });
+  });
+
+  it('wherever it is cut', async () => {
+    for (const { index } of WHOLE.matchAll(/(?<=>).|.>/g))
+      await expect(list(WHOLE.slice(0, index)), `${index}`).rejects.toMatchObject({ kind: 'TRANSIENT' });
+  });
+
+  it.each([
+    '',
+    MARKER,
+    '<Error><Code>InternalError</Code></Error>',
+    '<Blobs><Error/></Blobs>',
+    `<Blobs/><Blobs>${BLOB}</Blobs>`,
+    `<Blobs><Blob><Name>a</Name>${MARKER}`,
+    `<Blobs>${BLOB}${MARKER}`,
+    `<Blobs/><!--${MARKER}`,
+    `<Blobs/><NextMarker/>${MARKER}`,
+    `<Blobs/></EnumerationResults>${MARKER}<EnumerationResults>`,
+  ])('with the content %j', async (content) => {
+    for (const delimiter of [undefined, '/'] as const)
+      await expect(list(answer(content), delimiter)).rejects.toMatchObject({ kind: 'TRANSIENT' });
+  });
 });
 
 it('refuses a key that a URL would turn into another one', async () => {
