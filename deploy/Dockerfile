@@ -7,7 +7,7 @@
 # uid 1000 and group 0. Any other uid works too, with group 0. What you mount there must have one of these owners.
 
 # Debian instead of Alpine, because the tests run with glibc.
-ARG NODE_IMAGE=node:26-bookworm-slim
+ARG NODE_IMAGE=node:26.15-bookworm-slim
 
 # --- build: the compiler and the development dependencies stay in this stage ---------------------
 FROM ${NODE_IMAGE} AS build

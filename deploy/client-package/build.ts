@@ -1,7 +1,7 @@
 /**
  * Builds the client as a package of its own, `sexton-client`: the compiled files that `src/client/index.ts` reaches, their types,
  * and the API definitions. An ingest node that installs it gets three dependencies and neither the database nor the server.
- * Their versions are those of package.json, which pins grpc-js: the client uses its experimental parts and the texts of its errors.
+ * Their versions are those of package.json, which pins them: the client uses experimental parts of grpc-js, and the texts of its errors.
  *
  *   npm run client-package [DIRECTORY]     default: dist/client-package
  *   npm publish dist/client-package

@@ -1,5 +1,5 @@
 /** What `npm pack` puts into the package. This reads the files that decide it, because a pack and an install take minutes. */
-import { lstatSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { withPackedLinks } from '../../../deploy/client-package/links.js';
@@ -16,6 +16,7 @@ interface Locked {
 
 const manifest = JSON.parse(readText('package.json')) as {
   dependencies: Record<string, string>;
+  engines: { node: string };
   bundleDependencies: unknown;
   files: readonly string[];
 };
@@ -35,9 +36,19 @@ it('has no symbolic link, which npm would drop', () => {
   expect(links).toEqual([]);
 });
 
-// The client uses experimental parts of grpc-js, and texts of its errors. The client package takes its versions from here.
-it('pins the grpc-js that the tests use', () => {
-  expect(manifest.dependencies['@grpc/grpc-js']).toBe(packages['node_modules/@grpc/grpc-js']?.version);
+// A tarball has no lock file, and even a minor release has changed what a listing means. The client package takes its versions from here.
+it('pins each dependency to the version that the tests use', () => {
+  for (const [name, range] of Object.entries(manifest.dependencies))
+    expect(range, name).toBe(packages[`node_modules/${name}`]?.version);
+});
+
+it('requires one version of Node everywhere', () => {
+  const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+  const version = read('.nvmrc').trim();
+  expect(manifest.engines.node).toBe(`>=${version}`);
+  expect(read('deploy/Dockerfile')).toContain(`=node:${version}-`);
+  for (const file of ['README.md', 'deploy/prepare.js', 'src/cli/main.ts', 'docs/operating/deploy.md'])
+    expect(read(file), file).toContain(`Node ${version} or newer`);
 });
 
 it('contains every file to which one of its pages links', () => {
