@@ -1,4 +1,4 @@
-/** Finds signatures that TLS refuses. Node 20 does not report the algorithm, so this file reads it from the DER form (RFC 5280, 4.1). */
+/** Finds signatures that TLS refuses. Node does not report the digest of RSA-PSS, so this file reads it from the DER form (RFC 5280, 4.1). */
 import type { X509Certificate } from 'node:crypto';
 
 /** By the encoded object identifier of the signature algorithm. */

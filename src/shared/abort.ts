@@ -3,7 +3,7 @@
  * listener for each call would be a leak.
  *
  * Node has similar functions, which do not fit: its addAbortListener calls back later, in a microtask, if the signal is already
- * aborted, and `AbortSignal.any` keeps its result in memory for as long as one of its sources lives (Node 20).
+ * aborted. `AbortSignal.any` takes four times as long, and a result that has a listener stays in memory while one of its sources lives.
  */
 
 /**

@@ -4,7 +4,7 @@
 const BALLAST_BYTES = 65 * 1024 * 1024;
 
 /**
- * Makes V8 begin a full garbage collection, without waiting for it. Checked on Node 20, 22, 24 and 26.
+ * Makes V8 begin a full garbage collection, without waiting for it.
  *
  * The buffer is never written, so it takes address space and no memory. Node has no better way: the global function needs a flag and
  * stops the event loop until it is done, and the vm module's measurement of memory is experimental.

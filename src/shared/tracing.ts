@@ -6,8 +6,7 @@
  * Where tracing is off, there is no {@link Tracer} and no {@link Span}. The code then pays for a comparison with undefined.
  *
  * Parents are arguments too, not taken from an asynchronous context: group commits, shared rounds and queues mix the work of
- * many callers in one turn of the event loop, and following the context costs Node 20 time for every promise. Only the client
- * looks up the active span, because that belongs to its caller.
+ * many callers in one turn of the event loop. Only the client looks up the active span, because that belongs to its caller.
  *
  * An attribute never contains a credential, the key of an object, or the text of an error, which may quote a key.
  */

@@ -32,9 +32,9 @@ export class PeerFailures {
       const shown = cause.slice(0, REFUSAL_LENGTH_MAX).trim();
       this.#refusals.set(id, `member ${id} at ${address} answers, but the handshake fails: ${shown}`);
     } else this.#refusals.delete(id);
-    const logged = this.#logged.get(id) ?? new Set();
+    const logged = this.#logged.getOrInsert(id, new Set());
     if (logged.has(cause) || logged.size >= CAUSES_MAX) return;
-    this.#logged.set(id, logged.add(cause));
+    logged.add(cause);
     const fields = { peer: id, address, cause };
     if (isRefused) this.#logger.error({ event: 'peer.refused', ...fields }, 'a peer refuses this node');
     else if (isSecurityFailure(cause))

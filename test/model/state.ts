@@ -157,7 +157,7 @@ export function incarnationOf(state: State, incarnation: Incarnation): Lifecycle
 }
 
 /**
- * Copies field by field. In Node 20 each spread gives its result another hidden class, and a spread that sees many classes is
+ * Copies field by field. Each spread gives its result another hidden class, and a spread that sees many classes is
  * slow: it took most of the time of a search.
  */
 export function copyOf(state: State): { -readonly [Field in keyof State]: State[Field] } {

@@ -1,6 +1,5 @@
 /** A few worlds of each kind. `worlds.slow.test.ts` has more. `npm run sim` runs any number of seeds, and shows single ones. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import '../support/suite/late-optimizer.js';
 import { caseSeeds } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';
 import { Simulator } from './runner.js';

@@ -7,7 +7,7 @@ const BANNED_SYNTAX = {
   ExportDefaultDeclaration: 'Named exports only.',
   'ExportSpecifier[exported.name="default"]': 'Named exports only.',
   'MemberExpression[object.name="AbortSignal"][property.name="any"]':
-    'Node 20 keeps it permanently while a source lives (nodejs/node#64476): abort a controller of your own.',
+    'With a listener, it stays in memory while a source lives: abort a controller of your own.',
 };
 
 const IMPURE_SYNTAX = {

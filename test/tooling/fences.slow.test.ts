@@ -283,7 +283,7 @@ describe('rules for every file', () => {
       },
       { what: 'an enum', rule: 'sexton(banned-syntax)', code: 'export enum E { A }' },
       {
-        what: 'a signal that Node 20 keeps permanently',
+        what: 'a signal that can stay in memory',
         rule: 'sexton(banned-syntax)',
         code: 'export const x = AbortSignal.any([]);',
       },

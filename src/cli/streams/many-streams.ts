@@ -88,11 +88,10 @@ export async function changeEach(
   done: string,
   change: (stream: Stream) => Promise<Stream | undefined>,
 ): Promise<number> {
-  const byName = new Map<string, Stream[]>();
-  for (const stream of streams.toSorted((a, b) => a.incarnation - b.incarnation)) {
-    const name = qualifiedName(stream);
-    byName.set(name, [...(byName.get(name) ?? []), stream]);
-  }
+  const byName = Map.groupBy(
+    streams.toSorted((a, b) => a.incarnation - b.incarnation),
+    qualifiedName,
+  );
   const verb = validateOnly ? `would be ${done}` : done;
   let changed = 0;
   const firstRefusals = new Map<Reason, SextonError>();

@@ -1,7 +1,7 @@
 /**
  * Tracks the operations in progress of a client, so that closing the client ends all of them. It also connects a
- * caller's signal to an operation without leaving a listener on the signal. (`AbortSignal.any` leaks memory on a
- * long-lived signal in Node 20.)
+ * caller's signal to an operation without leaving a listener on the signal. `shared/abort.ts` says why
+ * `AbortSignal.any` does not fit.
  */
 import { SextonError } from '../../shared/errors.js';
 import { onAbort } from '../../shared/abort.js';

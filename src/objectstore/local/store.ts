@@ -208,8 +208,7 @@ export class LocalStore implements ObjectStore {
   }
 
   #keepWalk(files: LocalFiles, key: string, walk: LocalWalk): void {
-    const walks = this.#walks.get(files) ?? new Map<string, LocalWalk>();
-    this.#walks.set(files, walks.set(key, walk));
+    const walks = this.#walks.getOrInsert(files, new Map()).set(key, walk);
     keepNewest(walks, KEPT_WALKS);
   }
 

@@ -6,7 +6,7 @@
  * `listing.ts` and `delete.ts`, for three reasons:
  *
  * - They run in the process that must answer heartbeats. The processor time for 1,000 keys is 11 ms here and 34 ms with the SDK
- *   for a listing page, and 6 ms and 18 ms for a delete (Node 20, `test/bench/s3-client-cost.ts`).
+ *   for a listing page, and 6 ms and 18 ms for a delete (`test/bench/s3-client-cost.ts`).
  * - The SDK reads an empty 200 as a listing without objects, which would prove a purge complete (P4).
  * - A prepared delete must send exactly the bytes that were signed. Its date must never be later than the server's (P11,
  *   `store-time.ts`), and the SDK signs by this machine's clock as long as that is less than five minutes off.

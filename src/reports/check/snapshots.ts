@@ -99,9 +99,7 @@ export class Snapshots {
     this.needsSchema ||= needsSchema === true && entries.length > 0;
     this.nodeIds.add(file.nodeId);
     for (const entry of entries) {
-      const ofDay = this.#byDay.get(entry.day) ?? [];
-      ofDay.push({ ...entry, snapshot: file });
-      this.#byDay.set(entry.day, ofDay);
+      this.#byDay.getOrInsert(entry.day, []).push({ ...entry, snapshot: file });
       this.#times.set(entry.id, this.timesEntered(entry.id) + 1);
       if (this.oldestDay === undefined || entry.day < this.oldestDay) this.oldestDay = entry.day;
     }

@@ -235,8 +235,6 @@ export class Calls {
     const scope = new CallScope(call);
     const { clock, limits, tracer } = this.#deps;
     if (tracer !== undefined && !method.carriesCalls) scope.span = startSpan(tracer, method, call);
-    // AbortSignal.any would leak: Node 20 keeps its signal for as long as one of the sources lives
-    // (nodejs/node#64476).
     const ending = new AbortController();
     const { signal } = ending;
     if (this.#streamRefusal !== undefined) ending.abort(this.#streamRefusal);

@@ -1,6 +1,5 @@
 /** Proves that the simulator can find bugs. Every known bug must fail a world that passes without it. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import '../../support/suite/late-optimizer.js';
 import { failuresIn } from '../failures.js';
 import { Simulator } from '../runner.js';
 import { HUNTS_ALL_MUTANTS } from './chosen.js';
