@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Release } from './releases.js';
 
@@ -26,14 +26,13 @@ export function isInHistory({ commit }: Pick<Release, 'commit'>): boolean {
 }
 
 /**
- * Builds it with the dependencies and the compiler of this version, unless that build exists already. Returns the path of the checkout,
+ * Builds it with the packages of its own lock file, as its users have it, unless that build exists already. Returns the path of the checkout,
  * which callers share and must not change.
  */
 export async function buildRelease({ commit }: Pick<Release, 'commit'>): Promise<string> {
   const key = createHash('sha256')
     // A benchmark may name a branch, which moves.
     .update(execFileSync('git', ['rev-parse', `${commit}^{commit}`], { cwd: REPOSITORY }))
-    .update(await readFile(join(REPOSITORY, 'package-lock.json')))
     .update(await readFile(import.meta.filename))
     .digest('hex');
   const directory = join(BUILDS, key.slice(0, 16));
@@ -57,18 +56,18 @@ async function buildIn(directory: string, commit: string): Promise<void> {
   const checkout = join(directory, CHECKOUT);
   const archive = `${checkout}.tar`;
   await mkdir(checkout, { recursive: true });
-  const parts = ['src', 'proto', 'deploy', 'package.json', 'tsconfig.json'];
+  const parts = ['src', 'proto', 'deploy', 'package.json', 'package-lock.json', 'tsconfig.json'];
   execFileSync('git', ['archive', '--output', archive, commit, ...parts], { cwd: REPOSITORY });
   execFileSync('tar', ['-xf', archive, '-C', checkout]);
   await rm(archive);
-  await symlink(relative(checkout, join(REPOSITORY, 'node_modules')), join(checkout, 'node_modules'));
-  await installDropped(checkout, directory);
+  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
+  execFileSync('npm', ['ci', '--include=dev', ...flags], { cwd: checkout, stdio: 'inherit' });
   execFileSync('npm', ['run', 'build', '--silent'], { cwd: checkout, stdio: 'inherit' });
   await declareModuleTypes(join(checkout, 'dist', 'cli'));
 }
 
 /**
- * From 1.2.0 on, this folder has a CommonJS launcher beside ES modules, and Node tells them apart by their syntax. tsx takes all for
+ * From 1.2.0 to 2.0.0, this folder has a CommonJS launcher beside ES modules, and Node tells them apart by their syntax. tsx takes all for
  * CommonJS and loads their imports a second time, so that `instanceof` fails in a command that the recorder runs in its own process.
  */
 async function declareModuleTypes(folder: string): Promise<void> {
@@ -76,27 +75,4 @@ async function declareModuleTypes(folder: string): Promise<void> {
   await rm(join(folder, 'package.json'));
   await rename(join(folder, 'main.js'), join(folder, 'main.cjs'));
   await symlink('main.cjs', join(folder, 'main.js'));
-}
-
-/** Installs the release's dependencies that this version no longer has. Node finds them in `directory`, above the checkout. */
-async function installDropped(checkout: string, directory: string): Promise<void> {
-  const { dependencies } = JSON.parse(await readFile(join(checkout, 'package.json'), 'utf8')) as {
-    dependencies: Record<string, string>;
-  };
-  const dropped = Object.entries(dependencies)
-    .filter(([name]) => !existsSync(join(REPOSITORY, 'node_modules', name)))
-    .map(([name, range]) => `${name}@${range}`);
-  if (dropped.length === 0) return;
-  const flags = [
-    '--no-save',
-    '--ignore-scripts',
-    '--no-audit',
-    '--no-fund',
-    '--prefer-offline',
-    '--loglevel=error',
-  ];
-  execFileSync('npm', ['install', `--prefix=${directory}`, ...flags, ...dropped], {
-    cwd: directory,
-    stdio: 'inherit',
-  });
 }

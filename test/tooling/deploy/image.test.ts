@@ -23,7 +23,7 @@ describe('deploy/Dockerfile', () => {
   it('builds in one stage and runs in another, from a pinned base', () => {
     expect(stages).toHaveLength(3);
     const [base] = texts(instructions, 'ARG');
-    expect(base).toMatch(/^NODE_IMAGE=node:\d+-bookworm-slim$/);
+    expect(base).toMatch(/^NODE_IMAGE=node:\d+\.\d+-bookworm-slim$/);
     expect(texts(instructions, 'FROM')).toEqual(['${NODE_IMAGE} AS build', '${NODE_IMAGE} AS runtime']);
     expect(readText('deploy/Dockerfile')).not.toMatch(/:latest\b/);
   });
