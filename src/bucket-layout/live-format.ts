@@ -88,6 +88,7 @@ export interface FileParser<T> {
  * the operator's will. NOTICE: worth knowing.
  */
 export const SEVERITIES = {
+  DELETE_PENDING: 'DAMAGE',
   CONFLICTING_SCHEMAS: 'DAMAGE',
   MISSING_DATA: 'DAMAGE',
   MISSING_SNAPSHOT: 'DAMAGE',
@@ -158,7 +159,7 @@ export const OLD_RETENTION =
 
 /** For an explanation: how to restore `what`. Every remedy that brings back metadata has these steps. */
 export const restoreSteps = (what: string): string =>
-  `Stop all nodes of Parseable, because a running node overwrites restored metadata. Restore ${what} from old versions, a replica or a backup. ${OLD_RETENTION} Then start the nodes. A restored .schema hides newer columns until you send an event that has them.`;
+  `Stop all nodes of Parseable, because a running node overwrites restored metadata. If the stream has a marker below .tombstones/, remove that first, or Parseable erases the stream again. Restore ${what} from old versions, a replica or a backup. ${OLD_RETENTION} Then start the nodes. A restored .schema hides newer columns until you send an event that has them.`;
 
 /** For an explanation: the check of its stream with one flag. */
 export function checkCommand({ tenant, name }: FindingFacts, flag: string): string {

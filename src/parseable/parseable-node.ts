@@ -65,7 +65,7 @@ export interface NodeSettings {
   readonly credentials: Credentials;
   readonly callTimeoutMs: number;
   /**
-   * For a query node, in all calls but the identification. It lists every folder of the bucket before it answers 404, and waits for
+   * For a query node, in all calls but the identification. In 2.9.5 it lists every folder of the bucket before it answers 404. It waits for
    * other nodes in a delete and in its list of nodes. Default: {@link callTimeoutMs}.
    */
   readonly queryTimeoutMs?: number;

@@ -117,6 +117,7 @@ export const CHECK_FINDING_KINDS = [
   'PATH_OUTSIDE_STREAM',
   'CONFLICTING_SCHEMAS',
   'DATA_OLDER_THAN_STREAM',
+  'DELETE_PENDING',
 ] as const;
 
 /** The values of `CheckSeverity`. */

@@ -61,6 +61,11 @@ export function harmsOtherStreams({ kind, files }: FindingFacts): boolean {
   return kind === 'CONFLICTING_SCHEMAS';
 }
 
+/** Parseable deletes data of the stream, whatever Sexton holds. */
+export function endangersHold({ kind }: { readonly kind: string }): boolean {
+  return kind === 'DELETE_PENDING' || kind === 'RETENTION_ON_HOLD';
+}
+
 /** Whether the verdict counts in totals, alarms and exit statuses. A deleted stream counts only if it is held, or harms others. */
 export function isKept(
   { state, hold }: { readonly state: string; readonly hold?: unknown },

@@ -58,7 +58,7 @@ const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
   fieldStatsStream: 'pstats',
 };
 
-/** The files of a live Parseable stream, and the rules of its retention, as of version 2.9.5. Pure. */
+/** The files of a live Parseable stream, and the rules of its retention, in versions 2.9.5 to 3.2.10. Pure. */
 const PARSEABLE_LIVE_FORMAT: LiveFormat = {
   classify: classifyLiveKey,
   folderOf: folderOfDay,
@@ -68,7 +68,17 @@ const PARSEABLE_LIVE_FORMAT: LiveFormat = {
   schema: { key: '.stream/.schema', blankBytes: '{"fields":[],"metadata":{}}'.length },
   foldersWithoutSnapshot: (deployment) =>
     (deployment && parseObject(deployment)?.['mode']) === 'drive'
-      ? ['.parseable', '.users', '.alerts', '.settings', '.tombstones', 'lost+found', NO_TENANT]
+      ? [
+          '.parseable',
+          '.users',
+          '.alerts',
+          '.settings',
+          '.targets',
+          '.keystone',
+          '.tombstones',
+          'lost+found',
+          NO_TENANT,
+        ]
       : undefined,
   snapshotParser,
   manifestParser,
@@ -87,7 +97,7 @@ const PARSEABLE_LIVE_FORMAT: LiveFormat = {
     obstacle: (tenant) =>
       tenant === ''
         ? undefined
-        : "Parseable's retention does not delete the objects of a stream that has a tenant",
+        : "before 3.2.7, Parseable's retention deletes in the wrong folder if a stream has a tenant, and the bucket does not show the version",
     nextStep:
       "Parseable's next retention run removes the entries: at local midnight, or when the query or standalone node starts. Every ingest node must be up at that run and must hold the stream (GET /api/v1/logstream/NAME/info answers 200 on it): a node that has forgotten the stream writes an empty snapshot. Then run the check again.",
     editOf: explainEdit,

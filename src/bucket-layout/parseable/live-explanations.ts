@@ -8,8 +8,7 @@ import {
   type FormatFindingKind,
 } from '../live-format.js';
 
-const FIX_HOSTNAME =
-  'Upgrade Parseable to a version after 2.9.5 that has its pull request 1752, or give each node a fixed hostname.';
+const FIX_HOSTNAME = 'Upgrade Parseable to 3.1.0 or later, or give each node a fixed hostname.';
 const EDIT_SNAPSHOT = 'stop the node that owns the snapshot and remove';
 const QUERY_SNAPSHOT_LOST: Explanation = {
   effect: 'A query node that knows the stream fails every query of it. The files are still there.',
@@ -34,6 +33,14 @@ const overdue = ({ dayCount, retentionDays }: FindingFacts): string =>
   `The bucket still holds ${count(dayCount, 'day')} that the retention of ${count(retentionDays ?? 0, 'day')} should delete.`;
 
 const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => Explanation>> = {
+  DELETE_PENDING: () => ({
+    effect:
+      'Parseable is erasing the stream, or does so at its next start, even under a hold. It refuses events, and erases whatever is restored.',
+    cause:
+      'Parseable got a delete of this name, and has not finished it. Its marker below .tombstones/ outlasts a restart.',
+    remedy:
+      'To keep the stream, stop all nodes of Parseable at once, and remove the marker before anything else. Then check again, restore what is missing, and only then start the nodes. If the delete is intended, let it finish: a query node repeats a failed delete only when it starts.',
+  }),
   CONFLICTING_SCHEMAS: ({ columns }) => ({
     effect:
       'Queries of the stream fail or return no rows. No node of Parseable can start, even if the stream is deleted. All purges wait for a node that is down.',
@@ -138,14 +145,16 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   }),
   RETENTION_STALLED: (facts) => ({
     effect: `${overdue(facts)} Queries over a partly deleted day can fail.`,
-    cause:
-      facts.tenant !== ''
-        ? 'Parseable removes the entries of a stream that has a tenant, but does not delete its data.'
-        : 'The query or standalone node was down at midnight, was stopped during the run, or may not delete objects.',
-    remedy:
-      facts.tenant !== ''
-        ? 'Delete the folders of these days yourself, once no snapshot has an entry for them.'
-        : 'Restart the query or standalone node, which begins a retention run, and read its log.',
+    cause: sentences(
+      'The query or standalone node was down at midnight, was stopped during the run, or may not delete objects.',
+      facts.tenant !== '' &&
+        'Before 3.2.7, Parseable removes the entries of a stream that has a tenant, but does not delete its data.',
+    ),
+    remedy: sentences(
+      'Restart the query or standalone node, which begins a retention run, and read its log.',
+      facts.tenant !== '' &&
+        'Before 3.2.7, delete the folders of these days yourself, once no snapshot has an entry for them.',
+    ),
   }),
   RETENTION_BLOCKED: () => ({
     effect: 'Every retention run of this stream fails, and deletes nothing.',

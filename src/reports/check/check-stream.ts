@@ -4,7 +4,7 @@ import { ListingFailed, type Listed } from '../audit/lister.js';
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { LiveFormat } from '../../bucket-layout/live-format.js';
 import { addCounts } from '../../objectstore/store-numbers.js';
-import { harmsOtherStreams } from '../../shared/verdict.js';
+import { endangersHold, harmsOtherStreams } from '../../shared/verdict.js';
 import { readAcknowledged } from './acknowledged.js';
 import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';
@@ -48,6 +48,8 @@ export async function checkStream(
   const hadObjects =
     previous?.seen !== undefined || (comparison?.snapshotDeletedMs ?? 0) > stream.createTimeMs;
   if (usage !== undefined && !hasObjects && hadObjects) reportEmptied(report, stream.prefix);
+  // Before the catalog is read again, because a purge that begins meanwhile causes a marker too.
+  await report.attempt(() => findPendingDelete(context, stream));
   const { damageIds } = report;
   const acknowledged =
     damageIds.length === 0 ? undefined : await report.attempt(() => readAcknowledged(lister, stream));
@@ -70,9 +72,9 @@ export async function checkStream(
   return {
     ...emptyResult(stream, isGone ? new Reasons() : report.incomplete),
     scope: isGone ? 'GONE' : comparison?.hasSnapshots === true ? 'COMPARED' : 'USAGE_ONLY',
-    // A hold also stops a purge that has begun, and retention must not finish it.
+    // A hold also stops a purge that has begun, and Parseable must not finish it.
     findings: isGone
-      ? findings.filter((one) => one.kind === 'RETENTION_ON_HOLD' || harmsOtherStreams(one))
+      ? findings.filter((one) => (stream.hold !== undefined && endangersHold(one)) || harmsOtherStreams(one))
       : findings,
     damageIds: isGone ? [] : damageIds,
     usage,
@@ -89,11 +91,12 @@ export async function checkStream(
   };
 }
 
-/** Reads only the retention policy, and looks only for RETENTION_ON_HOLD, with a few requests. Throws the signal's reason. */
+/** Reads only the retention policy, and looks only for what endangers a hold, with a few requests. Throws the signal's reason. */
 export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Promise<StreamCheck> {
   const context = contextOf(deps, stream);
   const { report } = context;
   const format = liveFormatOf(stream);
+  if (stream.hold !== undefined) await report.attempt(() => findPendingDelete(context, stream));
   const policy = await report.attempt(async () => {
     if (format === undefined) return undefined;
     const file = await currentObject(deps.lister, stream.prefix + format.snapshots.policyKey);
@@ -169,6 +172,15 @@ export function contextOf(
       signal.throwIfAborted();
     },
   };
+}
+
+/** Throws ListingFailed. */
+async function findPendingDelete({ lister, report }: Context, stream: CheckedStream): Promise<void> {
+  for (const key of layoutOf(stream).deployment?.deletionMarkerKeys(stream.prefix) ?? []) {
+    const marker = await currentObject(lister, key);
+    if (marker !== undefined)
+      report.add({ kind: 'DELETE_PENDING', file: { key, sizeBytes: marker.sizeBytes } });
+  }
 }
 
 /** Whether no purge of the stream has begun by now. */

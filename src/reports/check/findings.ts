@@ -79,7 +79,7 @@ export interface StreamCheck extends Coverage {
   readonly state: StreamState;
   /**
    * COMPARED: snapshots and manifests were compared with the bucket. USAGE_ONLY: the layout has no such files, or the stream
-   * has no snapshot. GONE: the purge of the stream has begun, and only RETENTION_ON_HOLD and what `harmsOtherStreams` are reported.
+   * has no snapshot. GONE: the purge of the stream has begun, and only what `endangersHold` or `harmsOtherStreams` is reported.
    * RETENTION_ONLY: only the policy was read.
    */
   readonly scope: 'COMPARED' | 'USAGE_ONLY' | 'GONE' | 'RETENTION_ONLY';

@@ -169,7 +169,7 @@ async function begin(
           : "A Sexton cluster owns it, and only its catalog knows the streams: run 'sexton usage' where that cluster can be reached";
       throw notReady(store.description, `${facts.note}. ${advice}`);
     }
-    const catalog = await LiveStreams.find(lister, facts, clock.wallMs(), onFound);
+    const catalog = await LiveStreams.find(lister, clock.wallMs(), onFound);
     const strays =
       directory === undefined
         ? []

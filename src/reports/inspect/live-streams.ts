@@ -1,5 +1,4 @@
 /** Stands in for the catalog: the streams that Parseable has metadata of are ACTIVE, and nothing else is known. */
-import type { BucketFacts } from '../audit/bucket-facts.js';
 import type { PrefixView } from '../audit/catalog-port.js';
 import { Contents } from '../audit/contents.js';
 import { isTenant } from '../audit/explorer.js';
@@ -33,15 +32,10 @@ export class LiveStreams implements StreamList {
   }
 
   /**
-   * Leaves out Parseable's internal streams, and those that it is deleting. The audit reports them.
+   * Leaves out Parseable's internal streams. The audit reports them.
    * Throws ListingFailed if the root cannot be listed.
    */
-  static async find(
-    lister: Lister,
-    { deletions }: BucketFacts,
-    nowMs: number,
-    onFound: (count: number) => void,
-  ): Promise<LiveStreams> {
+  static async find(lister: Lister, nowMs: number, onFound: (count: number) => void): Promise<LiveStreams> {
     const found = new LiveStreams(nowMs);
     const search = (folder: string): Promise<void> =>
       forEachParallel(lister.children(folder), FOLDERS_AT_ONCE, async (child: Child) => {
@@ -53,8 +47,7 @@ export class LiveStreams implements StreamList {
           if (child.object.isLink) found.linkKey ??= child.object.key;
           return;
         }
-        if (WRITER_LAYOUT.deployment.isInternalStream(owner.name) || deletions?.noteOn(prefix) !== undefined)
-          return;
+        if (WRITER_LAYOUT.deployment.isInternalStream(owner.name)) return;
         try {
           if (await isComplete(lister, prefix)) found.#add(owner);
           else if (folder === '' && (await isTenant(lister, prefix))) await search(prefix);

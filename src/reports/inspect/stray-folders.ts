@@ -1,4 +1,4 @@
-/** On a local disk, Parseable takes every top-level folder for a stream, and fails if one has no metadata. */
+/** On a local disk, Parseable takes every top-level folder for a stream, and fails if one has neither metadata nor the marker of a delete. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
@@ -12,15 +12,20 @@ export async function findStrayFolders(
   directory: string,
   deployment: Uint8Array | undefined,
 ): Promise<string[]> {
-  const { liveFormat, keys } = WRITER_LAYOUT;
+  const { liveFormat, keys, deployment: format } = WRITER_LAYOUT;
   const allowed = liveFormat.foldersWithoutSnapshot(deployment);
   if (allowed === undefined) return [];
   const strays: string[] = [];
   for (const entry of await readdir(directory, { withFileTypes: true })) {
     if (!entry.isDirectory() || allowed.includes(entry.name)) continue;
-    const lacks = (key: string): Promise<boolean> => isMissing(join(directory, entry.name, key));
-    if ((await lacks(liveFormat.snapshots.policyKey)) && (await lacks(keys.tenantMarker)))
-      strays.push(`${entry.name}/`);
+    const prefix = `${entry.name}/`;
+    const signs = [
+      prefix + liveFormat.snapshots.policyKey,
+      prefix + keys.tenantMarker,
+      ...format.deletionMarkerKeys(prefix),
+    ];
+    const missing = await Promise.all(signs.map((key) => isMissing(join(directory, key))));
+    if (missing.every(Boolean)) strays.push(prefix);
   }
   return strays;
 }

@@ -16,10 +16,13 @@ const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({ nam
 const ADD = 'let sum = this.#sums.get(kind);';
 
 export const CHECK_MUTANTS: readonly Mutant[] = [
-  // Purged streams have no writer, and the simulated one has a single schema and no time of creation. Unit tests cover these findings.
+  // Purged streams have no writer, and the simulated one has a single schema, no time of creation and no delete of its own. Unit tests cover these findings.
   ...Object.keys(SEVERITIES)
     .filter(
-      (kind) => !['STATISTICS_OF_PURGED', 'CONFLICTING_SCHEMAS', 'DATA_OLDER_THAN_STREAM'].includes(kind),
+      (kind) =>
+        !['STATISTICS_OF_PURGED', 'CONFLICTING_SCHEMAS', 'DATA_OLDER_THAN_STREAM', 'DELETE_PENDING'].includes(
+          kind,
+        ),
     )
     .map((kind) =>
       mutant(

@@ -118,6 +118,17 @@ describe('sexton check', () => {
     expect(await sexton('stream hold app --reason case')).toMatchObject({ status: 0, stderr: '' });
   });
 
+  it('is asked by a hold, which says that a stream with the marker of a delete is not safe', async () => {
+    const { node, bucket, sexton } = await withDanglingEntry();
+    node.raiseFeatureLevel();
+    bucket.put('.tombstones/web/.tombstone');
+    const { stderr } = await sexton('stream hold web --reason case');
+    expect(stderr).toMatch(
+      /web is NOT SAFE, because \.tombstones\/web\/\.tombstone exists.*remove the marker/,
+    );
+    expect((await sexton('check web')).stdout).toMatch(/^web +DAMAGE.* DELETE_PENDING/m);
+  });
+
   it('counts the damage of a deleted stream only if the stream is held or named', async () => {
     const { node, sexton } = await withDanglingEntry();
     node.raiseFeatureLevel();

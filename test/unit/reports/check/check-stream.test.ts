@@ -20,6 +20,7 @@ describe('checkStream', () => {
     expect(streams.requests.filter((request) => /^list|manifest/.test(request))).toEqual([
       'list web/',
       `get ${MANIFEST}`,
+      'list .tombstones/web/.tombstone',
     ]);
   });
 

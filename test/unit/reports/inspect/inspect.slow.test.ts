@@ -78,8 +78,9 @@ async function inspectAt(url: string, env = {}): Promise<Inspection> {
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url), env);
   const store = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
   onTestFinished(() => store.close());
+  const directory = config.kind === 'local' ? config.directory : undefined;
   return inspect(
-    { store, parser: IN_PROCESS_PARSER, clock: systemClock, random: systemRandom },
+    { store, directory, parser: IN_PROCESS_PARSER, clock: systemClock, random: systemRandom },
     { minimumAgeMs: DAY_MS, settleMs: 0, onProgress: () => undefined, signal: new AbortController().signal },
   );
 }
@@ -101,8 +102,6 @@ describe('a directory', () => {
     'mixed/notes.txt': 'mine',
     [`assigned/12/${FILE}`]: 'PAR1',
     'photos/cat.jpg': 'cat',
-    ...stream('leaving/'),
-    '.tombstones/leaving/.tombstone': '',
   };
 
   it('calls only old log data without metadata residue, and changes nothing', async () => {
@@ -125,7 +124,6 @@ describe('a directory', () => {
       'young/': 'UNCLEAR',
       'mixed/': 'UNCLEAR',
       'assigned/12/': 'UNCLEAR',
-      'leaving/': 'UNCLEAR',
       'photos/': 'FOREIGN',
     });
     expect(inspection).toMatchObject({
@@ -162,6 +160,36 @@ describe('a directory', () => {
       { '.tombstones/going/.tombstone': '' },
     );
     expect(kindsOf(await inspectAt(root))).toEqual({ 'going/': 'UNCLEAR', 'stuck/': 'RESIDUE' });
+  });
+
+  it('calls a stream with the marker of a delete damaged, and not one with only its empty folder', async () => {
+    const root = directoryWith({
+      ...DEPLOYMENT,
+      ...stream('web/'),
+      ...stream('api/'),
+      '.tombstones/web/.tombstone': '',
+    });
+    mkdirSync(join(root, '.tombstones/api'));
+    expect(await inspectAt(root)).toMatchObject({
+      verdict: 'DAMAGE',
+      prefixes: [
+        { prefix: 'web/', damaged: true, findings: [{ kind: 'DELETE_PENDING' }] },
+        { prefix: 'api/', damaged: false, findings: [] },
+      ],
+    });
+  });
+
+  it('says which folders keep Parseable from starting on a local disk', async () => {
+    const root = directoryWith({
+      '.parseable/.parseable.json': '{"deployment_id":"01ABC","server_mode":"All","mode":"drive"}',
+      '.targets/a.json': '{}',
+      '.keystone/a.json': '{}',
+      [`gone/${FILE}`]: 'PAR1',
+      [`going/${FILE}`]: 'PAR1',
+      '.tombstones/going/.tombstone': '',
+    });
+    const { prefixes } = await inspectAt(root);
+    expect(prefixes.filter(({ note }) => note.includes('cannot start'))).toMatchObject([{ prefix: 'gone/' }]);
   });
 
   it('knows the files of events that are dated after the year 9999', async () => {
