@@ -425,6 +425,16 @@ groups:
           description: >-
             Slow down the clients that call most, or give the member more CPU time. Refused calls changed nothing, and can be repeated.
 
+      - alert: SextonSessionsRefused
+        expr: max by (job, namespace) (sexton_alarms{kind="sessions_refused"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} has too many sessions, and writers cannot open new ones'
+          description: >-
+            `sexton status` names the nodes that hold the most. Stop those that keep crashing, or that open sessions without
+            closing them. Their sessions then end by themselves.
+
       - alert: SextonDiskVerySlow
         expr: max by (job, namespace, member) (sexton_alarms{kind="disk_slow"}) > 0
         for: 2m

@@ -29,8 +29,13 @@ export const TIME_MS_MAX = 253_402_300_799_999;
 
 export const LAST_ERROR_BYTES_MAX = 1024;
 
-/** OPEN and EXPIRED together. The leader holds all of them in memory and checks each before a purge. */
+/** OPEN sessions. Below the level of `expiredSessionLimit`, the EXPIRED ones count too. The leader holds all of them in memory. */
 export const SESSIONS_MAX = 10_000;
+/**
+ * With this many EXPIRED sessions, no new one opens. It has room for 100 crashes a second with the library's upload deadline. The open
+ * ones still expire, and none is dropped early, because each delays purges until its last upload is past its deadline (P3).
+ */
+export const EXPIRED_SESSIONS_MAX = 70_000;
 /** Limit on the streams that one session report may name as loaded again by their node. A holder with more reports a lower revision. */
 export const TAKEN_UP_MAX = 1_000;
 /** Limit on the emptied streams that one session report may answer for. */

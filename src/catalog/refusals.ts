@@ -81,9 +81,19 @@ export function tooManySessions(max: number): Refusal {
   return { reason: 'TOO_MANY_REQUESTS', message, metadata: { sessions_max: String(max) } };
 }
 
+export function tooManyExpiredSessions(max: number): Refusal {
+  const message = `${max} expired sessions wait for the deadlines of their uploads, and no session opens until some have ended: stop the nodes that keep crashing`;
+  return { reason: 'TOO_MANY_REQUESTS', message, metadata: { sessions_max: String(max) } };
+}
+
 export function sessionShareUsed(held: number, free: number): Refusal {
   const message = `a principal with limits may open a session only while it has fewer than are free; it has ${held}, and ${free} are free`;
   return { reason: 'TOO_MANY_REQUESTS', message, metadata: { sessions_held: String(held) } };
+}
+
+/** Whether these are the metadata of one of the three refusals above. */
+export function isSessionLimit(metadata: Readonly<Record<string, string>>): boolean {
+  return 'sessions_max' in metadata || 'sessions_held' in metadata;
 }
 
 export function sessionOfAnother({ id, nodeId, by = '' }: SessionRecord, principal: string): Refusal {

@@ -94,6 +94,14 @@ export const ALARMS = {
     next: 'sexton stream list --all',
     mayNameStreams: false,
   },
+  SESSIONS_REFUSED: {
+    severity: 'critical',
+    title: 'There are too many sessions, so writers cannot open new ones.',
+    advice: () =>
+      'stop the nodes that keep crashing, or that open sessions without closing them; their sessions then end by themselves',
+    next: SESSIONS,
+    mayNameStreams: true,
+  },
   PURGES_AWAIT_APPROVAL: {
     severity: 'critical',
     title: 'Deletes wait for approval.',

@@ -12,13 +12,14 @@
  * does not shorten it.
  */
 import { asSessionId } from '../../shared/ids.js';
+import { hasFeature } from '../cluster/feature-level.js';
 import { sessionCountKey } from '../keys.js';
 import { Layout, varint } from '../layout.js';
 import { SESSION_LIFECYCLE, type SessionEnding } from '../lifecycle.js';
-import { SESSIONS_MAX } from '../limits.js';
+import { EXPIRED_SESSIONS_MAX, SESSIONS_MAX } from '../limits.js';
 import { type ExecutionContext, type Outcome, refused } from '../outcome.js';
 import { readMeta, readSession } from '../queries.js';
-import { sessionOfAnother, sessionShareUsed, tooManySessions } from '../refusals.js';
+import { sessionOfAnother, sessionShareUsed, tooManyExpiredSessions, tooManySessions } from '../refusals.js';
 import type {
   CatalogReader,
   CatalogWrite,
@@ -31,11 +32,8 @@ import type {
 } from '../types.js';
 
 export function openSession({ reader, index, nowMs }: ExecutionContext, command: OpenSession): Outcome {
-  const { sessions } = readMeta(reader);
-  const free = SESSIONS_MAX - sessions.OPEN - sessions.EXPIRED;
-  if (free <= 0) return refused(tooManySessions(SESSIONS_MAX));
-  const held = heldSessions(reader, command);
-  if (held >= free) return refused(sessionShareUsed(held, free));
+  const refusal = refuseBeyondLimits(reader, command);
+  if (refusal !== undefined) return refused(refusal);
   const after: SessionRecord = {
     id: asSessionId(index),
     nodeId: command.nodeId,
@@ -52,6 +50,23 @@ export function openSession({ reader, index, nowMs }: ExecutionContext, command:
     ...(command.nodeKind === undefined ? {} : { nodeKind: command.nodeKind }),
   };
   return { kind: 'sessionChanged', before: undefined, after };
+}
+
+function refuseBeyondLimits(reader: CatalogReader, command: OpenSession): Refusal | undefined {
+  const { OPEN: open, EXPIRED: expired } = readMeta(reader).sessions;
+  const held = heldSessions(reader, command);
+  const beyond = (used: number, max: number, tooMany: (max: number) => Refusal): Refusal | undefined => {
+    if (used >= max) return tooMany(max);
+    // A principal has one count for both states. It cannot hold more of a state than there are.
+    const own = Math.min(held, used);
+    return own >= max - used ? sessionShareUsed(own, max - used) : undefined;
+  };
+  if (!hasFeature(reader, 'expiredSessionLimit'))
+    return beyond(open + expired, SESSIONS_MAX, tooManySessions);
+  return (
+    beyond(open, SESSIONS_MAX, tooManySessions) ??
+    beyond(expired, EXPIRED_SESSIONS_MAX, tooManyExpiredSessions)
+  );
 }
 
 export function closeSession(context: ExecutionContext, command: CloseSession): Outcome {

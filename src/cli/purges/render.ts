@@ -150,15 +150,25 @@ function since(pause: Pause | undefined): string {
   return pause === undefined ? '' : ` since ${pauseText(pause)}`;
 }
 
-function delayOf({ stream: { purge }, waitingNodeIds, silentNodeIds, takenUp }: Purge): string {
+function delayOf({
+  stream: { purge },
+  waitingNodeIds,
+  silentNodeIds,
+  unsettledNodeIds,
+  takenUp,
+}: Purge): string {
   if (purge === undefined) return '';
   if (purge.awaitsApproval) return "waits for an admin's approval";
-  const silent = new Set(silentNodeIds);
-  const awaited = waitingNodeIds.map((id) => (silent.has(id) ? `${id} (down or silent)` : id));
+  const awaited = waitingNodeIds.map((id) => {
+    if (silentNodeIds.includes(id)) return `${id} (down or silent)`;
+    return unsettledNodeIds.includes(id) ? `${id} (failed upload)` : id;
+  });
   const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
   const waits = [
     purge.waitingSessions > 0 &&
       `waits for ${awaited.join(', ')}${purge.emptiedRevision === undefined ? ' to let go of the stream' : ' to confirm; the objects are removed'}`,
+    unsettledNodeIds.length > 0 &&
+      'until its deadline, the store may still apply a failed upload to this stream or to one that was deleted earlier',
     sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
   ].filter((part) => part !== false);
   if (waits.length > 0) return waits.join('; ');

@@ -59,6 +59,12 @@ export interface Tombstone extends EndedStream {
   readonly uploads: readonly LedgerUpload[];
 }
 
+/** An upload with an unknown outcome keeps the drained revision below this tombstone until `untilMs`. */
+export interface Delay {
+  readonly tombstoneRevision: number;
+  readonly untilMs: number;
+}
+
 /** A period in which a stream is ACTIVE: from a create or undelete to the tombstone. */
 interface ActivePeriod {
   readonly inFlight: Set<Upload>;
@@ -231,6 +237,22 @@ export class IngestLedger {
     return undefined;
   }
 
+  /** In the order of the tombstones. A delay that ends no later than the one before it changes nothing, and is left out. */
+  delays(nowMs: number): readonly Delay[] {
+    const delays: Delay[] = [];
+    for (const period of this.#ending) {
+      const untilMs = unknownUntilMs(period);
+      if (untilMs > (delays.at(-1)?.untilMs ?? nowMs))
+        delays.push({ tombstoneRevision: period.tombstoneRevision, untilMs });
+    }
+    return delays;
+  }
+
+  /** True if a purge waits for more than this session has reported. */
+  get isAwaited(): boolean {
+    return this.#newestDrain > this.#reported || this.#awaited > this.#reported;
+  }
+
   /** A frame with this drained revision was sent. */
   reported(drainedRevision: number): void {
     this.#reported = Math.max(this.#reported, drainedRevision);
@@ -247,15 +269,19 @@ export class IngestLedger {
 
   /** True if this session has drained something that a purge waits for, and has not reported it yet. */
   reportIsDue(nowMs: number): boolean {
-    if (this.drainedRevision(nowMs) <= this.#reported) return false;
-    return this.#newestDrain > this.#reported || this.#awaited > this.#reported;
+    return this.drainedRevision(nowMs) > this.#reported && this.isAwaited;
   }
 }
 
 /** Returns Infinity while an upload of the period is in flight and was not aborted. */
 function settledFromMs(period: ActivePeriod): number {
-  let fromMs = period.unknownUntilMs;
-  for (const upload of period.inFlight)
-    fromMs = Math.max(fromMs, upload.wasAborted ? upload.deadlineMs : Infinity);
-  return fromMs;
+  return period.inFlight.values().every(({ wasAborted }) => wasAborted) ? unknownUntilMs(period) : Infinity;
+}
+
+/** The last deadline of the period's uploads that have ended with an unknown outcome, or were aborted. */
+function unknownUntilMs(period: ActivePeriod): number {
+  let untilMs = period.unknownUntilMs;
+  for (const { wasAborted, deadlineMs } of period.inFlight)
+    if (wasAborted) untilMs = Math.max(untilMs, deadlineMs);
+  return untilMs;
 }

@@ -45,22 +45,33 @@ function nodeIdsOf(sessions: readonly { readonly nodeId: string }[]): readonly s
 /** The longest wait comes first. */
 type Waiting = Map<Incarnation, { readonly stream: StreamRecord; readonly sinceMs: number }>;
 
+/** How long uploads with an unknown outcome still keep a session from reporting a stream. */
+type UnsettledMs = (id: SessionId, stream: StreamRecord) => number;
+
 export class PurgeWaits {
   readonly #barrier: SessionBarrier;
   readonly #nodes: NodeAnswers;
   readonly #leases: SessionLeases;
   readonly #clock: Clock;
+  readonly #unsettledMs: UnsettledMs;
   readonly #waiting: Readonly<Record<Need, Waiting>> = {
     drain: new Map(),
     confirmation: new Map(),
     consent: new Map(),
   };
 
-  constructor(barrier: SessionBarrier, nodes: NodeAnswers, leases: SessionLeases, clock: Clock) {
+  constructor(
+    barrier: SessionBarrier,
+    nodes: NodeAnswers,
+    leases: SessionLeases,
+    clock: Clock,
+    unsettledMs: UnsettledMs,
+  ) {
     this.#barrier = barrier;
     this.#nodes = nodes;
     this.#leases = leases;
     this.#clock = clock;
+    this.#unsettledMs = unsettledMs;
   }
 
   /** Starts, continues or ends the wait of a due purge. True: it has to wait. */
@@ -117,13 +128,15 @@ export class PurgeWaits {
     if (needOf(stream) !== 'confirmation') {
       const { ids, ...behind } = this.#barrier.waitingFor(stream);
       // The barrier knows only expired leases, and the session of a helper never expires.
-      const stalled = ids
-        .flatMap((id) => this.#leases.get(id) ?? [])
-        .filter((session) => this.#nodes.conditionOf(session, stream).isStalled);
+      const sessions = ids.flatMap((id) => this.#leases.get(id) ?? []);
+      const stalled = sessions.filter((session) => this.#nodes.conditionOf(session, stream).isStalled);
       const silentNodeIds = [...new Set([...behind.silentNodeIds, ...nodeIdsOf(stalled)])];
       const nodeIds = [...new Set([...nodeIdsOf(stalled), ...behind.nodeIds])];
-      const waiting = { ...behind, nodeIds, silentNodeIds };
-      const leftMs = Math.max(0, ...ids.map((id) => this.#drainLeftMs(id, stream)));
+      const unsettled = sessions.filter(
+        ({ id, state }) => state === 'OPEN' && this.#unsettledMs(id, stream) > 0,
+      );
+      const waiting = { ...behind, nodeIds, silentNodeIds, unsettledNodeIds: nodeIdsOf(unsettled) };
+      const leftMs = ids.reduce((longest, id) => Math.max(longest, this.#drainLeftMs(id, stream)), 0);
       const isKnown = leftMs > 0 && leftMs < Infinity && waiting.takenUp.length === 0;
       // Whole seconds keep the time from changing with every request.
       const endTimeMs = Math.ceil((this.#clock.wallMs() + leftMs) / SECOND_MS) * SECOND_MS;
@@ -149,7 +162,7 @@ export class PurgeWaits {
     );
   }
 
-  /** Infinity: the session cannot work at the moment. A writer that works has no fixed time, and reports as soon as it can. */
+  /** Infinity: the session cannot work at the moment. A writer that works reports as soon as its uploads have settled. */
   #drainLeftMs(id: SessionId, stream: StreamRecord): number {
     const record = this.#leases.get(id);
     if (record === undefined) return 0;
@@ -157,7 +170,7 @@ export class PurgeWaits {
     if (record.state !== 'OPEN' || isAbandoned) return this.#leases.goneInMs(id, this.#clock.monotonicMs());
     if (isStalled) return Infinity;
     // Only a session that covers earlier drains stands for a node that knows nothing of sessions.
-    if (record.openedRevision > 0) return 0;
+    if (record.openedRevision > 0) return this.#unsettledMs(id, stream);
     const drainingMs = this.#clock.wallMs() - (stream.purge.drainTimeMs ?? 0);
     // In doubt, this is the earliest end: an operator takes it as the time that is left for a hold.
     return record.uploadDeadlineMs - (isInherited === true ? drainingMs : Math.min(workingMs, drainingMs));

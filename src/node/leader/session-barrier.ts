@@ -42,6 +42,8 @@ export class SessionBarrier {
   /** By the scope and the meaning of reports. No group is empty. */
   readonly #groups = new Map<string, SessionGroup>();
   readonly #members = new Map<SessionId, { readonly key: string; readonly group: SessionGroup }>();
+  /** The members that an alarm may name: all but the expired sessions of writers, of which a crash loop leaves tens of thousands. */
+  readonly #examined = new Map<SessionId, SessionGroup>();
   readonly #waiting = new Map<Incarnation, DrainingPurge>();
   /** The sessions that name each stream. */
   readonly #takenUp = new Map<Incarnation, Map<SessionId, Naming>>();
@@ -65,13 +67,15 @@ export class SessionBarrier {
 
   /**
    * Adds or updates a session. `takenUp`: the streams that it names although the watermark covers them. `countsDeletes`:
-   * the watermark covers every stream that was deleted by then, not only those that were draining.
+   * the watermark covers every stream that was deleted by then, not only those that were draining. `isWriter`: the wait for it
+   * is routine once it has expired.
    */
   set(
     { id, nodeId, state, scope }: Pick<SessionRecord, 'id' | 'nodeId' | 'state' | 'scope'>,
     drainWatermark: Revision,
     takenUp: readonly TakenUpStream[] = [],
     countsDeletes = false,
+    isWriter = false,
   ): void {
     const key = JSON.stringify([countsDeletes, scope?.tenants, scope?.namePrefixes]);
     if (this.#members.get(id)?.key !== key) this.delete(id);
@@ -85,6 +89,8 @@ export class SessionBarrier {
     this.#name(id, nodeId, before?.takenUp ?? [], takenUp);
     this.#groups.set(key, group);
     this.#members.set(id, { key, group });
+    if (isExpired && isWriter) this.#examined.delete(id);
+    else this.#examined.set(id, group);
     group.set(id, { id, nodeId, isExpired, drainWatermark, takenUp });
     this.#mayHaveFreed ||= lowest < this.#latestDrain && group.lowestWatermark > lowest;
   }
@@ -95,6 +101,7 @@ export class SessionBarrier {
     const { key, group } = member;
     this.#name(id, '', group.get(id)?.takenUp ?? [], []);
     this.#members.delete(id);
+    this.#examined.delete(id);
     group.delete(id);
     this.#mayHaveFreed = true;
     if (group.size > 0) return;
@@ -125,11 +132,11 @@ export class SessionBarrier {
     this.#forget(incarnation);
   }
 
-  /** The sessions that have not drained a DRAINING stream. Those that give a cause come first. */
+  /** The sessions that have not drained a DRAINING stream, and that an alarm may name. Those that give a cause come first. */
   undrainedBy(stream: StreamRecord): readonly AwaitedSession[] {
     const purge = drainingPurge(stream);
     const sessions: AwaitedSession[] = this.#undrained(stream.incarnation, purge);
-    for (const [id, { group }] of this.#members) {
+    for (const [id, group] of this.#examined) {
       const session = group.get(id);
       if (session !== undefined && session.drainWatermark < group.needs(purge)) sessions.push({ id });
     }
@@ -197,7 +204,7 @@ export class SessionBarrier {
     for (const group of this.#groups.values()) {
       const below = group.countBelow(Math.min(group.needs(purge), purge.drainRevision));
       count += below;
-      behind.push(...ofFirstNodes(group.sorted, below));
+      for (const session of ofFirstNodes(group.sorted, below)) behind.push(session);
     }
     for (const { id } of this.#undrained(stream.incarnation, purge)) {
       const group = this.#members.get(id)?.group;

@@ -79,7 +79,9 @@ export class SessionGroup {
 
   /** Infinity without sessions. */
   get lowestWatermark(): number {
-    this.#lowest ??= Math.min(...this.#countAt.keys());
+    this.#lowest ??= this.#countAt
+      .keys()
+      .reduce((lowest, watermark) => Math.min(lowest, watermark), Infinity);
     return this.#lowest;
   }
 

@@ -174,6 +174,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
             ...followerStoreAlarms(engine.reports.storeProblems()),
           ]),
       ...(sessions?.nodes.alarms() ?? []),
+      ...(sessions?.refusalAlarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
       ...undecidedDeleteAlarms(summary, pending?.undecided, nowMs),
       ...engine.agreement.alarms,

@@ -118,7 +118,11 @@ export interface PurgeRow extends NamedStream {
   readonly lastError: string;
   /** Sessions that have not drained the stream; `nodes` names the first of them. */
   readonly waitingSessions: number;
-  readonly nodes: readonly { readonly id: string; readonly isSilent: boolean }[];
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly isSilent: boolean;
+    readonly hasFailedUpload: boolean;
+  }[];
   /** Nodes that hold the stream again because clients still send to it. */
   readonly takenUp: readonly { readonly id: string; readonly lastSeenTimeMs: number }[];
 }

@@ -93,7 +93,7 @@ const BASIS = {
 } as const;
 
 export function toPurgeRow(purge: Purge__Output): PurgeRow {
-  const { stream, estimate, waitingNodeIds, silentNodeIds } = purge;
+  const { stream, estimate, waitingNodeIds, silentNodeIds, unsettledNodeIds } = purge;
   const status = stream?.purge;
   const phase = withoutPrefix(status?.phase, 'PURGE_PHASE_') as PhaseName;
   const nextTime = phase === 'WAITING' ? stream?.purgeAfter : (purge.waitEndTime ?? status?.nextAttemptTime);
@@ -121,7 +121,11 @@ export function toPurgeRow(purge: Purge__Output): PurgeRow {
     blockedReason: withoutPrefix(status?.blockedReason, 'BLOCKED_REASON_'),
     lastError: status?.lastError ?? '',
     waitingSessions: status?.waitingSessions ?? 0,
-    nodes: waitingNodeIds.map((id) => ({ id, isSilent: silentNodeIds.includes(id) })),
+    nodes: waitingNodeIds.map((id) => ({
+      id,
+      isSilent: silentNodeIds.includes(id),
+      hasFailedUpload: unsettledNodeIds.includes(id),
+    })),
     takenUp: purge.takenUp.map(({ nodeId, lastSeenTime }) => ({
       id: nodeId,
       lastSeenTimeMs: fromTimestamp(lastSeenTime) ?? 0,

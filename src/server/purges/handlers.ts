@@ -175,11 +175,12 @@ export async function listVisiblePurges(
 
 function toPurge(record: StreamRecord, live: LivePurgeView): Omit<Purge__Output, 'willFree'> {
   const active = live.active.get(record.incarnation);
-  const { nodeIds, silentNodeIds, takenUp, endTimeMs } = waitingSessions(record, live);
+  const { nodeIds, silentNodeIds, unsettledNodeIds = [], takenUp, endTimeMs } = waitingSessions(record, live);
   return {
     stream: toStream(record, live),
     waitingNodeIds: [...nodeIds],
     silentNodeIds: [...silentNodeIds],
+    unsettledNodeIds: [...unsettledNodeIds],
     waitEndTime: toTimestamp(endTimeMs),
     takenUp: takenUp.map(({ nodeId, lastSeenTimeMs }) => ({
       nodeId,

@@ -2,6 +2,7 @@
  * The sessions of ingest nodes, which delay purges. The leader answers every call, because only it has the leases and the reports.
  */
 import { denied, type Principal, sessionOwner } from '../../access/roles.js';
+import { isSessionLimit } from '../../catalog/refusals.js';
 import type { CloseSession, OpenSession, SessionId } from '../../catalog/types.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
@@ -62,7 +63,13 @@ async function openSession(
   if (!open.command.coversEarlier) await admitWriter(deps, context);
   const scope = sessionScopeOf(context.principal);
   const command = scope === undefined ? open.command : { ...open.command, scope };
-  const { session, changed } = await propose(sessions, { ...open, command }, context);
+  const { session, changed } = await propose(sessions, { ...open, command }, context).catch(
+    (error: unknown) => {
+      if (error instanceof SextonError && isSessionLimit(error.metadata))
+        held.noteRefusal(command.nodeId, error.rawMessage);
+      throw error;
+    },
+  );
   if (session === undefined) {
     throw new SextonError(
       'SESSION_EXPIRED',

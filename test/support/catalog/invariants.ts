@@ -7,7 +7,7 @@
 import { REQUEST_LIMITS } from '../../../src/catalog/idempotency.js';
 import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/catalog/image.js';
 import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
-import { SESSIONS_MAX } from '../../../src/catalog/limits.js';
+import { EXPIRED_SESSIONS_MAX, SESSIONS_MAX } from '../../../src/catalog/limits.js';
 import { nodeIdViolations, prefixViolations } from '../../../src/catalog/names.js';
 import { sweepTimeOf } from '../../../src/catalog/purges/sweeps.js';
 import { ancestorsOf } from '../../../src/catalog/streams/ownership.js';
@@ -227,7 +227,8 @@ function checkSessions({ meta, sessions, sessionCounts }: CatalogImage): string[
     if (sessionCounts.get(principal) !== counted)
       violations.push(`counter: ${sessionCounts.get(principal)} sessions of ${principal}, not ${counted}`);
   }
-  if (sessions.size > SESSIONS_MAX) violations.push(`P3: ${sessions.size} sessions`);
+  if (meta.sessions.OPEN > SESSIONS_MAX || sessions.size >= SESSIONS_MAX + EXPIRED_SESSIONS_MAX)
+    violations.push(`P3: ${sessions.size} sessions`);
   return violations;
 }
 

@@ -1059,6 +1059,20 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 8m
         exp_samples: []
+  - name: writers in a crash loop use up the sessions
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="sessions_refused", member="0"}
+        values: 0 1x5 0x5
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonSessionsRefused", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
   - name: a hold is confirmed within a minute, and a later one is not
     interval: 1m
     input_series:

@@ -157,7 +157,12 @@ function reasonOf(row, nowMs) {
     return `Clients still send to it, last seen on ${seen}`;
   }
   if (waitingSessions > 0) {
-    const names = nodes.map(({ id, isSilent }) => (isSilent ? `${id} (down or silent)` : id)).join(', ');
+    const names = nodes
+      .map(({ id, isSilent, hasFailedUpload }) => {
+        if (isSilent) return `${id} (down or silent)`;
+        return hasFailedUpload ? `${id} (failed upload)` : id;
+      })
+      .join(', ');
     const more = waitingSessions > nodes.length ? ` and ${count(waitingSessions - nodes.length)} more` : '';
     const text = `Waits until these nodes are done with the stream: ${names}${more}`;
     return nextTimeMs > nowMs ? [`${text}. That should end `, next] : text;

@@ -87,6 +87,7 @@ describe('purge', () => {
       purges: [
         draining('a', 2, { waitingNodeIds: ['ingest-1', 'ingest-3'], silentNodeIds: ['ingest-3'], takenUp }),
         draining('b', 0, { takenUp }),
+        draining('c', 2, { waitingNodeIds: ['ingest-1', 'ingest-2'], unsettledNodeIds: ['ingest-2'] }),
       ],
       summary: { draining: 2, clientsStillSending: 1, rebornStreams: 3 },
     }));
@@ -98,8 +99,11 @@ describe('purge', () => {
     expect(stdout).toMatch(
       /^b .* clients still send, last seen on ingest-1 at 2026-01-01T00:01:00Z, ingest-2 at 2026-01-01T00:00:00Z$/m,
     );
+    expect(stdout).toMatch(
+      /^c .* waits for ingest-1, ingest-2 \(failed upload\) to let go of the stream; until its deadline, /m,
+    );
     const json = await ask([node], ['purge', 'list', '--output=json']);
-    const lines = json.stdout.trimEnd().split('\n');
+    const lines = json.stdout.trimEnd().split('\n').slice(0, 2);
     expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
       { stream: { drainRevision: 12, purge: { drainWait: 'SESSIONS' } } },
       {

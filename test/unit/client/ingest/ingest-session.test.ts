@@ -358,6 +358,27 @@ describe('guard', () => {
     expect(drained()).toBe(11);
   });
 
+  it.each(['failed', 'aborted'])(
+    'tells the leader at once how long an upload that has %s delays purges',
+    async (how) => {
+      const { clock, transport, open } = cluster();
+      const session = await open();
+      const running = upload(session);
+      if (how === 'failed') await running.reject();
+      await clock.advance(1_000);
+      transport.event(DEAD, 11);
+      transport.event(DRAINING, 12);
+      await clock.advance(how === 'failed' ? FRAME_GAP_MS : FINISH_MS + FRAME_GAP_MS);
+      const { atMs, unsettled } = transport.frames.at(-1)!;
+      expect(unsettled).toEqual([{ tombstoneRevision: 11, remainingMs: DEADLINE_MS - atMs }]);
+      const { length } = transport.frames;
+      await clock.advance(1_000);
+      expect(transport.frames).toHaveLength(length);
+      await clock.advance(DEADLINE_MS);
+      expect(transport.frames.at(-1)).toMatchObject({ drainedRevision: 12, unsettled: [] });
+    },
+  );
+
   it('does not delay a report because of new uploads to a stream that was undeleted', async () => {
     const { clock, transport, drained, open } = cluster();
     const session = await open();

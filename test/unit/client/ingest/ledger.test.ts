@@ -162,3 +162,22 @@ describe('KnownStreams', () => {
     expect(view.apply(changed(APP, 12, 'UNKNOWN'))).toHaveLength(1);
   });
 });
+
+it('lists the delays that end later than all before them', () => {
+  const subject = ledger();
+  const streams = [1, 2, 3, 4].map((incarnation) => watchStream({ incarnation, name: `s${incarnation}` }));
+  subject.renewed(0, 1e6);
+  subject.apply(listing(10, ...streams));
+  for (const [incarnation, startMs] of [
+    [2, 0],
+    [1, 100],
+    [4, 200],
+  ] as const)
+    subject.finished(begin(subject, startMs, incarnation), 'unknown', startMs);
+  begin(subject, 300, 3);
+  expect(subject.delays(300)).toEqual([]);
+  for (const [at, stream] of streams.entries()) subject.apply(changed(stream, 11 + at, 'DELETED'));
+  const last = { tombstoneRevision: 14, untilMs: 1_200 };
+  expect(subject.delays(300)).toEqual([{ tombstoneRevision: 11, untilMs: 1_100 }, last]);
+  expect(subject.delays(1_100)).toEqual([last]);
+});

@@ -209,3 +209,12 @@ describe('a stream that a node has taken up again', () => {
     expect(takenUp.at(-1)).toEqual({ nodeId: 'node-11', lastSeenTimeMs: 110 });
   });
 });
+
+it('the expired session of a writer delays a purge, but no alarm has to examine it', () => {
+  const barrier = covered();
+  barrier.set(session(1, 'writer', 'EXPIRED'), 1, [], false, true);
+  expect(barrier.readyToBegin(stream(1, 50))).toBe(false);
+  barrier.set(session(2, 'writer'), 2, [], false, true);
+  barrier.set(session(3, 'gateway', 'EXPIRED'), 3);
+  expect(barrier.undrainedBy(stream(1, 50))).toEqual([{ id: 2 }, { id: 3 }]);
+});

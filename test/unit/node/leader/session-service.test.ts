@@ -321,6 +321,7 @@ describe('a report of streams that a node has taken up again', () => {
       count: 0,
       nodeIds: [],
       silentNodeIds: [],
+      unsettledNodeIds: [],
       takenUp: [
         { nodeId: 'b', lastSeenTimeMs: 7_000 },
         { nodeId: 'a', lastSeenTimeMs: 5_000 },

@@ -3,8 +3,13 @@
  * call.
  */
 import { status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { guardsNotEnabled } from '../../../../src/catalog/features.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
+import { tooManySessions } from '../../../../src/catalog/refusals.js';
+import type { Refusal } from '../../../../src/catalog/types.js';
+import { refusalError } from '../../../../src/node/driver/refusals.js';
+import type { SessionService } from '../../../../src/node/leader/session-service.js';
 import { relayServiceDefinition } from '../../../../src/rpc/proto.js';
 import type { StorageAudits } from '../../../../src/server/audit/audit-storage.js';
 import { MemberAuthenticator } from '../../../../src/transport/member-authenticator.js';
@@ -154,6 +159,19 @@ it.each([
   },
 );
 
+it('raises an alarm for a session that the catalog has no room for, and for no other refusal', async () => {
+  const service = leader.sessions.asLeader() as SessionService;
+  const refuseWith = async (refusal: Refusal) => {
+    vi.spyOn(leader.sessions, 'propose').mockRejectedValueOnce(refusalError(refusal));
+    expect((await failure(open(atFollower))).reason).toBe(refusal.reason);
+    return service.refusalAlarms();
+  };
+  expect(await refuseWith(guardsNotEnabled())).toEqual([]);
+  expect(await refuseWith(tooManySessions(7))).toMatchObject([
+    { message: expect.stringContaining('there are 7 sessions') },
+  ]);
+});
+
 describe('KeepAlive', () => {
   it('renews the lease, records what has drained, and returns the awaited revision, on any node', async () => {
     for (const [name, at] of both()) {
@@ -231,6 +249,22 @@ describe('KeepAlive', () => {
         reason: 'INVALID_ARGUMENT',
         fields: ['taken_up[1].incarnation'],
       });
+    }
+  });
+
+  it('passes on the unsettled uploads of a frame, and refuses those that are not valid, on any node', async () => {
+    const keepAlive = vi.spyOn(leader.sessions.asLeader()!, 'keepAlive');
+    const upload = { tombstoneRevision: 5, remainingMs: 600_000 };
+    for (const [, at] of both()) {
+      const id = await opened(at);
+      for (const unsettled of [[{ remainingMs: 1 }], Array.from({ length: 101 }, () => upload)]) {
+        const call = new KeepAlives(at);
+        call.send(id, 1, id, { unsettled: [upload] });
+        await call.answer();
+        expect(keepAlive.mock.lastCall?.[0]).toMatchObject({ sessionId: id, unsettled: [upload] });
+        call.send(id, 2, id, { unsettled });
+        expect(await call.refusal()).toMatchObject({ reason: 'INVALID_ARGUMENT', fields: ['unsettled'] });
+      }
     }
   });
 

@@ -33,7 +33,7 @@ export class KeepAlives {
     sessionId: number | string,
     sequence: number,
     drainedRevision: number,
-    fields: Pick<KeepAliveRequest, 'takenUp' | 'renewOnly' | 'countsDeletes'> = {},
+    fields: Pick<KeepAliveRequest, 'takenUp' | 'renewOnly' | 'countsDeletes' | 'unsettled'> = {},
   ): void {
     this.#call.write({ sessionId: String(sessionId), sequence, drainedRevision, ...fields });
   }

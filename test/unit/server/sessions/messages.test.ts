@@ -23,6 +23,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     occupied: [],
     refusedEvents: [],
     safeHolds: [],
+    unsettled: [],
     retentionProblem: '',
   };
   return Object.assign(empty, fields);
@@ -83,6 +84,7 @@ describe('a keep-alive', () => {
       occupied: [],
       refusedEvents: [],
       safeHolds: [],
+      unsettled: [],
     });
   });
 
