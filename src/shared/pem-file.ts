@@ -57,9 +57,17 @@ export function parseCertificates(bytes: Buffer): Certificates {
 
 /** The first private key in the file. Throws {@link FileProblem}. */
 export function parsePrivateKey(bytes: Buffer): KeyObject {
-  if (isDer(bytes)) return derPrivateKey(bytes);
+  if (isDer(bytes)) {
+    const key = derPrivateKey(bytes);
+    if (key !== undefined) return key;
+    throw new FileProblem(
+      `has no private key in PEM or DER format, or the key is protected by a passphrase; ${PKCS12_ADVICE}`,
+    );
+  }
   const [{ pem, firstLine }] = blocksOf(bytes, 'private key', /^(?:RSA |EC )?PRIVATE KEY$/);
-  return tryDecode(() => createPrivateKey(pem)) ?? damaged('private key', firstLine);
+  // Node would trust the label, but some tools write PKCS #1 or SEC 1 under the label of PKCS #8.
+  const body = pem.trim().split('\n').slice(1, -1).join('');
+  return derPrivateKey(Buffer.from(body, 'base64')) ?? damaged('private key', firstLine);
 }
 
 /** The first byte of DER is the digit 0 in a text. */
@@ -84,14 +92,12 @@ function derCertificates(bytes: Buffer): Certificates {
 }
 
 /** Node must be told which structure a key in DER has. */
-function derPrivateKey(bytes: Buffer): KeyObject {
+function derPrivateKey(bytes: Buffer): KeyObject | undefined {
   for (const type of ['pkcs8', 'pkcs1', 'sec1'] as const) {
     const key = tryDecode(() => createPrivateKey({ key: bytes, format: 'der', type }));
     if (key !== undefined) return key;
   }
-  throw new FileProblem(
-    `has no private key in PEM or DER format, or the key is protected by a passphrase; ${PKCS12_ADVICE}`,
-  );
+  return undefined;
 }
 
 /** Returns the blocks with a label that matches `labels`. If there are none, the error says what the file contains instead. */
