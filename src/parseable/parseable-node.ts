@@ -389,11 +389,11 @@ export class ParseableNode {
     if (status >= 300 && status < 400) {
       throw new NodeProblem(`redirects to ${excerpt(location ?? '')}: configure the final address instead`);
     }
-    // Parseable answers a wrong password and a missing privilege alike.
+    // Parseable answers a wrong password and a missing privilege alike. systemd may have dropped a backslash before Sexton could see it.
     if (status === 401 || status === 403) {
       const privilege = path === NODES_PATH ? 'admin' : 'admin or editor';
       throw new NodeProblem(
-        `refuses the credentials (${status}); the password is wrong, or the user lacks the privilege ${privilege}. Give the helper Parseable's current P_USERNAME and P_PASSWORD, and restart the helper or 'sexton parseable run', unless it has a --credentials-file`,
+        `refuses the credentials (${status}); the password is wrong, or the user lacks the privilege ${privilege}. In an env file, a password loses each backslash unless it is in single quotes. Give the helper Parseable's current P_USERNAME and P_PASSWORD, and restart the helper or 'sexton parseable run', unless it has a --credentials-file`,
         { fault: 'REFUSES_HELPER' },
       );
     }

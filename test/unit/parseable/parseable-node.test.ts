@@ -116,7 +116,8 @@ describe('forgetting', () => {
     ],
     ['half an answer', { kind: 'half-answer' }, /connection broke|aborted/],
     ['an answer without end', { kind: 'flood' }, /larger than 65536 bytes/],
-    ['refused credentials', { kind: 'status', status: 401 }, /refuses the credentials \(401\)/],
+    ['refused credentials', { kind: 'status', status: 401 }, /refuses the credentials \(401\).*backslash/],
+    ['a wrong password', { kind: 'status', status: 403 }, /refuses the credentials \(403\).*backslash/],
     [
       'a node that shuts down',
       { kind: 'status', status: 503, body: 'Server is shutting down' },
