@@ -12,12 +12,12 @@ if [[ ${1:-} != inside ]]; then
   unshare --net --mount --pid --mount-proc --fork --kill-child "$0" inside "$work" "$parseable" 9</proc/self/ns/net
   exit
 fi
-work=$2 parseable=$3
+work=$2 checkout=$2/sexton parseable=$3
 ip link set lo up
 for folder in /etc/default /var/lib; do mount -t tmpfs tmpfs $folder; done
 export npm_config_prefix=$work/global PATH=$work/global/bin:$PATH
 export MINIO_UPDATE=off AWS_EC2_METADATA_DISABLED=true npm_config_update_notifier=false
-cd "$work/sexton"
+cd "$checkout"
 
 # Only an installation may leave this network, to reach the registry.
 npm() { if [[ $1 =~ ^(ci|install)$ ]]; then nsenter --net=/proc/self/fd/9 npm "$@"; else command npm "$@"; fi; }
@@ -69,8 +69,8 @@ for line in "${lines[@]}"; do
     'npm test') echo 'The step ci runs this.' ;;
     'npm start'*) press_ctrl_c cluster && open_terminal cluster "$line" 'Press Ctrl-C' ;;
     'npm run -s example') open_terminal example "$line" '^stored ' && press_ctrl_c example ;;
-    *'node upload.mjs'*) sed -n '/^```js$/,/^```$/{/^```/!p}' "$work/sexton/README.md" >upload.mjs && eval "$line" ;;
-    *'npm link') press_ctrl_c cluster && cd "$work/sexton" && eval "$line" ;;
+    *'node upload.mjs'*) sed -n '/^```js$/,/^```$/{/^```/!p}' <"$checkout"/README.md >upload.mjs && eval "$line" ;;
+    *'npm link') press_ctrl_c cluster && cd "$checkout" && eval "$line" ;;
     'sexton parseable run'*) start_parseable && open_terminal cluster "$line" 'Sexton is running' ;;
     *) eval "$line" ;;
   esac </dev/null || {
