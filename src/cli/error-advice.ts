@@ -192,8 +192,9 @@ function repeatAdvice(
   const credentials = '--token-file FILE, or --tls-cert-file FILE and --tls-key-file FILE';
   if (reason === 'UNAUTHENTICATED' || reason === 'CREDENTIALS_EXPIRED') {
     const advice = `Repeat the command with valid credentials: ${credentials}.`;
+    // sudo has its own PATH, which lacks a user's Node, and on Red Hat's family also /usr/local/bin.
     return (command?.getOptionValue('tokenFile') ?? command?.getOptionValue('tlsCertFile')) === undefined
-      ? `${advice} Or, on the machine of 'parseable run', repeat it with sudo. If its --data-dir is not ${SERVICE_DIRECTORY}, begin with: sudo SEXTON_DATA_DIR=DIRECTORY`
+      ? `${advice} Or, on the machine of 'parseable run', put this before it: sudo env "PATH=$PATH" (and SEXTON_DATA_DIR=DIRECTORY, if its --data-dir is not ${SERVICE_DIRECTORY})`
       : advice;
   }
   if (reason !== 'PERMISSION_DENIED') return undefined;

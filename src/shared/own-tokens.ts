@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export const SERVICE_DIRECTORY = '/var/lib/sexton-parseable';
 /** The default of `--data-dir`, below the working directory. */
 export const DEFAULT_DIRECTORY = 'sexton-data';
-/** It has the member's `host:port`, and is written at each start. */
+/** It has the member's `host:port`, and is removed when the member stops. */
 export const ADDRESS_FILE = 'member-address';
 
 /**

@@ -27,7 +27,7 @@ export async function checkParts(
   const { isSetUp, lacksCatalog, storedClusterId } = await import('../../parseable/run/data-directory.js');
   const { requireFreeOrParts } = await import('../../parseable/run/occupants.js');
   const { requireDistinct, requireOwnHost } = await import('../../parseable/run/ports.js');
-  const { adminTokenFileOf, environmentOf, folderInStore, missingCatalog } =
+  const { environmentOf, folderInStore, missingCatalog, ownTokenFileOf } =
     await import('../../parseable/run/run.js');
   const { requireWritable } = await import('../../parseable/run/writable.js');
   const { checkServeSettings } = await import('../../server/serve.js');
@@ -62,7 +62,7 @@ export async function checkParts(
   if (lacksCatalog(directory))
     warnings.push(`${directory} has no catalog; unless this is the first start, correct --data-dir`);
   await requireWritable(settings);
-  const client = openClient(adminTokenFileOf(settings));
+  const client = openClient(ownTokenFileOf(settings, !isSetUp(directory)));
   try {
     return [...warnings, ...(await requireFreeOrParts(settings, clusterId, client, io.interrupt))];
   } finally {

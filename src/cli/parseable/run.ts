@@ -17,7 +17,7 @@ import { localCommand } from '../command.js';
 import { parseDuration } from '../duration.js';
 import { TEN_YEARS_MS } from '../flags/common.js';
 import { PARSEABLE_ENV } from '../flags/env-files.js';
-import { isSwitchedOn } from '../flags/environment.js';
+import { isSwitchedOn, variableFor } from '../flags/environment.js';
 import { flag, type FlagValues, numberFlag, onlyGiven } from '../flags/flag.js';
 import { hostPort } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
@@ -91,6 +91,10 @@ const RUN_FLAGS = [
     parse: (text) => (text === 'off' ? text : fixedPort(text)),
     default: '127.0.0.1:7411',
   }),
+  flag(
+    '--insecure',
+    'allow --listen and --http-listen on a network without TLS; tokens then travel in plain text',
+  ),
   CHECK_SETTINGS,
 ];
 type RunFlags = FlagValues<typeof RUN_FLAGS>;
@@ -137,6 +141,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
     ...onlyGiven({ SEXTON_BACKUP_TO: backupTo }),
+    ...(flags.insecure && { SEXTON_INSECURE: 'true' }),
     // Never those of the environment: they may name another cluster.
     SEXTON_ENDPOINTS: endpoints,
   };
@@ -151,8 +156,12 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   // Several members need the same access file, so their operator must provide it.
   const makesAccess = !io.env['SEXTON_ACCESS_FILE'] && members.length === 1;
   const findsToken = !makesAccess || directory === SERVICE_DIRECTORY;
+  const connection = [
+    ...(own === ENDPOINT ? [] : ['--endpoints', endpoints]),
+    ...connectionFlags(io.env, makesAccess),
+  ].map(shellWord);
   const sexton = (command: string): string =>
-    `${findsToken ? '' : `SEXTON_DATA_DIR=${shellWord(directory)} `}sexton ${command}${own === ENDPOINT ? '' : ` --endpoints ${endpoints}`}`;
+    `${findsToken ? '' : `SEXTON_DATA_DIR=${shellWord(directory)} `}sexton ${[command, ...connection].join(' ')}`;
   const aboutTokens =
     `Only this user and root can run these commands. The status page asks for the token in ${tokenFileOf(directory, 'prometheus')},\n` +
     'which can only read. Give Prometheus a copy of that file as its credentials_file.\n';
@@ -215,6 +224,17 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
       io.stdout(`\nSexton ${isReady ? 'is running' : 'is not ready: see the warnings'}.\n${summary}`),
     stop: io.interrupt,
   });
+}
+
+/** The operator's shell lacks the variables of a service. `findsToken`: a command needs no credentials. */
+function connectionFlags(env: NodeJS.ProcessEnv, findsToken: boolean): readonly string[] {
+  const identity = env['SEXTON_TOKEN_FILE'] ? ['--token-file'] : ['--tls-cert-file', '--tls-key-file'];
+  const files = ['--tls-ca-file', ...(findsToken ? [] : identity)].flatMap((name) => {
+    const path = env[variableFor(name)];
+    return path ? [name, resolve(path)] : [];
+  });
+  const usesTls = isSwitchedOn(env['SEXTON_TLS']) || Boolean(env['SEXTON_TLS_CERT_FILE']);
+  return usesTls && !files.includes('--tls-ca-file') ? ['--tls', ...files] : files;
 }
 
 /** In a directory, Sexton keeps its own folder inside Parseable's. */

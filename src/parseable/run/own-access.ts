@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorText } from '../../shared/error-text.js';
 import { ADDRESS_FILE, type OwnPrincipal, tokenFileOf } from '../../shared/own-tokens.js';
 import { using } from './data-directory.js';
 import type { Variables } from './settings.js';
@@ -53,7 +54,29 @@ export function ownAccessVariables(directory: string, env: Variables): Variables
   };
 }
 
-/** Tells the command line at which address the tokens are valid. Undefined: they are not in use. Throws INVALID_ARGUMENT. */
+/**
+ * Tells the command line at which address the tokens are valid, but only while the member is kept running: afterwards another
+ * program may take its port. Undefined: the tokens are not in use. A full or read-only disk must not keep the member down.
+ */
+export async function whilePublished(
+  directory: string,
+  address: string | undefined,
+  warn: (text: string) => void,
+  keepMember: () => Promise<void>,
+): Promise<void> {
+  await publishAddress(directory, address).catch((error: unknown) =>
+    warn(`commands may need --token-file: ${errorText(error)}`),
+  );
+  try {
+    await keepMember();
+  } finally {
+    await publishAddress(directory, undefined).catch((error: unknown) =>
+      warn(`commands still send their token to the stopped member's address: ${errorText(error)}`),
+    );
+  }
+}
+
+/** Throws INVALID_ARGUMENT. */
 export function publishAddress(directory: string, address: string | undefined): Promise<void> {
   const path = join(directory, ADDRESS_FILE);
   if (address !== undefined) return writePrivately(path, address);

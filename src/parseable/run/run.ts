@@ -41,7 +41,7 @@ import {
   type CreateToken,
   hasOwnAccess,
   ownAccessVariables,
-  publishAddress,
+  whilePublished,
 } from './own-access.js';
 import { awaitFree, clusterAt, listenError, requireFree } from './ports.js';
 import { type Deployment, onThisMachine, type Variables } from './settings.js';
@@ -123,6 +123,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   const supervisor = new Supervisor({ clock: systemClock, random: systemRandom, warn, isFirstStart });
   const { signal } = supervisor;
   const forget = onAbort(hooks.stop, () => supervisor.end());
+  /** Resolves when the member's address has left the directory. */
+  let withdrawn: Promise<unknown> | undefined;
   let failure: { readonly error: unknown } | undefined;
   const begin = (work: Promise<void>): void =>
     void work.catch((error: unknown) => {
@@ -141,11 +143,10 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
 
   async function keepMember(clusterId: string): Promise<void> {
     await awaitDirectory(store, say, signal);
-    // On a full disk, the address of an earlier start is usually still right.
-    await publishAddress(directory, settings.makesAccess ? member.address : undefined).catch(
-      (error: unknown) => warn(`commands may need --token-file: ${errorText(error)}`),
-    );
-    await keep('member', clusterId);
+    const address = settings.makesAccess ? member.address : undefined;
+    const kept = whilePublished(directory, address, warn, () => keep('member', clusterId));
+    withdrawn = Promise.allSettled([kept]);
+    await kept;
     if (supervisor.status === EXIT_STATUS.STORAGE_DAMAGED && otherMembers.length === 0)
       warn(`the catalog is damaged. ${restoreAdvice(member, directory, clusterId)}`);
   }
@@ -211,7 +212,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   async function resumeWhenReadable(clusterId: string, hasCatalog: boolean): Promise<void> {
     do {
       await delay(systemClock, READ_AGAIN_MS, signal);
-      client = await clientOrProblem(settings, hooks, hasCatalog);
+      client = await clientOrProblem(settings, hooks, { setsUp: false, hasCatalog });
     } while (client instanceof SextonError);
     say('The files can be used now. The member starts, and the gateway restarts once.');
     await resume(client, clusterId, hasCatalog);
@@ -240,7 +241,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);
     if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
     const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
-    client = await clientOrProblem(settings, hooks, setsUp || !beginsEmpty);
+    client = await clientOrProblem(settings, hooks, { setsUp, hasCatalog: !beginsEmpty });
     if (client instanceof SextonError) {
       if (setsUp) throw client;
       const isAboutFile = store.problem === undefined;
@@ -274,6 +275,7 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
   await aborted(signal);
   forget();
   await supervisor.stopParts();
+  await withdrawn;
   if (!(client instanceof SextonError)) client?.close();
   if (failure !== undefined) throw failure.error;
   return supervisor.status;
@@ -305,28 +307,32 @@ export async function folderInStore({
 }
 
 /**
- * After the first start, unusable credentials or settings of the store must not stop ingestion. `hasMember`: otherwise no tokens are
+ * After the first start, unusable credentials or settings of the store must not stop ingestion. Without a member no tokens are
  * made, because the directory may be the mount point of a missing volume.
  */
 async function clientOrProblem(
   settings: RunSettings,
   { openClient, createToken }: RunHooks,
-  hasMember: boolean,
+  { setsUp, hasCatalog }: { readonly setsUp: boolean; readonly hasCatalog: boolean },
 ): Promise<SextonClient | SextonError> {
   const { store, directory, makesAccess } = settings;
   if (store.problem !== undefined) return store.problem;
   try {
-    if (makesAccess && hasMember) await createOwnAccess(directory, createToken);
-    return openClient(adminTokenFileOf(settings));
+    if (makesAccess && (setsUp || hasCatalog)) await createOwnAccess(directory, createToken);
+    return openClient(ownTokenFileOf(settings, setsUp));
   } catch (error) {
     if (!(error instanceof SextonError)) throw error;
     return error;
   }
 }
 
-/** Undefined: the command uses the credentials of its settings. */
-export function adminTokenFileOf({ makesAccess, directory }: RunSettings): string | undefined {
-  return makesAccess && hasOwnAccess(directory) ? tokenFileOf(directory, 'admin') : undefined;
+/**
+ * Only the set-up needs an admin, for the policy. Afterwards the operator may take the admins' tokens off the machine.
+ * Undefined: the command uses the credentials of its settings.
+ */
+export function ownTokenFileOf({ makesAccess, directory }: RunSettings, setsUp: boolean): string | undefined {
+  if (!makesAccess || !hasOwnAccess(directory)) return undefined;
+  return tokenFileOf(directory, setsUp ? 'admin' : 'parseable');
 }
 
 /**

@@ -145,7 +145,7 @@ function checkExposure(settings: SecuritySettings, { listeners, logger }: Securi
     throw invalid(
       '--insecure',
       `is required to start with these settings: ${insecurity}. Set --tls-cert-file, --tls-key-file, --tls-client-ca-file and ` +
-        '--access-file, or listen on 127.0.0.1 only',
+        "--access-file, or listen on 127.0.0.1 only. 'parseable run' takes these four as variables, such as SEXTON_TLS_CERT_FILE",
     );
   }
   logger.warn({}, `the node is insecure: ${insecurity}`);

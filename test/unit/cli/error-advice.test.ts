@@ -111,7 +111,7 @@ it.each([
 
 it('suggests sudo only to a caller without credentials', async () => {
   const refusal = new SextonError('UNAUTHENTICATED', 'send a token');
-  expect((await adviceAfter('stream delete web', refusal))[0]).toContain('with sudo');
+  expect((await adviceAfter('stream delete web', refusal))[0]).toContain('sudo env "PATH=$PATH"');
   expect((await adviceAfter('stream delete web --token-file=old', refusal))[0]).not.toContain('sudo');
 });
 

@@ -8,7 +8,7 @@ import { createToken } from '../../../../src/access/tokens.js';
 import { CLIENT_FLAGS } from '../../../../src/cli/client-command.js';
 import { optionOf } from '../../../../src/cli/flags/flag.js';
 import { applyOwnToken } from '../../../../src/cli/flags/own-token.js';
-import { createOwnAccess, publishAddress } from '../../../../src/parseable/run/own-access.js';
+import { createOwnAccess, publishAddress, whilePublished } from '../../../../src/parseable/run/own-access.js';
 
 const ADDRESS = '127.0.0.1:7401';
 let directory: string;
@@ -61,3 +61,12 @@ it.each([undefined, '127.0.0.1:9000'])(
     });
   },
 );
+
+it.each(['stops', 'fails'])('no command sends a token after the member %s', async (end) => {
+  const kept = whilePublished(directory, ADDRESS, expect.unreachable, () => {
+    expect(connectionOf('stream list').token).toBe('admin.token');
+    return end === 'stops' ? Promise.resolve() : Promise.reject(new Error(end));
+  });
+  await (end === 'stops' ? kept : expect(kept).rejects.toThrow(end));
+  expect(connectionOf('stream list').token).toBeUndefined();
+});
