@@ -20,6 +20,8 @@ import { discard, isOlderThan } from './ingest-node/spool.ts';
 import { copyToDirectory, openS3, uploadToS3 } from './ingest-node/store.ts';
 
 const s3 = await openS3();
+/** By incarnation, so that a backlog does not cost calls for each file. */
+const earlierDeletesMs = new Map<number, number>();
 const stopping = new AbortController();
 const stopped = once(stopping.signal, 'abort');
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
@@ -47,6 +49,7 @@ async function runSession(client: SextonClient): Promise<void> {
   const { signal } = stopping;
   const session = await client.openIngestSession({ nodeId: INGEST_NODE_ID, signal });
   console.log(`session ${session.sessionId} is open; waiting for files in ${INGEST_SPOOL}/STREAM/`);
+  earlierDeletesMs.clear(); // This may be another cluster.
   let isOver = false;
   void session.ended.then(() => (isOver = true));
   const isWanted = (): boolean => !isOver && !signal.aborted;
@@ -69,7 +72,7 @@ async function ingest(
   const stream = await session.lookUp({ name });
   if (stream === undefined) return discard(name, file, 'no such stream is ACTIVE'); // The cluster has confirmed it.
   const path = join(INGEST_SPOOL, name, file);
-  if (await isTooOld(client, stream, path)) return discard(name, file, 'it is older than the stream');
+  if (await isTooOld(client, stream, path)) return discard(name, file, 'it is older than a delete');
   const key = `${stream.prefix}${INGEST_NODE_ID}.${file}`; // Another try overwrites the same object.
   if (s3 === undefined) await session.guard(stream, (signal) => copyToDirectory(path, key, signal));
   else await uploadToS3(guardS3(session, stream, s3), path, key);
@@ -79,11 +82,19 @@ async function ingest(
 
 /** Such a file may have been written for an earlier stream of this name, whose data must not return. */
 async function isTooOld(client: SextonClient, stream: Stream, path: string): Promise<boolean> {
+  // Most files are younger than the stream, and need no call.
   if (!(await isOlderThan(stream.createTimeMs ?? 0, path))) return false;
-  if (!stream.adopted) return true;
-  // An adopted stream is older than its `createTimeMs`, so the earlier deletes of its name decide.
-  const earlier = (await client.listIncarnations(stream)).filter(
-    (each) => each.incarnation < stream.incarnation,
-  );
-  return isOlderThan(Math.max(0, ...earlier.map(({ deleteTimeMs = 0 }) => deleteTimeMs)), path);
+  const limitMs = earlierDeletesMs.get(stream.incarnation) ?? (await earlierDeleteMs(client, stream));
+  earlierDeletesMs.set(stream.incarnation, limitMs);
+  return isOlderThan(limitMs, path);
+}
+
+/** When an earlier stream of this name was last deleted, or 0. */
+async function earlierDeleteMs(client: SextonClient, { tenant, name, incarnation }: Stream): Promise<number> {
+  const known = await client.listIncarnations({ tenant, name });
+  // The cluster forgets a purged stream after about a day, and keeps only its receipt.
+  const receipts = await Array.fromAsync(client.guards.listReceipts({ tenant, name, pageSize: 1_000 }));
+  return [...known, ...receipts]
+    .filter((each) => each.incarnation < incarnation)
+    .reduce((latestMs, { deleteTimeMs = 0 }) => Math.max(latestMs, deleteTimeMs), 0);
 }

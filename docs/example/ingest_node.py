@@ -56,9 +56,8 @@ def is_before(modified_s: float, cluster_time_s: float) -> bool:
 
 async def is_too_old(session: Session, stream: Stream, modified_s: float) -> bool:
     if not is_before(modified_s, stream.create_time.ToMilliseconds() / 1000):
-        return False
-    # An adopted stream is older than its `create_time`, so the earlier deletes of its name decide.
-    return not stream.adopted or is_before(modified_s, await session.earlier_delete_s(stream))
+        return False  # Most files are younger than the stream, and need no call.
+    return is_before(modified_s, await session.earlier_delete_s(stream))
 
 
 @asynccontextmanager
@@ -140,7 +139,7 @@ async def ingest(upload: Upload, session: Session, name: str, path: Path) -> Non
     except StreamGoneError:
         discard(name, path, "no such stream is ACTIVE")
     except OlderFileError:
-        discard(name, path, "it is older than the stream")
+        discard(name, path, "it is older than a delete")
     else:
         path.unlink()
         log.info("stored %s", key)

@@ -29,6 +29,8 @@ from sexton.v1.ingest_service_pb2 import (
 )
 from sexton.v1.ingest_service_pb2 import Session as OpenedSession
 from sexton.v1.ingest_service_pb2_grpc import IngestServiceStub
+from sexton.v1.storage_service_pb2 import ListReceiptsRequest
+from sexton.v1.storage_service_pb2_grpc import StorageServiceStub
 from sexton.v1.stream_pb2 import STREAM_STATE_ACTIVE, Stream
 from sexton.v1.stream_service_pb2 import GetStreamRequest, ListStreamsRequest
 from sexton.v1.stream_service_pb2_grpc import StreamServiceStub
@@ -118,6 +120,7 @@ class Session:
         self._cluster_uid = ""
         self._known = 0
         self._pins: list[Pin] = []
+        self._earlier_deletes_s: dict[int, float] = {}  # By incarnation.
         self._lease_until_s = 0.0
         self._quiet_until_s = 0.0
         self._lease_timers: set[asyncio.Timeout] = set()
@@ -176,21 +179,41 @@ class Session:
 
     async def earlier_delete_s(self, stream: Stream) -> float:
         """When an earlier incarnation of the name was last deleted, or 0. Call it before your request."""
-        request = ListStreamsRequest(name_prefix=stream.name, show_deleted=True)
-        latest_s = 0.0
-        while True:
+        if stream.incarnation not in self._earlier_deletes_s:  # A backlog must not cost calls for each file.
             try:
-                with self._node() as (channel, headers):
-                    stub = StreamServiceStub(channel)
-                    page = await stub.ListStreams(request, metadata=headers, timeout=CALL_TIMEOUT_S)
+                # The cluster forgets a purged stream after about a day, and keeps only its receipt.
+                times_ms = [*await self._stream_deletes_ms(stream), *await self._receipt_deletes_ms(stream)]
             except CallError as error:
                 raise NotAppliedError(str(error)) from error
+            self._earlier_deletes_s[stream.incarnation] = max(times_ms, default=0) / 1000
+        return self._earlier_deletes_s[stream.incarnation]
+
+    async def _stream_deletes_ms(self, stream: Stream) -> list[int]:
+        request = ListStreamsRequest(name_prefix=stream.name, show_deleted=True)
+        times_ms: list[int] = []
+        while True:
+            with self._node() as (channel, headers):
+                stub = StreamServiceStub(channel)
+                page = await stub.ListStreams(request, metadata=headers, timeout=CALL_TIMEOUT_S)
             for each in page.streams:  # The name comes before longer ones, with its oldest incarnation first.
                 if each.name != stream.name or each.incarnation >= stream.incarnation:
-                    return latest_s
-                latest_s = max(latest_s, each.delete_time.ToMilliseconds() / 1000)
+                    return times_ms
+                times_ms.append(each.delete_time.ToMilliseconds())
             if not page.next_page_token:
-                return latest_s
+                return times_ms
+            request.page_token = page.next_page_token
+
+    async def _receipt_deletes_ms(self, stream: Stream) -> list[int]:
+        request = ListReceiptsRequest(name=stream.name, page_size=1000)
+        times_ms: list[int] = []
+        while True:
+            with self._node() as (channel, headers):
+                stub = StorageServiceStub(channel)
+                page = await stub.ListReceipts(request, metadata=headers, timeout=CALL_TIMEOUT_S)
+            earlier = (each for each in page.receipts if each.incarnation < stream.incarnation)
+            times_ms.extend(each.delete_time.ToMilliseconds() for each in earlier)
+            if not page.next_page_token:
+                return times_ms
             request.page_token = page.next_page_token
 
     async def keep_alive(self) -> None:
