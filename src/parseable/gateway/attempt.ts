@@ -160,8 +160,10 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.#lastByteMs = this.#settings.clock.monotonicMs();
     // Parseable may refuse a request without reading its body. It then closes the connection unannounced, under the next request.
     if (status >= 400 && this.#body !== undefined) this.#connection.isClosedByNode = true;
-    // Parseable answers 503 while it shuts down, and while it is short of memory or CPU.
-    if (status === 503) this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
+    // Parseable answers 503 while it shuts down, and while it is short of memory or CPU. It adds `Retry-After` only if a single
+    // stream must wait for the query node to agree on a new column.
+    if (status === 503 && headers['retry-after'] === undefined)
+      this.#upstream.requestFailed('it answered with status 503', this.#lastByteMs);
     else if (status >= 500) this.#upstream.countError(this.#lastByteMs);
     else this.#upstream.requestPassed(this.#sentAtMs, this.#lastByteMs);
     if (this.#options.answerBytesMax === undefined) this.#passOn(status, headers);

@@ -25,6 +25,7 @@ interface Level {
   readonly isDefinition: boolean;
   /** The name of that definition, if it is recursive. */
   readonly ownName?: string | undefined;
+  hidesOwnName?: boolean;
 }
 
 /** Parseable refuses a statement with more than about 50 levels. Beyond this limit every name counts, and no more levels are kept. */
@@ -176,9 +177,10 @@ class TableFinder {
 
   /** For a set operator. Only the part after the last UNION reads the definition itself, so a further operator exposes the table. */
   #takeInRecursion(name: string): string | undefined {
-    if (this.#level.defined.includes(name)) return name;
+    if (this.#level.hidesOwnName === true) return name;
     const next = ['all', 'distinct'].includes(this.#word(1)) ? this.#word(2) : this.#word(1);
-    if (this.#word(0) === 'union' && (next === 'select' || next === '(')) this.#define(name);
+    this.#level.hidesOwnName = this.#word(0) === 'union' && (next === 'select' || next === '(');
+    if (this.#level.hidesOwnName) this.#define(name);
     return undefined;
   }
 

@@ -628,6 +628,20 @@ describe('when a node fails', () => {
     expect(stopping.sockets.size).toBe(0);
   });
 
+  it('keeps using a node whose 503 concerns only one stream', async () => {
+    const node = await fakeNode();
+    const world = await gateway({ node: node.url });
+    await untilReady(world);
+    node.handler = ({ method }, response) =>
+      method === 'POST' && response.writeHead(503, { 'retry-after': '60' }).end() === response;
+    const answer = await call(world.port, 'POST', '/api/v1/ingest', {
+      headers: { ...auth, 'x-p-stream': 'waiting' },
+      body: 'a',
+    });
+    expect([answer.status, answer.headers['retry-after']]).toEqual([503, '60']);
+    expect(world.warnings).toEqual([]);
+  });
+
   it('answers a health check by an ingest node while the query node is down', async () => {
     const node = await fakeNode();
     node.handler = (_request, response) => response.end('alive').writableEnded;
