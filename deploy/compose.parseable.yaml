@@ -32,9 +32,9 @@ services:
   # The image has no program for a health check. Sexton waits for Parseable by itself.
   parseable:
     <<: *service
-    image: quay.io/parseablehq/parseable:v2.9.5
+    image: quay.io/parseablehq/parseable:v3.2.10
     command: [parseable, local-store]
-    # Parseable hides rows or returns them twice if its host name changes during a day.
+    # Parseable names its files after its host. Version 2.9.5 hides or repeats rows if that name changes.
     hostname: parseable
     environment:
       <<: *environment

@@ -1,5 +1,6 @@
-# Example values for Sexton beside Parseable's own Helm chart, version 3, installed as the release `parseable` in the namespace
-# `parseable`. "Beside Parseable" in docs/operating/kubernetes.md has the commands.
+# Example values for Sexton beside Parseable's own Helm chart, version 3.2.10, installed as the release `parseable` in the namespace
+# `parseable`. That chart sets P_INGESTOR_ENDPOINT and P_QUERIER_ENDPOINT itself.
+# "Beside Parseable" in docs/operating/kubernetes.md has the commands.
 
 image:
   # Where you have pushed the image of deploy/Dockerfile.

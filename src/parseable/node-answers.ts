@@ -48,18 +48,18 @@ export function hasTenants({ status, body }: Answer): boolean | undefined {
   return version.localeCompare(FIRST_VERSION_WITH_TENANTS, 'en', { numeric: true }) >= 0;
 }
 
-/** The version that `npm run test:parseable` has passed against. */
-const TESTED_VERSION = 'v2.9.5';
+/** The versions against which a release needs `npm run test:parseable` to pass. */
+const TESTED_VERSIONS: readonly string[] = ['v3.2.10', 'v2.9.5'];
 
 /** `version`: as `GET /api/v1/about` reports it. */
 export function isTestedVersion(version: string): boolean {
-  return version === TESTED_VERSION;
+  return TESTED_VERSIONS.includes(version);
 }
 
-/** '' for the tested version. */
+/** '' for a tested version. */
 export function versionWarning(version: string): string {
   if (isTestedVersion(version)) return '';
-  return `Sexton is tested with Parseable ${TESTED_VERSION}, not with ${version || 'a version without a number'}`;
+  return `Sexton is tested with Parseable ${TESTED_VERSIONS.join(' and ')}, not with ${version || 'a version without a number'}`;
 }
 
 /** A stream in the memory of a node. */

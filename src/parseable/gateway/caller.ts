@@ -35,7 +35,7 @@ export interface CallerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * The same as for a forwarded request. Before a query node answers 404, it lists every top-level folder of the bucket,
+   * The same as for a forwarded request. Before a query node of 2.9.5 answers 404, it lists every top-level folder of the bucket,
    * one after the other. With thousands of streams that takes minutes.
    */
   readonly timeoutMs: number;

@@ -1,4 +1,4 @@
-/** Derives from Parseable's own variables where it is and where its data is, with the defaults of version 2.9.5. */
+/** Derives from Parseable's own variables where it is and where its data is, with Parseable's defaults. */
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
