@@ -2,6 +2,7 @@
 import {
   CreateBucketCommand,
   DeleteObjectsCommand,
+  GetObjectCommand,
   paginateListObjectsV2,
   type _Object,
   PutObjectCommand,
@@ -45,6 +46,11 @@ export class ParseableBucket {
     const pages = paginateListObjectsV2({ client: this.#client }, { Bucket: this.name, Prefix: prefix });
     for await (const page of pages) objects.push(...(page.Contents ?? []));
     return objects;
+  }
+
+  async text(key: string): Promise<string> {
+    const { Body } = await this.#client.send(new GetObjectCommand({ Bucket: this.name, Key: key }));
+    return (await Body?.transformToString()) ?? '';
   }
 
   async put(key: string, body: string): Promise<void> {

@@ -58,7 +58,7 @@ export class ParseableNode {
     return (JSON.parse(text) as readonly { readonly number: number }[]).map(({ number }) => number);
   }
 
-  /** Sends an OTLP request without events. The open-source build refuses it. */
+  /** Sends an OTLP request without events. The open-source 2.9.5 refuses it. */
   async acceptsProtobuf(): Promise<boolean> {
     const headers = {
       'content-type': 'application/x-protobuf',
@@ -66,6 +66,12 @@ export class ParseableNode {
       'x-p-log-source': 'otel-logs',
     };
     return (await this.#call('POST', '/v1/logs', undefined, headers)).status === 200;
+  }
+
+  /** `spans`: an OTLP request in JSON. The answer's status. */
+  async trace(stream: string, spans: object): Promise<number> {
+    const headers = { 'x-p-stream': stream, 'x-p-log-source': 'otel-traces' };
+    return (await this.#call('POST', '/v1/traces', spans, headers)).status;
   }
 
   /** To a stream that the node knows; any name fits into a path, ASCII alone into a header. The answer's status. */
@@ -151,6 +157,10 @@ export class ParseableNode {
     const { status, text } = await this.#call('GET', '/api/v1/about');
     if (status !== 200) throw new Error(`${this.url} answers ${status} at /api/v1/about`);
     return JSON.parse(text) as { readonly version: string; readonly mode: string };
+  }
+
+  async majorVersion(): Promise<number> {
+    return Number.parseInt((await this.about()).version.replace(/^v/, ''));
   }
 
   /** Whether it answers at all. */

@@ -28,6 +28,7 @@ export interface StartOptions {
   readonly credentials?: Credentials;
   /** What the node takes for its own name. Its URL stays. */
   readonly hostName?: string;
+  /** Negative: its clock is ahead. */
   readonly daysBehind?: number;
 }
 
@@ -107,6 +108,7 @@ export class Machine {
       // As in a container, all nodes listen on the same address, and Parseable lists them by another one than their URL has.
       P_ADDR: `0.0.0.0:${PORT}`,
       ...(mode === 'ingest' && { P_INGESTOR_ENDPOINT: `${network.addressOf(host)}:${PORT}` }),
+      ...(mode === 'query' && { P_QUERIER_ENDPOINT: `${network.addressOf(host)}:${PORT}` }),
       P_STAGING_DIR: join(directory, host),
       P_S3_URL: STORE.endpoint,
       P_S3_REGION: STORE.region,
@@ -128,7 +130,7 @@ async function clockBehind(days: number): Promise<readonly string[]> {
   return [
     'env',
     `LD_PRELOAD=${library.trim()}`,
-    `FAKETIME=-${days}d`,
+    `FAKETIME=${days < 0 ? '+' : '-'}${Math.abs(days)}d`,
     'FAKETIME_DONT_FAKE_MONOTONIC=1',
     `P_S3_URL=${SIGNING_PROXY_URL}`,
   ];

@@ -11,6 +11,7 @@ import {
 import { checkDangling, checkHostname, checkUnderIngest } from './check.js';
 import { deletedInUse } from './deleted-in-use.js';
 import { deletedIsHidden } from './deleted-is-hidden.js';
+import { deletedSecret } from './deleted-secret.js';
 import { firstLook } from './first-look.js';
 import { gateway, gatewayAtRest, gatewayConsole, gatewayWithoutMajority } from './gateway.js';
 import { gatewayHold, guardScenario } from './guards.js';
@@ -76,5 +77,7 @@ export const SCENARIOS: readonly Scenario[] = [
   guardScenario('standalone', 'hold'),
   guardScenario('standalone', 'pause'),
   gatewayAtRest,
+  deletedSecret('distributed'),
   deletedIsHidden,
+  deletedSecret('standalone'),
 ];

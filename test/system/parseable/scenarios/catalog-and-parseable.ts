@@ -69,7 +69,11 @@ async function missingStreams({ world }: Stage): Promise<readonly string[]> {
 async function findDeleted(stage: Stage): Promise<void> {
   const stream = await stage.filledStream(ON_EACH);
   const status = await stage.world.query.remove(stream.name);
-  stage.must(status === 200, `Parseable answers ${status} to its own delete`);
+  stage.must(status === 200 || status === 202, `Parseable answers ${status} to its own delete`);
+  // After 202 the delete continues in the background, and would take the next object too.
+  await untilTrue('Parseable has finished its delete', COMPARED_WITHIN_MS, async () => {
+    return (await stage.world.bucket.keys(`.tombstones/${stream.prefix}`)).length === 0;
+  });
   // What an ingest node that the query node did not reach would leave.
   await stage.world.bucket.put(`${stream.prefix}date=2026-01-01/hour=00/minute=00/late.data.0.parquet`, 'x');
   await untilTrue(`the helper shows ${stream.name} as missing`, COMPARED_WITHIN_MS, async () =>

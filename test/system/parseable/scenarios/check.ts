@@ -124,6 +124,12 @@ async function hostname(stage: Stage): Promise<void> {
     await stage.restart('ingest');
   }
   const stored = EVENTS * ingest.length + 11 + 12 + 13;
+  if ((await stage.world.query.majorVersion()) >= 3) {
+    await stream.untilCount(stored, 'after the change of the host name');
+    await settled(stage, stream, []);
+    stage.note(`${stored} rows stored and counted, and nothing found`);
+    return;
+  }
   const [hiddenRows, repeatedRows] = [11 + 12, 2 * 13];
   await stream.untilCount(stored - hiddenRows + repeatedRows, 'after the change of the host name');
 
@@ -201,7 +207,7 @@ export const checkUnderIngest: Scenario = {
 
 export const checkHostname: Scenario = {
   name: 'check-hostname',
-  about: 'a node changes its host name: the check names the hidden files and the repeated rows',
+  about: 'a node changes its host name: the check finds the damage of Parseable 2, and none in 3',
   kind: 'distributed',
   turn: 'alone',
   run: hostname,

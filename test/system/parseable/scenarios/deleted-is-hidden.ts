@@ -1,11 +1,16 @@
 /** Through the gateway, a deleted stream looks like a missing one to a query, and like a live one to a caller without a login. */
-import { QUERIES_OF_API, QUERIES_OF_WEB } from '../../../support/parseable/queries.js';
+import * as fc from 'fast-check';
+import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
+import { KEYWORD_COLUMNS, QUERIES_OF_API, QUERIES_OF_WEB } from '../../../support/parseable/queries.js';
+import { cases, SEED } from '../../../support/suite/random-cases.js';
+import { answerTo, basic, queryOf, RANGE, type Call } from '../api-calls.js';
+import { generatedSql } from '../generated-sql.js';
 import type { Scenario, Stage } from '../stage.js';
+import { untilTrue } from '../waiting.js';
 
-type Call = readonly [method: string, path: string, body?: object];
-
-const RANGE = { startTime: '1h', endTime: 'now' };
-const queryOf = (query: string): Call => ['POST', 'v1/query', { query, ...RANGE }];
+const STATEMENTS = cases(1_000);
+/** If Parseable executes fewer, the comparison shows too little. */
+const EXECUTED_SHARE_MIN = 0.25;
 
 function readsOf(name: string): readonly Call[] {
   return [
@@ -33,34 +38,60 @@ function otherCallsOf(name: string): readonly Call[] {
   ];
 }
 
+/**
+ * Parseable is the judge: a statement that it executes reads `web` if it fails with `missing` in the place of `web`. Through the
+ * gateway, exactly those statements must get the answer for a missing stream.
+ */
+async function compareStatements(stage: Stage, login: string): Promise<void> {
+  const { gateway, query } = stage.world;
+  const direct = (sql: string) => answerTo(query.url, queryOf(sql), login);
+  const notFound = (await direct('select * from missing')).replaceAll('missing', 'web');
+  const generated = await fc.sample(generatedSql, { seed: SEED, numRuns: STATEMENTS });
+  const statements = new Set([...QUERIES_OF_WEB, ...QUERIES_OF_API, ...generated]);
+  const counts = { hidden: 0, served: 0, wrong: 0 };
+  for (const sql of statements) {
+    if (!(await direct(sql)).startsWith('200')) continue;
+    const readsWeb = !(await direct(sql.replace(/web/gi, 'missing'))).startsWith('200');
+    const answer = await answerTo(gateway.node.url, queryOf(sql), login);
+    const isRight = readsWeb ? answer === notFound : answer.startsWith('200');
+    counts[isRight ? (readsWeb ? 'hidden' : 'served') : 'wrong'] += 1;
+    if (!isRight) stage.say(`${JSON.stringify(sql)} gets ${answer.slice(0, 200)}`);
+  }
+  stage.note(
+    `of ${statements.size} statements, ${counts.hidden} get '${notFound}', and ${counts.served} still work`,
+  );
+  stage.must(counts.wrong === 0, `${counts.wrong} statements get the wrong answer`);
+  const isEnough = counts.hidden + counts.served >= EXECUTED_SHARE_MIN * statements.size;
+  stage.must(isEnough && counts.hidden > 0 && counts.served > 0, 'Parseable executes too few statements');
+}
+
 async function run(stage: Stage): Promise<void> {
   const { gateway, query, deployment } = stage.world;
-  const login = basic(`${deployment.credentials.username}:${deployment.credentials.password}`);
+  const login = basic(deployment.credentials);
   const ask = (call: Call) => answerTo(gateway.node.url, call, login);
+  const event = {
+    n: 1,
+    web: '1',
+    missing: '1',
+    ...Object.fromEntries(KEYWORD_COLUMNS.map((name) => [name, 1])),
+  };
   for (const name of ['web', 'api']) {
     stage.must((await gateway.node.create(name)) === 200, `${name} must be created`);
-    stage.must((await gateway.node.ingest(name, [{ n: 1, web: 'a' }])) === 200, `${name} must accept events`);
+    stage.must((await gateway.node.ingest(name, [event])) === 200, `${name} must accept events`);
   }
-  const before = new Map<string, string>();
-  for (const sql of [...QUERIES_OF_WEB, ...QUERIES_OF_API]) before.set(sql, await ask(queryOf(sql)));
-  const refused = [...before].filter(([, answer]) => !answer.startsWith('200'));
-  stage.must(refused.length === 0, `Parseable must execute every query: ${refused.join('\n')}`);
+  // The gateway's own grace period would end before the comparison does.
+  await stage.world.client.deleteStream({ name: 'web', gracePeriodMs: HOUR_MS });
+  await untilTrue('the gateway hides web', MINUTE_MS, async () => !(await gateway.node.holds('web')));
+  await compareStatements(stage, login);
 
-  stage.must((await gateway.node.remove('web')) === 200, 'web must be deleted');
   const missing = async (call: Call) => (await answerTo(query.url, call, login)).replaceAll('missing', 'web');
   const same = (call: Call, answer: string, wanted: string): void =>
     stage.must(answer === wanted, `${JSON.stringify(call)} gets ${answer}, and not ${wanted}`);
-  const notFound = await missing(queryOf('select * from missing'));
-  for (const call of QUERIES_OF_WEB.map(queryOf)) same(call, await ask(call), notFound);
-  for (const call of QUERIES_OF_API.map(queryOf)) same(call, (await ask(call)).slice(0, 3), '200');
   for (const [at, call] of readsOf('web').entries())
     same(call, await ask(call), await missing(readsOf('missing')[at]!));
-  stage.note(
-    `${QUERIES_OF_WEB.length} queries get '${notFound}', and ${QUERIES_OF_API.length} others still work`,
-  );
 
   const callsOf = (name: string) => [...readsOf(name), ...otherCallsOf(name)];
-  for (const wrong of [undefined, basic('no:body')])
+  for (const wrong of [undefined, basic({ username: 'no', password: 'body' })])
     for (const [at, call] of callsOf('web').entries())
       same(
         call,
@@ -68,28 +99,6 @@ async function run(stage: Stage): Promise<void> {
         await answerTo(gateway.node.url, callsOf('api')[at]!, wrong),
       );
   stage.note('without a valid login, the answers are those for a live name');
-}
-
-function basic(login: string): string {
-  return `Basic ${Buffer.from(login).toString('base64')}`;
-}
-
-/** The status and the text. */
-async function answerTo(
-  url: string,
-  [method, path, body]: Call,
-  authorization: string | undefined,
-): Promise<string> {
-  const answer = await fetch(`${url}/api/${path}`, {
-    method,
-    headers: {
-      'content-type': 'application/json',
-      connection: 'close',
-      ...(authorization && { authorization }),
-    },
-    ...(body && { body: JSON.stringify(body) }),
-  });
-  return `${answer.status} ${await answer.text()}`;
 }
 
 export const deletedIsHidden: Scenario = {

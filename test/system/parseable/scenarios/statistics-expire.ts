@@ -5,11 +5,12 @@ import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
 const STATISTICS = 'pstats';
-/** The retention of 5 days has expired for a day that is this old. */
-const DAYS_BEHIND = 7;
+/** The retention of 5 days has expired this many days later. */
+const DAYS_LATER = 7;
 const GRACE_DAYS = 7;
-/** The statistics are events of their own, and need a second upload cycle. */
-const UPLOADED_WITHIN_MS = 300_000;
+const EVENTS = 20;
+/** Parseable 3 computes the statistics of a minute when it is three minutes old, and looks once a minute. */
+const UPLOADED_WITHIN_MS = 480_000;
 const CHANGED_WITHIN_MS = 180_000;
 
 async function expire(stage: Stage): Promise<void> {
@@ -19,11 +20,8 @@ async function expire(stage: Stage): Promise<void> {
   const stream = stage.stream();
   const valueKeys = async () =>
     (await bucket.keys(`${STATISTICS}/`)).filter((key) => key.includes(`dataset_name=${stream.name}/`));
-  const writer = stage.switched('ingest');
-  await stage.restart('ingest', { daysBehind: DAYS_BEHIND });
-  await stream.send(writer, 40);
-  await world.machine(writer.url).stop();
-  await world.machine(writer.url).start();
+  await stream.sendToEach(EVENTS);
+  await stream.untilCount(EVENTS * world.ingest.length, 'before anything else');
   await untilTrue(
     'pstats has values of the stream',
     UPLOADED_WITHIN_MS,
@@ -48,7 +46,10 @@ async function expire(stage: Stage): Promise<void> {
 
   const files = (await valueKeys()).length;
   stage.must(files > 0, 'the purge itself must leave pstats alone');
-  await stage.restart('query');
+  // No retention removes the metadata, such as the checkpoint that Parseable 3 keeps for each stream.
+  for (const key of await bucket.keys(`${STATISTICS}/.stream/`))
+    stage.must(!/event \d/.test(await bucket.text(key)), `${key} must have no value of an event`);
+  await stage.restart('query', { daysBehind: -DAYS_LATER });
   await untilTrue('the values have expired', CHANGED_WITHIN_MS, async () => (await valueKeys()).length === 0);
   stage.note(`${files} files of pstats went with its retention`);
 }
