@@ -21,6 +21,7 @@
  */
 import type { SessionId, SessionRecord } from '../../catalog/types.js';
 import { holderOf } from '../../shared/session-holders.js';
+import { compareSessions } from '../api/session-api.js';
 import { ReturningFleet } from './returning-fleet.js';
 
 /**
@@ -43,6 +44,10 @@ interface Lease {
 export class SessionLeases {
   readonly #leases = new Map<SessionId, Lease>();
   readonly #fleet = new ReturningFleet();
+  /** The last result of {@link ordered}. */
+  #ordered: readonly SessionRecord[] = [];
+  /** The sessions that were learned or forgotten since then. Undefined: too many to remember. */
+  #changed: Set<SessionId> | undefined = new Set();
 
   get(id: SessionId): SessionRecord | undefined {
     return this.#leases.get(id)?.record;
@@ -50,6 +55,21 @@ export class SessionLeases {
 
   get all(): readonly SessionRecord[] {
     return Array.from(this.#leases.values(), ({ record }) => record);
+  }
+
+  /** In the order of lists. Sorting is cheap while most of them are in order already. */
+  get ordered(): readonly SessionRecord[] {
+    const changed = this.#changed;
+    if (changed?.size === 0) return this.#ordered;
+    const records =
+      changed === undefined
+        ? this.all
+        : this.#ordered
+            .filter(({ id }) => !changed.has(id))
+            .concat([...changed].flatMap((id) => this.get(id) ?? []));
+    this.#ordered = records.toSorted(compareSessions);
+    this.#changed = new Set();
+    return this.#ordered;
   }
 
   /** Records a session that was opened or has expired in applied state. Repeating the call changes nothing. */
@@ -64,10 +84,12 @@ export class SessionLeases {
     const isInherited = known === undefined && nodeKind !== undefined && settledAfterMs !== undefined;
     const endMs = isInherited ? Math.min(measuredEndMs, nowMs + settledAfterMs - wallMs) : measuredEndMs;
     this.#leases.set(record.id, { record, endMs, wasLate: false, isEnding: false });
+    this.#noteChange(record.id);
   }
 
   forget(id: SessionId): void {
     this.#leases.delete(id);
+    this.#noteChange(id);
   }
 
   /** False if the session has expired, or the entry that ends it is in flight. */
@@ -127,6 +149,10 @@ export class SessionLeases {
   retry(id: SessionId): void {
     const lease = this.#leases.get(id);
     if (lease !== undefined) lease.isEnding = false;
+  }
+
+  #noteChange(id: SessionId): void {
+    if ((this.#changed?.add(id).size ?? 0) > this.#leases.size) this.#changed = undefined;
   }
 
   #isDue(lease: Lease, nowMs: number): boolean {

@@ -127,8 +127,7 @@ async function release(
     return held.releases.releaseGateways();
   }
   const commands = held
-    .list()
-    .filter(({ record }) => record.nodeId === nodeId && record.state === 'OPEN')
+    .list({ isWanted: (record) => record.nodeId === nodeId && record.state === 'OPEN' })
     .map(({ record }) => held.releases.endingOf(closing(record.id, false, principal)));
   for (const command of commands)
     await sessions.propose(command, { requestId: undefined, signal, deadlineMs, span });
@@ -156,15 +155,15 @@ export async function listSessions(
   if (view === undefined || held === undefined) return undefined;
   // Read both in one turn of the event loop: the sessions and the applied index change in the same turn.
   const revision = asRevision(cluster.appliedIndex());
-  const found = held
-    .list()
-    .filter(
-      ({ record, waitingPurges }) =>
-        (principal.streams === undefined || record.by === principal.name) &&
-        (after === undefined || compareSessions(record, after) > 0) &&
-        (nodeId === undefined || record.nodeId === nodeId) &&
-        (!waitingOnly || waitingPurges > 0),
-    );
+  const found = held.list({
+    isWanted: (record) =>
+      (principal.streams === undefined || record.by === principal.name) &&
+      (after === undefined || compareSessions(record, after) > 0) &&
+      (nodeId === undefined || record.nodeId === nodeId),
+    waitingOnly,
+    // One more shows whether another page follows.
+    countMax: pageSize + 1,
+  });
   const page = found.slice(0, pageSize);
   const last = page.at(-1);
   return {

@@ -482,3 +482,19 @@ it("P10: a writer's session from before a recovery is never renewed, and purges 
   expect(await world.reasonOf(writer, dead.drainRevision!)).toBe('SESSION_EXPIRED');
   expect(world.mayProceed(dead)).toBe(false);
 });
+
+it('a list stays complete and in order while sessions come and go', async () => {
+  const { service } = await start();
+  const listed = (countMax = Infinity) =>
+    service.list({ countMax }).map(({ record }) => `${record.nodeId} ${record.state}`);
+  const [c, a] = ['c', 'a', 'e', 'f'].map((nodeId) => world.open({}, nodeId));
+  expect(listed(2)).toEqual(['a OPEN', 'c OPEN']);
+  world.open({}, 'b');
+  world.apply(closeSession(a!, false));
+  world.apply(closeSession(c!, true));
+  expect(listed()).toEqual(['a EXPIRED', 'b OPEN', 'e OPEN', 'f OPEN']);
+  // More changes than there are sessions.
+  world.open({}, 'd');
+  for (let count = 0; count < 10; count++) world.apply(closeSession(world.open(), true));
+  expect(listed()).toEqual(['a EXPIRED', 'b OPEN', 'd OPEN', 'e OPEN', 'f OPEN']);
+});
