@@ -59,7 +59,12 @@ it.each([
 );
 
 it('a purge that is held with all others shows why', () => {
-  const purge = { stream: stream('DELETED', { phase: 'HELD' }), waitingNodeIds: [], takenUp: [] };
+  const purge = {
+    stream: stream('DELETED', { phase: 'HELD' }),
+    waitingNodeIds: [],
+    unsettledNodeIds: [],
+    takenUp: [],
+  };
   expect(purgeRow(purge as never, 0, 'storage: InternalError').at(-1)).toBe('storage: InternalError');
 });
 
@@ -70,6 +75,7 @@ it.each([
   const purge = {
     stream: { ...stream(state, { phase: 'QUEUED' }), holds: [] },
     waitingNodeIds: [],
+    unsettledNodeIds: [],
     takenUp: [],
   };
   expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);

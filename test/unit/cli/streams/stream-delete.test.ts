@@ -106,6 +106,7 @@ it('--wait shows the progress of the purge, and ends with it, with an undelete o
     stream: { ...stream, purge: { phase: 'RUNNING', objectsDeleted: 1_200 } },
     estimate,
     waitingNodeIds: [],
+    unsettledNodeIds: [],
     takenUp: [],
   };
   const wait = async (states: Stream['state'][], limitMs = 60_000): Promise<string> => {
