@@ -39,6 +39,7 @@ export const PLAIN_FORMS = {
     },
   },
   Pause: {},
+  LateEvents: { fields: { firstTime: ALWAYS, latestTime: ALWAYS } },
   Purge: { fields: { stream: STREAM } },
   NodeTakenUp: {},
   PurgeEstimate: {},

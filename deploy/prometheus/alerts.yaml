@@ -550,8 +550,10 @@ groups:
         annotations:
           summary: 'Purges of {{ $labels.job }} are blocked and need an operator'
           description: >-
-            `sexton purge list --phase BLOCKED` shows the streams and the causes: access, object lock, no bucket, or a new
-            stream beside old objects. Remove the cause, then run `sexton purge retry NAME`.
+            `sexton purge list --phase BLOCKED` shows the streams and the causes. If a deleted stream still gets events,
+            it names the sender: keep the stream with `sexton stream undelete NAME`, or drop it with
+            `sexton purge now NAME --discard-new-writes`. Other causes are access, object lock, no bucket, or a new
+            stream beside old objects. Remove such a cause, then run `sexton purge retry NAME`.
 
       - alert: SextonPurgeOverdue
         expr: max by (job, namespace) (sexton_alarms{kind="purge_overdue"}) > 0

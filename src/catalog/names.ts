@@ -169,9 +169,20 @@ export function holdReasonViolations(reason: string): FieldViolation[] {
 
 /** Of a hold or a pause. */
 export function reasonViolations(reason: string): FieldViolation[] {
-  const says = (description: string): FieldViolation[] => [{ field: 'reason', description }];
-  if (isLonger(reason, REASON_BYTES_MAX)) return says(`is longer than ${REASON_BYTES_MAX} bytes of UTF-8`);
-  if (UNPRINTABLE.test(reason)) return says('must not contain control characters or broken Unicode');
+  return lineViolations('reason', reason, REASON_BYTES_MAX);
+}
+
+/** A few words on who has done something. */
+export const NOTE_BYTES_MAX = 256;
+
+export function noteViolations(field: string, note: string): FieldViolation[] {
+  return lineViolations(field, note, NOTE_BYTES_MAX);
+}
+
+function lineViolations(field: string, line: string, bytesMax: number): FieldViolation[] {
+  const says = (description: string): FieldViolation[] => [{ field, description }];
+  if (isLonger(line, bytesMax)) return says(`is longer than ${bytesMax} bytes of UTF-8`);
+  if (UNPRINTABLE.test(line)) return says('must not contain control characters or broken Unicode');
   return [];
 }
 

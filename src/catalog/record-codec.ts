@@ -42,6 +42,7 @@ import {
   type EventKind,
   type Hold,
   type Incarnation,
+  type LateEvents,
   ORIGINS,
   type Pause,
   PURGE_PHASES,
@@ -59,9 +60,10 @@ import {
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
  * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true. 13: `origin`.
+ * 14: `deleteNote` and `lateEvents`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 13;
+const RECORD_VERSION = 14;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -89,8 +91,10 @@ const PAUSE = object<Pause>({ reason: text, ...SIGNATURE_FIELDS });
 const SIGNATURE = object(SIGNATURE_FIELDS);
 const APPROVAL = optional(SIGNATURE);
 const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
+const LATE_EVENTS = optional(object<LateEvents>({ firstTimeMs: varint, latestTimeMs: varint, sender: text }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if ((stream.deleteNote ?? stream.lateEvents) !== undefined) return 14;
   if (stream.origin !== undefined) return 13;
   if (stream.purge.wasEmptied) return 12;
   const { laterHolds, realDeleteTimeMs, deleteLagMs } = stream;
@@ -168,6 +172,10 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
   // Version 12 implies the flag. Every later version needs a byte for it.
   if (version > 12) writer.bool(stream.purge.wasEmptied ?? false);
   if (version >= 13) ORIGIN.write(writer, stream.origin);
+  if (version >= 14) {
+    writer.string(stream.deleteNote ?? '');
+    LATE_EVENTS.write(writer, stream.lateEvents);
+  }
   return writer.finish();
 }
 
@@ -242,6 +250,10 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
   }
   if (version > 12 ? reader.bool() : version === 12) stream.purge.wasEmptied = true;
   if (version >= 13) setIfPresent(stream, 'origin', ORIGIN.read(reader));
+  if (version >= 14) {
+    setIfPresent(stream, 'deleteNote', unlessEmpty(reader.string()));
+    setIfPresent(stream, 'lateEvents', LATE_EVENTS.read(reader));
+  }
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

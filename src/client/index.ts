@@ -8,6 +8,7 @@ export { SextonClient } from './sexton-client.js';
 export type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
 export type {
   AmendReceiptInput,
+  RecordLateEventsInput,
   ApproveInput,
   EndGracePeriodInput,
   GuardCalls,

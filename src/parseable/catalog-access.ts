@@ -99,7 +99,7 @@ export function orderDelete(
   clearance: Clearance<'order'>,
   client: Pick<SextonClient, 'deleteStream'>,
   { tenant, name, incarnation, prefix }: Stream,
-  terms: Pick<DeleteStreamInput, 'etag' | 'gracePeriodMs'>,
+  terms: Pick<DeleteStreamInput, 'etag' | 'gracePeriodMs' | 'note'>,
   signal: AbortSignal,
 ): Promise<Stream | undefined> {
   assert(clearance.scope === prefix, 'the clearance is for another stream');

@@ -23,6 +23,8 @@ export interface CatalogHandler {
    * The helper does without, because it asks the leader before each delete, and a listing costs it requests to every node.
    */
   readonly listsAfterDisconnect?: boolean;
+  /** See {@link WatchOptions}. */
+  readonly includePurgeProgress?: boolean;
 }
 
 export interface CatalogFollowerDeps {
@@ -82,11 +84,12 @@ export class CatalogFollower {
       this.#error = error.message;
       logger.debug({ err: error.message }, 'watch continues on another node');
     };
-    const { listsAfterDisconnect = false } = this.#handler;
+    const { listsAfterDisconnect = false, includePurgeProgress = false } = this.#handler;
     const all: InternalWatchOptions = {
       ...options,
       onCompacted: 'relist',
       listsAfterDisconnect,
+      includePurgeProgress,
       onDisconnect,
     };
     for await (const item of client.watchStreams(all)) {

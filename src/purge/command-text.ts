@@ -1,5 +1,6 @@
 /** The commands that the purger's messages suggest. Each one runs as it is printed, and selects only the stream that it is about. */
 import type { StreamRecord } from '../catalog/types.js';
+import { replaceCommand } from '../shared/late-events.js';
 import { quoted, streamWord } from '../shared/text.js';
 import { cutText, LAST_ERROR_MAX_BYTES } from './failure.js';
 
@@ -24,7 +25,11 @@ export const discardCommand = (stream: StreamRecord): string =>
 
 /** Adds the two answers to the doubts about a DELETED stream. */
 export function withAnswers(doubts: string, stream: StreamRecord): string {
-  const answers = `Keep the stream with \`${undeleteCommand(stream)}\`, or purge everything below its prefix anyway with \`${discardCommand(stream)}\``;
+  const forSenders =
+    stream.lateEvents === undefined
+      ? ''
+      : `. To purge it now, and give its next events to a new stream, run \`${replaceCommand(stream)}\``;
+  const answers = `Keep the stream with \`${undeleteCommand(stream)}\`, or purge everything below its prefix anyway with \`${discardCommand(stream)}\`${forSenders}`;
   return `${cutText(doubts, Math.max(SHOWN_KEY_BYTES_MAX, LAST_ERROR_MAX_BYTES - Buffer.byteLength(answers) - 2))}. ${answers}`;
 }
 

@@ -41,8 +41,6 @@ export interface PurgeCluster {
   /** Whether an alarm already says why purges wait for sessions. */
   hasSessionAlarm(): boolean;
   nodesVerdict(stream: StreamRecord): NodesVerdict;
-  /** P14: how long ago a gateway last accepted events for this DELETED stream. Infinity: no gateway reports any. */
-  lateEventAgoMs(stream: StreamRecord): number;
   /**
    * DELETED and PURGING streams in (purgeAfterMs, incarnation) order. Each record is read when its turn comes. Keys are read
    * in bounded pages: memory use stays constant, and no database iterator is open while a stream is worked on.

@@ -84,6 +84,8 @@ const METHODS = {
   SetPolicy: { permission: 'administer', limits: wholeCluster('set the policy') },
   ListReceipts: { permission: 'read', limits: requireListedTenant, lane: 'list' },
   AmendReceipt: { permission: 'operate', limits: requireStream },
+  // Events wait for it.
+  RecordLateEvents: { permission: 'upload', limits: requireStream, lane: 'control' },
 
   ListPurges: { permission: 'read', limits: requireListedTenant, needsLeader: true, lane: 'list' },
   RetryPurge: { permission: 'operate', limits: requireStream },

@@ -76,7 +76,6 @@ export class ObservedPurge {
       noteSessionWait: (stream) => cluster.noteSessionWait(stream),
       bucketDoubt: () => cluster.bucketDoubt(),
       hasSessionAlarm: () => cluster.hasSessionAlarm(),
-      lateEventAgoMs: (stream) => cluster.lateEventAgoMs(stream),
       nodesVerdict: (stream) => cluster.nodesVerdict(stream),
       pendingPurges: () => cluster.pendingPurges(),
       pendingSweeps: () => cluster.pendingSweeps(),

@@ -47,7 +47,6 @@ export class FakeCatalog {
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
   hasSessionAlarm = false;
   bucketDoubt: ReturnType<PurgeCluster['bucketDoubt']>;
-  lateEventAgoMs: PurgeCluster['lateEventAgoMs'] = () => Infinity;
   nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
@@ -224,10 +223,6 @@ export class FakeLeader implements CheckedCluster {
     if (need === 'consent') return this.#catalog.sessionObjection(stream) !== undefined;
     if (need === 'drain') return !this.#catalog.sessionsDrained(stream);
     return need === 'confirmation' && this.nodesVerdict(stream) === 'awaited';
-  }
-
-  lateEventAgoMs(stream: StreamRecord): number {
-    return this.#catalog.lateEventAgoMs(stream);
   }
 
   nodesVerdict(stream: StreamRecord) {

@@ -11,7 +11,7 @@ import { annotated, refused, type ExecutionContext, type Outcome } from '../outc
 import { readMeta } from '../queries.js';
 import { NO_PROGRESS } from '../record-codec.js';
 import { needsAdmin, refuseStream, streamHeld } from '../refusals.js';
-import type { Policy, AdoptStream, MarkDeleted, RetryPurge, SetPurgePaused, StreamRecord } from '../types.js';
+import type { Policy, MarkDeleted, RetryPurge, SetPurgePaused, StreamRecord } from '../types.js';
 import { countInWindow, type HourWindow } from './hour-window.js';
 import { readGuards } from './state.js';
 
@@ -27,7 +27,12 @@ export function purgeObstacleOf({ hold, purge, awaitsApproval }: StreamRecord): 
 /** The fields of a stream that this entry deletes. */
 export function newTombstone(
   { reader, index, nowMs }: ExecutionContext,
-  { gracePeriodMs, usesDefaultGrace, by }: MarkDeleted | AdoptStream,
+  {
+    gracePeriodMs,
+    usesDefaultGrace,
+    by,
+    note,
+  }: Pick<MarkDeleted, 'gracePeriodMs' | 'usesDefaultGrace' | 'by' | 'note'>,
 ): Partial<StreamRecord> {
   const { policy, ordered } = readGuards(reader);
   const wantedMs = usesDefaultGrace ? (policy?.defaultGracePeriodMs ?? gracePeriodMs) : gracePeriodMs;
@@ -39,6 +44,7 @@ export function newTombstone(
     tombstoneRevision: index,
     purge: { ...NO_PROGRESS, phase: 'WAITING' },
     ...(by === undefined ? {} : { deletedBy: by }),
+    ...(note === undefined ? {} : { deleteNote: note }),
     ...(wantedMs < minMs && !usesDefaultGrace ? { gracePeriodRaised: true } : {}),
     ...(isSpent(policy, ordered, nowMs) ? { awaitsApproval: true } : {}),
   };

@@ -23,6 +23,7 @@ import {
 import { readMeta, readStream, readStreamByIncarnation } from '../queries.js';
 import { NO_SWEEP } from '../record-codec.js';
 import { refuseStream } from '../refusals.js';
+import { refusedWhileInUse } from '../streams/late-events.js';
 import { tombstoneOf } from '../streams/milestones.js';
 import { releasePrefix } from '../streams/ownership.js';
 import type {
@@ -62,6 +63,7 @@ export function beginDrain(context: ExecutionContext, command: BeginDrain): Outc
     refusedInGrace(context, before) ??
     refusedWhileHeld(before) ??
     refusedWhilePaused(context, before) ??
+    refusedWhileInUse(before) ??
     stoppedByBudget(context, before) ??
     moved(context, before, transition, {
       drainRevision: context.index,

@@ -32,6 +32,7 @@ export interface PurgeReceipt extends PurgeTotals {
   readonly createdBy?: string | undefined;
   readonly createTimeMs: number;
   readonly deletedBy?: string | undefined;
+  readonly deleteNote?: string | undefined;
   readonly deleteTimeMs: number;
   /** From the delete to its deadline. It includes any time that a hold stopped the clock. */
   readonly gracePeriodMs: number;
@@ -73,6 +74,7 @@ const RECEIPT = new Layout<PurgeReceipt>('receipt', 1, {
   mayRemain: MAY_REMAIN,
   sweep: SWEEP,
   graceEnd: added(2, optional(object(SIGNATURE_FIELDS))),
+  deleteNote: added(3, textOrNone),
 });
 
 /** Throws DecodeError. */
@@ -207,6 +209,7 @@ function receiptOf(
     createdBy: stream.createdBy,
     createTimeMs: stream.createTimeMs,
     deletedBy: stream.deletedBy,
+    deleteNote: stream.deleteNote,
     deleteTimeMs,
     gracePeriodMs: purgeAfterMs - deleteTimeMs,
     approval: stream.approval,

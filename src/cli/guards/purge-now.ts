@@ -2,8 +2,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { Argument } from 'commander';
 import type { PurgePage, Session, SextonClient, Stream } from '../../client/index.js';
-import { SextonError } from '../../shared/errors.js';
+import { ignoreReasons, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
+import { lateEventsText } from '../../shared/late-events.js';
 import { holderOf } from '../../shared/session-holders.js';
 import { printable, streamWord } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
@@ -13,13 +14,14 @@ import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
+import { inUseText } from '../purges/in-use.js';
 import { reason } from '../purges/render.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
 import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
 import { asListed, confirmMany } from '../streams/many-streams.js';
 import { hasDefaultPrefix, purgedBeforeNote } from '../streams/newer-stream.js';
 import { ETAG, incarnationFlag, selectedStream } from '../streams/selection.js';
-import { by, counted, qualifiedName, time } from '../terminal/format.js';
+import { counted, deleteText, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument, jsonLine } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 import { hasStoredPause } from '../purges/stored-pause.js';
@@ -40,13 +42,15 @@ First stop programs that write to the bucket without a session: the purge does n
 `;
 const SAME_PREFIX = 'Their late uploads would become part of a new stream that gets the same prefix.\n';
 const STANDALONE = "A standalone Parseable empties the stream's folder within seconds.\n";
-const REUSE = `To use a name again in Parseable, stop its shippers until you have created the stream, and then restart its alerts.
-The steps are in docs/parseable/setup.md, "Use a name again".
+const REUSE = `Parseable's shippers keep their events during the purge, and then create the stream again with default settings.
+For other settings, and for the stream's alerts, see docs/parseable/setup.md, "Use a name again".
 `;
 
 const HELP = `
 The command overrides the policy's minimum grace period, but it refuses a held stream. With access control, the admin who runs it
 must not be the one who deleted the stream, and the receipt records both. The budget, pauses and sessions still delay the purge.
+
+A stream that has received events since its delete is purged only with --discard-new-writes, which removes those events too.
 
 ${CAUTION}${SAME_PREFIX}Otherwise, a sweep removes a few late uploads, and reports larger amounts.
 
@@ -56,11 +60,13 @@ Other data, such as residue, stays until Sexton's own purge removes it, which ca
 ${REUSE}
 Examples:
   sexton purge now web
+  sexton purge now web --discard-new-writes
   sexton purge now web acme/api --yes --wait`;
 
 const NOW_FLAGS = [
   incarnationFlag(),
   ETAG,
+  switchFlag('--discard-new-writes', 'also remove data written after the delete, even if clients still send'),
   switchFlag('-y, --yes', 'do not ask; required where there is no terminal'),
   flag(
     '--wait [duration]',
@@ -96,8 +102,8 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   };
   // If one name is refused here, no stream is changed.
   const plans: Plan[] = [];
-  for (const name of new Set(names)) plans.push(await planFor(client, selectedStream(name, flags)));
-  const changes = plans.filter(({ endsGrace }) => endsGrace);
+  for (const name of new Set(names)) plans.push(await planFor(client, selectedStream(name, flags), flags));
+  const changes = plans.filter(({ endsGrace, discards }) => endsGrace || discards);
   const streams = plans.map(({ after }) => after);
   const hasChosenPrefix = changes.some(({ after }) => !hasDefaultPrefix(after));
   const kinds = hasChosenPrefix ? await parseableNodeKinds(client) : [];
@@ -117,10 +123,12 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
     const refused = await confirmMany(io, `${caution}${statistics && '\n'}${statistics}`, question);
     if (refused !== undefined) return refused;
   } else io.stderr(statistics);
-  for (const { after } of changes) {
+  for (const { after, endsGrace, discards } of changes) {
     // The etag names the delete that was shown, and no later one.
     await client.guards.endGracePeriod(asListed(after), writeOptions(flags));
-    io.stderr(`the grace period of ${printable(qualifiedName(after))} is ended\n`);
+    if (endsGrace) io.stderr(`the grace period of ${printable(qualifiedName(after))} is ended\n`);
+    // In the other order, a gateway would answer 410 for a moment, and shippers would drop those events.
+    if (discards) await discardNewWrites(client, after);
   }
   if (hasChosenPrefix && kinds.length > 0) io.stderr(REUSE);
   for (const { after, endsGrace } of plans) {
@@ -139,6 +147,13 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
   return EXIT_STATUS.OK;
 }
 
+/** A small stream that is not in use may be PURGED already. */
+async function discardNewWrites(client: SextonClient, { tenant, name, incarnation }: Stream): Promise<void> {
+  await client
+    .retryPurge({ tenant, name, incarnation, discardNewWrites: true })
+    .catch(ignoreReasons('PURGE_PENDING'));
+}
+
 /** One entry for each node of Parseable that the helper knows. Undefined: the session is stored without its kind. */
 async function parseableNodeKinds(client: SextonClient): Promise<readonly Session['nodeKind'][]> {
   const kinds: Session['nodeKind'][] = [];
@@ -152,38 +167,51 @@ interface Plan {
   readonly after: Stream;
   /** Whether the command ends the grace period. This is false if the grace period is already over. */
   readonly endsGrace: boolean;
+  /** False after the point of no return: a repeated command must not decide about a stream that was put back. */
+  readonly discards: boolean;
 }
 
-async function planFor(client: SextonClient, target: ReturnType<typeof selectedStream>): Promise<Plan> {
+async function planFor(
+  client: SextonClient,
+  target: ReturnType<typeof selectedStream>,
+  flags: NowFlags,
+): Promise<Plan> {
   const after = await client.guards.endGracePeriod(target, { validateOnly: true });
   const before = await reread(client, after);
   const endsGrace = after.purge?.graceEnd !== undefined && after.purgeAfterMs !== before.purgeAfterMs;
-  return { before, after, endsGrace };
+  const discards = flags.discardNewWrites && after.state === 'DELETED' && !after.purge?.discardNewWrites;
+  return { before, after, endsGrace, discards };
 }
 
 async function reread(client: SextonClient, { tenant, name, incarnation }: Stream): Promise<Stream> {
   return (await client.getStream({ tenant, name, incarnation })).stream;
 }
 
-async function previewText(client: SextonClient, { before, endsGrace }: Plan): Promise<string> {
-  if (!endsGrace) return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
+async function previewText(client: SextonClient, { before, endsGrace, discards }: Plan): Promise<string> {
+  if (!endsGrace && !discards)
+    return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
   const [contents, sessions, page] = await Promise.all([
     contentsOf(client, before),
     sessionsText(client),
     client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
   ]);
-  const guards = guardsBefore(before, page);
+  const guards = guardsBefore(before, page, discards);
   const waitsFor = guards.length > 0 && sessions.startsWith('nothing') ? guards : [...guards, sessions];
   return renderFields([
     ['purge now', `${qualifiedName(before)}, incarnation ${before.incarnation}`],
     ['prefix', before.prefix],
     ['objects', contents.objects],
     ['last write', contents.lastWrite],
-    ['deleted', time(before.deleteTimeMs) + by(before.deletedBy)],
-    ['grace period', `ends now instead of at ${time(before.purgeAfterMs)}`],
+    ['deleted', deleteText(before)],
+    ['grace period', endsGrace ? `ends now instead of at ${time(before.purgeAfterMs)}` : 'is over already'],
+    ...(discards ? [['new writes', discardText(before)] as const] : []),
     ...waitsFor.map((text) => ['waits for', text] as const),
     ['name is free', nameText(before)],
   ]);
+}
+
+function discardText({ purge }: Stream): string {
+  return `are also removed${purge?.lateEvents === undefined ? '' : `: ${lateEventsText(purge.lateEvents)}`}`;
 }
 
 /** A purge waits for the upload deadline of a session that is silent, or that stands for a node of Parseable. */
@@ -219,12 +247,14 @@ async function progressOf(
 }
 
 /** What a person must lift before the purge advances. */
-function guardsBefore(stream: Stream, { summary }: PurgePage): string[] {
+function guardsBefore(stream: Stream, { summary }: PurgePage, discards = false): string[] {
   const { hold, purge } = stream;
+  const inUse = discards ? undefined : inUseText(stream);
   const target = `${streamWord(stream)} --incarnation ${stream.incarnation}`;
   const pause =
     summary.pauseReason === 'RESTORED' ? 'the pause of the outdated catalog' : 'the pause of all purges';
   return [
+    inUse !== undefined && `a decision, because it ${inUse}`,
     hold !== undefined && `the release of its hold: ${hold.reason}`,
     purge?.awaitsApproval === true &&
       `an approval, because it is over the budget: 'sexton purge approve ${target}'`,

@@ -111,7 +111,7 @@ function receiptRow(receipt: PurgeReceipt): string[] {
     time(receipt.purgeTimeMs),
     qualifiedName(receipt),
     String(receipt.incarnation),
-    receipt.deletedBy || '-',
+    [receipt.deletedBy, receipt.deleteNote && `(${receipt.deleteNote})`].filter(Boolean).join(' ') || '-',
     adminsText(receipt),
     atLeast + count(receipt.objectsDeleted),
     atLeast + bytes(receipt.bytesDeleted),
@@ -158,6 +158,7 @@ const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> 
   may_remain: ({ mayRemain }) => mayRemain.join(' '),
   grace_ended_by: ({ graceEnd }) => graceEnd?.endedBy,
   grace_end_time: ({ graceEnd }) => date(graceEnd?.endTimeMs),
+  delete_note: ({ deleteNote }) => deleteNote,
 };
 
 function lateObjectsText({ sweeps, lateObjectsDeleted, mayRemain }: PurgeReceipt): string {

@@ -27,9 +27,9 @@ export function hasPurge({ state }: Stream): boolean {
   return state === 'DELETED' || state === 'PURGING';
 }
 
-/** A read of a stream has the committed phase only. That is WAITING for a purge that is due, but that the leader does not begin. */
+/** A read of a stream has the committed phase only. That is WAITING also for a purge that a look has blocked, or that the leader does not begin. */
 export async function withLivePhase(io: CliIo, client: SextonClient, stream: Stream): Promise<Stream> {
-  if (!hasPurge(stream) || (stream.purgeAfterMs ?? 0) > Date.now()) return stream;
+  if (!hasPurge(stream)) return stream;
   try {
     const { purges } = await purgesOf(client, [stream]);
     return purges[0]?.stream ?? stream;

@@ -3,10 +3,10 @@ import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../cli
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
-  by,
   holdText,
   bytes,
   count,
+  deleteText,
   pauseText,
   phaseText,
   qualifiedName,
@@ -71,7 +71,7 @@ export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number)
   const nextMs = stream.purge?.phase === 'PAUSED' ? undefined : stream.purge?.nextAttemptTimeMs;
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
-    ['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)],
+    ['deleted', deleteText(stream)],
     ['phase', phaseText(stream)],
     ...obstacles(purge, summary, nowMs).map((text) => ['why', text] as const),
     ...(endMs > nowMs

@@ -11,6 +11,7 @@ import {
   bytes,
   count,
   counted,
+  deleteText,
   phaseText,
   pauseText,
   qualifiedName,
@@ -96,8 +97,7 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
   ];
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
   for (const hold of stream.holds) fields.push(['held', holdText(hold)]);
-  if (stream.deleteTimeMs !== undefined)
-    fields.push(['deleted', time(stream.deleteTimeMs) + by(stream.deletedBy)]);
+  if (stream.deleteTimeMs !== undefined) fields.push(['deleted', deleteText(stream)]);
   if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undeleteCommand(stream))]);
   if (stream.purgeAfterMs !== undefined) fields.push(['purge after', time(stream.purgeAfterMs)]);
   if (stream.purgeTimeMs !== undefined) fields.push(['purged', time(stream.purgeTimeMs)]);
@@ -119,6 +119,13 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
       fields.push(['waits for', "an admin's 'sexton purge approve NAME', with that admin's credentials"]);
     if (purge.approval !== undefined)
       fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);
+    if (purge.lateEvents !== undefined) {
+      const { firstTimeMs, latestTimeMs, sender } = purge.lateEvents;
+      fields.push([
+        'late events',
+        `first at ${time(firstTimeMs)}, latest at ${time(latestTimeMs)} from ${sender}`,
+      ]);
+    }
     if (purge.blockedReason !== undefined) fields.push(['blocked by', purge.blockedReason]);
     if (purge.drainTimeMs !== undefined) fields.push(['drain started', time(purge.drainTimeMs)]);
     if (purge.drainWait !== undefined) fields.push(['waits for', DRAIN_WAIT_TEXT[purge.drainWait]]);

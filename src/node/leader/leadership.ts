@@ -237,7 +237,6 @@ export class LeadershipServices {
       noteSessionWait: (stream) => tenure.sessions.noteWait(stream),
       hasSessionAlarm: () => tenure.sessions.hasAlarm(),
       nodesVerdict: (stream) => tenure.sessions.nodes.verdict(stream),
-      lateEventAgoMs: (stream) => tenure.sessions.nodes.lateEventAgoMs(stream),
       confirmLeadership: () => this.#confirm(tenure),
     };
   }

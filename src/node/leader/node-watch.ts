@@ -36,8 +36,6 @@ export interface NodeWatch extends NodeAnswers {
 export interface NodeAnswers {
   /** P14: why a DELETED stream may not begin to drain. */
   objectionTo(stream: StreamRecord): Objection | undefined;
-  /** P14: see `PurgeCluster`. */
-  lateEventAgoMs(stream: StreamRecord): number;
   /** P15: the sessions that still have to confirm an emptied stream. */
   unconfirmed(stream: StreamRecord): readonly SessionRecord[];
   verdict(stream: StreamRecord): NodesVerdict;

@@ -61,7 +61,6 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       }
     },
     objectionTo: (stream) => health.objectionTo(stream, nowMs()),
-    lateEventAgoMs: (stream) => health.lateEventAgoMs(stream, nowMs()),
     unconfirmed: (stream) => confirmations.missing(stream),
     verdict: (stream) => confirmations.verdict(stream),
     conditionOf: (session, stream) => health.conditionOf(session, stream, nowMs()),

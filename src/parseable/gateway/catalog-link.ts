@@ -11,7 +11,7 @@
  * - The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
  *   lease and one upload deadline. By then every write has ended or timed out.
  */
-import type { SextonClient, WatchItem, Timed } from '../../client/index.js';
+import type { SextonClient, Stream, WatchItem, Timed } from '../../client/index.js';
 import type { BackoffOptions } from '../../shared/backoff.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
@@ -29,7 +29,7 @@ import {
 } from '../session-keeper.js';
 import { keyOf, type StreamKey } from '../stream-key.js';
 import type { Knowledge } from './decide.js';
-import { LateEvents } from './late-events.js';
+import { LateEvents, type LateEventsDeps } from './late-events.js';
 import { StreamStates } from './stream-states.js';
 import { WritesInFlight, type Write } from './writes-in-flight.js';
 
@@ -44,7 +44,7 @@ export interface CatalogLinkOptions {
 }
 
 export interface CatalogLinkDeps {
-  readonly client: Pick<SextonClient, 'watchStreams'>;
+  readonly client: Pick<SextonClient, 'watchStreams'> & Pick<LateEventsDeps, 'guards'>;
   readonly sessions: Pick<SessionPort, 'open'>;
   /** Closes a session that the gateway does not hold any more. */
   readonly closeSession: (
@@ -94,18 +94,19 @@ const LAST_TRY_MS = 1_000;
 
 export class CatalogLink {
   readonly states: StreamStates;
+  readonly lateEvents: LateEvents;
   readonly #writes: WritesInFlight;
   readonly #deps: CatalogLinkDeps;
   readonly #options: CatalogLinkOptions;
   readonly #keeper: SessionKeeper;
   readonly #follower: CatalogFollower;
   readonly #progressIntervalMs: number;
-  readonly #lateEvents: LateEvents;
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
   /** Where the first session began. A restored cluster opens none before its catalog has been repaired. */
   #admittedRevision: number | undefined;
   #heardMs = -Infinity;
+  #hasMissedDiscard = false;
   #prunedMs = -Infinity;
   #settling: Timer | undefined;
 
@@ -114,9 +115,18 @@ export class CatalogLink {
     this.#options = options;
     const { entriesMax, keepsActive, brokenWriteMs, namesMax, nodeId, backoff } = options;
     this.states = new StreamStates({ entriesMax, keepsActive });
-    this.#lateEvents = new LateEvents(this.states);
     this.#writes = new WritesInFlight({ brokenWriteMs, namesMax });
     const { client, clock, random, logger } = deps;
+    this.lateEvents = new LateEvents({
+      guards: client.guards,
+      stateOf: (stream) => this.states.get(stream),
+      isStateKnown: () => this.unknownBecause() === undefined,
+      clusterTimeAt: (monotonicMs) => this.states.clusterTimeMs - (this.#heardMs - monotonicMs),
+      onRecorded: (stream) => this.#noteDiscard(stream),
+      namesMax,
+      clock,
+      logger,
+    });
     const progressIntervalMs = Math.max(100, Math.min(5_000, Math.floor(options.staleAfterMs / 4)));
     this.#progressIntervalMs = progressIntervalMs;
     this.#follower = new CatalogFollower(
@@ -124,10 +134,13 @@ export class CatalogLink {
       {
         onItem: (item) => this.#take(item),
         // There is room again. A new listing finds the names that did not fit.
-        wantsListing: () => this.states.isOverflowed && this.states.size < entriesMax * 0.9,
+        wantsListing: () =>
+          (this.states.isOverflowed && this.states.size < entriesMax * 0.9) || this.#hasMissedDiscard,
         // The end of the program would be the end of ingestion.
         outlastsUnimplemented: true,
         listsAfterDisconnect: true,
+        // A discard and the end of a grace period make no other event.
+        includePurgeProgress: true,
       },
     );
     this.#keeper = new SessionKeeper({
@@ -144,9 +157,7 @@ export class CatalogLink {
       }),
       problems: () => {
         const problem = deps.nodeProblem?.();
-        const events = this.#lateEvents.report(clock.monotonicMs());
-        const late = events.length === 0 ? {} : { refusedEvents: events };
-        return problem === undefined ? late : { ...late, nodeProblem: `${nodeId} ${problem}` };
+        return problem === undefined ? {} : { nodeProblem: `${nodeId} ${problem}` };
       },
     });
   }
@@ -184,6 +195,7 @@ export class CatalogLink {
     return {
       unknownBecause: this.unknownBecause(),
       stateOf: (stream) => states.get(stream, clusterTimeMs),
+      hasRecordedEvents: (known) => this.lateEvents.isRecorded(known),
       isListed: states.isListed,
       isAdmitted: states.revision >= (this.#admittedRevision ?? Infinity),
       inheritedRevision: this.#keeper.inheritedRevision,
@@ -221,14 +233,6 @@ export class CatalogLink {
     if (this.#writes.holdsBack) this.#onChange();
   }
 
-  /** A node has accepted events for these streams. The session reports the DELETED ones, so that their purge asks a person. */
-  acceptedEvents(streams: readonly StreamKey[]): void {
-    const nowMs = this.#deps.clock.monotonicMs();
-    // The grace period may end before the next regular report.
-    for (const stream of streams)
-      if (this.#lateEvents.note(stream, nowMs) > REPORT_EVERY_MS) this.#held?.nudge();
-  }
-
   /** Resolves when the watch has reached `revision`, or after `waitMs`. */
   async reached(revision: number, waitMs: number): Promise<void> {
     await this.#advanced.until(() => this.states.revision >= revision, {
@@ -261,7 +265,7 @@ export class CatalogLink {
    * Runs until `signal` aborts. Rejects with errors that no retry can cure. The session stays open for {@link close}.
    */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#follow(signal), this.#keeper.run(signal)]);
+    await Promise.all([this.#follow(signal), this.#keeper.run(signal), this.lateEvents.run(signal)]);
   }
 
   /** Call it after {@link run}. */
@@ -322,7 +326,15 @@ export class CatalogLink {
     await this.#follower.run(signal);
   }
 
+  /** The cluster does not store progress, so a watch that is far behind can miss a discard. A new listing shows it. */
+  #noteDiscard(stream: Stream): void {
+    const known = this.states.get(stream);
+    if (known?.tombstoneRevision === stream.tombstoneRevision && stream.purge?.discardNewWrites === true)
+      this.#hasMissedDiscard ||= known?.discardsNewWrites !== true;
+  }
+
   #take(item: Timed<WatchItem>): void {
+    if (item.kind === 'snapshot') this.#hasMissedDiscard = false;
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     const closed = this.states.apply(item);

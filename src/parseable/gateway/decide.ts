@@ -2,8 +2,10 @@
  * Decides how to handle a request, from its route and the known state of its streams. Pure.
  *
  * - A name that is DELETED or PURGING accepts no changes (410), its details are not found (404), and queries do not find it.
- * - A DELETED name accepts events, because an undelete must find them. From the point of no return on it does not (410). While its
- *   state is unknown, it may have passed that point, and the client must keep its events (503).
+ * - A DELETED name accepts events, because an undelete must find them. The catalog must first record that there are any (P14). While
+ *   its state is unknown, it may have passed its point of no return, and the client must keep its events (503).
+ * - Events that would certainly be purged are refused: after a discard, and from the point of no return on. While the name should be
+ *   free soon, the client must keep them for the next stream (503). Otherwise it must drop them (410).
  * - A refusal that depends on the state of a name is only for a caller with a login.
  * - While the state of names is unknown, creates, deletes and other changes are refused (503), and reads pass. Events are
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
@@ -17,6 +19,7 @@
  */
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import { streamWord } from '../../shared/text.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
 import type { StreamList } from './list-filter.js';
 import type { QueryCall } from './query-filter.js';
 import type { NameState } from './stream-states.js';
@@ -29,6 +32,8 @@ export type Decision =
   | { readonly kind: 'refuse'; readonly refusal: Refusal; readonly revealsState?: true }
   /** `counts`: the streams that the request writes to. Their purges wait until it is answered. */
   | { readonly kind: 'forward'; readonly to: 'ingest' | 'query'; readonly counts: readonly StreamKey[] }
+  /** The first events since the delete. The request is decided again when the catalog has recorded them. */
+  | { readonly kind: 'recordEvents'; readonly stream: StreamKey }
   | { readonly kind: 'create'; readonly stream: StreamKey }
   | { readonly kind: 'delete'; readonly stream: StreamKey }
   /** Forwarded unless the stream is held. */
@@ -46,6 +51,8 @@ export interface Knowledge {
   readonly unknownBecause: string | undefined;
   /** The last known state, also while `unknownBecause` is set. */
   readonly stateOf: (stream: StreamKey) => NameState | undefined;
+  /** For a DELETED name. */
+  readonly hasRecordedEvents: (known: NameState) => boolean;
   /** The catalog has been listed at least once. */
   readonly isListed: boolean;
   /** The gateway has had a session, and the states are at least as new as its beginning. */
@@ -66,6 +73,9 @@ export interface Rules {
 }
 
 export const STATE_UNKNOWN_RETRY_MS = 5_000;
+/** How long clients keep their events for the next stream. A purge can be stuck, and some shippers then stall their other streams. */
+export const KEEP_EVENTS_MS = 15 * MINUTE_MS;
+const KEEP_EVENTS_RETRY_MS = 10_000;
 
 /** Why events are refused, whatever their stream; undefined: they are not. The gateway is ready exactly then. */
 export function notReadyBecause({ unknownBecause, isListed }: Knowledge, rules: Rules): string | undefined {
@@ -127,16 +137,20 @@ function inCatalog(
 }
 
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
-  const pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
+  let pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
   for (const stream of streams) {
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;
-    const state = knowledge.stateOf(stream)?.state;
-    if (state === 'DELETED') {
-      if (stale === undefined) continue;
-      return reveal(stale.refusal);
+    const known = knowledge.stateOf(stream);
+    const state = known?.state;
+    if (known?.state === 'DELETED') {
+      if (stale !== undefined) return reveal(stale.refusal);
+      if (known.discardsNewWrites !== true) {
+        if (!knowledge.hasRecordedEvents(known)) pass = { kind: 'recordEvents', stream };
+        continue;
+      }
     }
-    const refused = unwritable(stream, knowledge);
+    const refused = refusedEvents(stream, knowledge);
     if (refused !== undefined)
       return knowledge.isAdmitted || stale === undefined ? refused : reveal(stale.refusal);
     if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
@@ -146,6 +160,32 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
     }
   }
   return pass;
+}
+
+function refusedEvents(stream: StreamKey, knowledge: Knowledge): Refused | undefined {
+  const refused = unwritable(stream, knowledge);
+  const known = knowledge.stateOf(stream);
+  if (known === undefined || refused?.refusal.status !== 410) return refused;
+  const { refusal } = refused;
+  if (isFreeSoon(known, knowledge.clusterTimeMs)) {
+    const error = `stream ${nameOf(stream)} is deleted and is being purged; send the events again, and the next stream of this name gets them`;
+    return reveal({ ...refusal, status: 503, error, retryAfterMs: KEEP_EVENTS_RETRY_MS });
+  }
+  if (known.state !== 'DELETED') return refused;
+  return reveal({
+    ...refusal,
+    error: `an operator has decided that new events are not wanted: ${refusal.error}`,
+  });
+}
+
+/** A stream whose grace period is over passes its point of no return within moments. */
+function isFreeSoon(
+  { state, purgeAfterMs = 0, drainTimeMs, hasGraceEnded }: NameState,
+  clusterTimeMs: number,
+): boolean {
+  // The estimate of the cluster's time lags a little, and the grace period may have been ended just now.
+  const isDue = state === 'PURGING' || hasGraceEnded === true || purgeAfterMs <= clusterTimeMs;
+  return isDue && clusterTimeMs < (drainTimeMs ?? purgeAfterMs) + KEEP_EVENTS_MS;
 }
 
 function change(stream: StreamKey, knowledge: Knowledge): Decision {
@@ -175,7 +215,7 @@ function unknown(stream: StreamKey, { unknownBecause }: Knowledge): Refused | un
   });
 }
 
-function unwritable(stream: StreamKey, knowledge: Knowledge): Decision | undefined {
+function unwritable(stream: StreamKey, knowledge: Knowledge): Refused | undefined {
   const known = knowledge.stateOf(stream);
   if (known === undefined) return undefined;
   const dead = deadRefusal(stream, known, 410, knowledge.clusterTimeMs);

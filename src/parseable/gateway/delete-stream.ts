@@ -12,6 +12,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream } from '../../client/index.js';
 import type { Denial } from '../../shared/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
+import { lateEventsText, replaceCommand, senderText } from '../../shared/late-events.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
 import { clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
@@ -23,7 +25,9 @@ import {
   type CatalogClient,
 } from './catalog-calls.js';
 import { heldRefusal } from './decide.js';
+import type { LateEvents } from './late-events.js';
 import type { Refusal } from './refusal.js';
+import { senderOf } from './sender.js';
 
 export interface DeleteStreamDeps {
   readonly client: CatalogClient;
@@ -54,13 +58,34 @@ export async function deleteStream(
     if (typeof clearance === 'string') return refused(notCleared(stream, incarnation, clearance));
     const { gracePeriodMs } = deps;
     const grace = gracePeriodMs === undefined ? {} : { gracePeriodMs };
-    const deleted = await orderDelete(clearance, deps.client, incarnation, grace, signal);
+    const deleted = await orderDelete(
+      clearance,
+      deps.client,
+      incarnation,
+      { ...grace, note: senderOf(headers) },
+      signal,
+    );
     return { kind: 'deleted', stream: deleted ?? incarnation, isNew: true };
   } catch (error) {
     const mayCommit = error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN';
     const outcome = mayCommit ? 'may or may not be deleted' : 'is not deleted';
     return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} ${outcome}`));
   }
+}
+
+/** For the answer to a delete. `recent`: the latest events of the name at this gateway. */
+export function inUseLines(stream: Stream, recent: ReturnType<LateEvents['recent']>): readonly string[] {
+  const { state, purge } = stream;
+  if (state !== 'DELETED' || purge?.discardNewWrites === true) return [];
+  const use = purge?.lateEvents
+    ? lateEventsText(purge.lateEvents)
+    : recent && `${senderText(recent.sender)} sent events to it ${Math.ceil(recent.ageMs / 1_000)} s ago`;
+  if (use === undefined) return [];
+  return [
+    `The stream seems to be in use: ${use}. Further events are stored but hidden, and the stream is then not purged until you decide.`,
+    `To keep the stream with all its events: ${undeleteCommand(stream)}`,
+    `To drop it, and give the next events to a new stream: ${replaceCommand(stream)}`,
+  ];
 }
 
 async function incarnationToDelete(

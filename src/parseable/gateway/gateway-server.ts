@@ -26,11 +26,12 @@ import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
 import { decide, notReadyBecause, type Decision, type Refused } from './decide.js';
-import { deleteStream, type DeleteStreamDeps } from './delete-stream.js';
+import { deleteStream, inUseLines, type DeleteStreamDeps } from './delete-stream.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
 import type { StreamList } from './list-filter.js';
+import type { Arrival } from './late-events.js';
 import {
   parseListen,
   LIST_BYTES_MAX,
@@ -43,6 +44,7 @@ import { filterQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
 import { retryLater, type Refusal } from './refusal.js';
 import { maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
+import { senderOf } from './sender.js';
 import { answerOn, tunnel } from './web-socket.js';
 
 export interface GatewayServerDeps {
@@ -64,6 +66,8 @@ interface Exchange {
   readonly res: ServerResponse;
   readonly route: Route;
   readonly wish: Wish;
+  /** Monotonic. */
+  readonly beganMs: number;
 }
 
 /** What the head of a request asks for, beyond an answer. */
@@ -174,7 +178,7 @@ export class GatewayServer {
       this.#connections.requestEnded(socket, res);
       metrics.answered(route.kind, res.writableFinished ? res.statusCode : 0, clock.monotonicMs() - startMs);
     });
-    const exchange = { req, res, route, wish };
+    const exchange = { req, res, route, wish, beganMs: startMs };
     if (flaw !== undefined) {
       res.shouldKeepAlive = false;
       this.#refuse(exchange, flaw);
@@ -219,7 +223,8 @@ export class GatewayServer {
     else if (decision.kind === 'forward') {
       if (route.kind === 'events' && knowledge.unknownBecause !== undefined) metrics.forwardedUnchecked();
       await this.#forward(exchange, decision);
-    } else if (decision.kind === 'list') await this.#list(exchange, decision.list);
+    } else if (decision.kind === 'recordEvents') await this.#recordEvents(exchange, decision.stream);
+    else if (decision.kind === 'list') await this.#list(exchange, decision.list);
     else if (decision.kind === 'query') await this.#query(exchange, decision.call);
     else if (decision.kind === 'delete') await this.#delete(exchange, decision.stream);
     else if (decision.kind === 'retention') await this.#retention(exchange, decision.stream);
@@ -268,6 +273,14 @@ export class GatewayServer {
 
   // --------------------------------------------------------------------------------------- events
 
+  /** The login comes first, so that a stranger cannot block a purge. */
+  async #recordEvents(exchange: Exchange, stream: StreamKey): Promise<void> {
+    if (!(await this.#hasLogin(exchange, stream))) return;
+    const refusal = await this.#deps.link.lateEvents.record(stream, arrivalOf(exchange));
+    if (refusal === undefined) await this.#execute(exchange);
+    else this.#refuse(exchange, refusal);
+  }
+
   /** `body`: replaces that of the client. */
   async #forward(
     exchange: Exchange,
@@ -312,7 +325,8 @@ export class GatewayServer {
     }
     try {
       return await run((outcome, status = Infinity) => {
-        if (status < 300 && exchange.route.kind === 'events') link.acceptedEvents(counts);
+        if (status < 300 && exchange.route.kind === 'events')
+          for (const stream of counts) link.lateEvents.accepted(stream, arrivalOf(exchange));
         link.end(write, outcome);
       });
     } catch (error) {
@@ -333,7 +347,10 @@ export class GatewayServer {
         logger.info({ stream: nameOf(stream), incarnation, purgeAfterMs }, 'stream deleted in the catalog');
       await link.reached(revision, OWN_CHANGE_WAIT_MS);
       // The first line is Parseable's own answer.
-      const more = afterDeleteLines(outcome.stream).join('\n');
+      const more = [
+        ...inUseLines(outcome.stream, link.lateEvents.recent(stream)),
+        ...afterDeleteLines(outcome.stream),
+      ].join('\n');
       this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted${more && `\n${more}\n`}`);
     }
   }
@@ -464,6 +481,10 @@ function flawOf({ headers, httpVersion }: IncomingMessage, wish: Wish): Refusal 
     return { status: 400, reason: 'INVALID_ARGUMENT', error: 'the request has no header Host' };
   if (wish !== 'unknownExpectation') return undefined;
   return { status: 417, reason: 'INVALID_ARGUMENT', error: 'the header Expect can only be 100-continue' };
+}
+
+function arrivalOf({ req, beganMs }: Exchange): Arrival {
+  return { sender: senderOf(req.headers), beganMs };
 }
 
 function isChange(route: Route): boolean {

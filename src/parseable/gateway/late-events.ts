@@ -1,44 +1,163 @@
 /**
- * The deleted streams for which a node has accepted events through this gateway. The last look sees such events in the bucket only
- * after their upload, so the session reports them. Pure: the monotonic time is an argument.
+ * P14: has the catalog record the events for a DELETED stream, so that its purge asks a person.
+ *
+ * - The first event after a delete is forwarded only once it is recorded. No crash and no race with the point of no return can
+ *   therefore leave an acknowledged event without a record.
+ * - Later events do not wait. Every few seconds, a round records the latest one of each stream.
+ * - The gateway may learn of a delete only after it has acknowledged events that followed it. The rounds record those too.
  */
+import type { SextonClient, Stream } from '../../client/index.js';
 import { keepNewest } from '../../shared/bounded-map.js';
-import { LATE_STREAMS_MAX, type LateEvent } from '../../shared/late-events.js';
-import type { StreamKey } from '../stream-key.js';
-import type { StreamStates } from './stream-states.js';
+import { sleep, type Clock } from '../../shared/clock.js';
+import { SextonError } from '../../shared/errors.js';
+import type { Logger } from '../../shared/logger.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { keyOf, nameOf, type StreamKey } from '../stream-key.js';
+import { catalogRefusal } from './catalog-calls.js';
+import type { Refusal } from './refusal.js';
+import type { NameState } from './stream-states.js';
 
-/** The largest age that fits into a report: 49 days. */
-const AGO_MS_MAX = 2 ** 32 - 1;
+export interface LateEventsDeps {
+  readonly guards: Pick<SextonClient['guards'], 'recordLateEvents'>;
+  /** The last known state. */
+  readonly stateOf: (stream: StreamKey) => NameState | undefined;
+  readonly isStateKnown: () => boolean;
+  /** The cluster's time was at least this at a monotonic time of the past. */
+  readonly clusterTimeAt: (monotonicMs: number) => number;
+  /** Gets the stream as the catalog had it after a record. */
+  readonly onRecorded: (stream: Stream) => void;
+  readonly namesMax: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A request with events. */
+export interface Arrival {
+  /** See sender.ts. */
+  readonly sender: string;
+  /** Monotonic. */
+  readonly beganMs: number;
+}
+
+/** The pause between two rounds. */
+export const RECORD_EVERY_MS = 5_000;
+/** A client waits for the first record, and some give up after 10 s. */
+const RECORD_TIMEOUT_MS = 5_000;
+/** An event of this age still shows that a stream is in use. */
+const RECENT_MS = 5 * MINUTE_MS;
 
 export class LateEvents {
-  readonly #states: Pick<StreamStates, 'get'>;
-  /** By incarnation. The oldest comes first, and is dropped first: the bucket is most likely to show its events. */
-  readonly #latest = new Map<number, { readonly stream: StreamKey; readonly atMs: number }>();
+  readonly #deps: LateEventsDeps;
+  /** The latest acknowledged request of each name, in any state. The oldest comes first. */
+  readonly #latest = new Map<string, Arrival & { readonly stream: StreamKey }>();
+  /** By the revision of a delete: when the latest recorded request began. */
+  readonly #recordedMs = new Map<number, number>();
+  /** By the revision of a delete. Concurrent requests share one record. */
+  readonly #inFlight = new Map<number, Promise<Refusal | undefined>>();
+  #loggedProblem: string | undefined;
 
-  constructor(states: Pick<StreamStates, 'get'>) {
-    this.#states = states;
+  constructor(deps: LateEventsDeps) {
+    this.#deps = deps;
   }
 
-  /** Call it for all accepted events. Returns the age of the stream's previous late event: Infinity for the first, 0 if it is not DELETED. */
-  note(stream: StreamKey, nowMs: number): number {
-    const known = this.#states.get(stream);
-    if (known?.state !== 'DELETED') return 0;
-    const previousMs = this.#latest.get(known.incarnation)?.atMs ?? -Infinity;
-    this.#latest.delete(known.incarnation);
-    this.#latest.set(known.incarnation, { stream, atMs: nowMs });
-    keepNewest(this.#latest, LATE_STREAMS_MAX);
-    return nowMs - previousMs;
+  /** Whether the catalog has a record of events after this delete. */
+  isRecorded({ tombstoneRevision = 0 }: NameState): boolean {
+    return this.#recordedMs.has(tombstoneRevision);
   }
 
-  report(nowMs: number): readonly LateEvent[] {
-    for (const [incarnation, { stream, atMs }] of this.#latest) {
-      const known = this.#states.get(stream);
-      const isDeleted = known?.state === 'DELETED' && known.incarnation === incarnation;
-      if (!isDeleted || nowMs - atMs > AGO_MS_MAX) this.#latest.delete(incarnation);
+  /** Call it only for a sender whom Parseable permits to send events. Undefined: decide about the request again. */
+  record(stream: StreamKey, arrival: Arrival): Promise<Refusal | undefined> {
+    const known = this.#deps.stateOf(stream);
+    if (known?.state !== 'DELETED') return Promise.resolve(undefined);
+    const { incarnation, tombstoneRevision = 0 } = known;
+    return this.#inFlight.getOrInsertComputed(tombstoneRevision, () =>
+      this.#send(stream, { incarnation, tombstoneRevision }, arrival).finally(() =>
+        this.#inFlight.delete(tombstoneRevision),
+      ),
+    );
+  }
+
+  /** A node has accepted the events. */
+  accepted(stream: StreamKey, { sender, beganMs }: Arrival): void {
+    const key = keyOf(stream);
+    if (beganMs < (this.#latest.get(key)?.beganMs ?? -Infinity)) return;
+    this.#latest.delete(key);
+    this.#latest.set(key, { stream, sender, beganMs });
+    keepNewest(this.#latest, this.#deps.namesMax);
+  }
+
+  /** The latest request that this gateway has acknowledged for the name, unless that was minutes ago. */
+  recent(stream: StreamKey): { readonly sender: string; readonly ageMs: number } | undefined {
+    const latest = this.#latest.get(keyOf(stream));
+    if (latest === undefined) return undefined;
+    const ageMs = this.#deps.clock.monotonicMs() - latest.beganMs;
+    return ageMs <= RECENT_MS ? { sender: latest.sender, ageMs } : undefined;
+  }
+
+  /** Runs the rounds until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      await sleep(this.#deps.clock, RECORD_EVERY_MS, signal);
+      if (signal.aborted) return;
+      await this.#round(signal);
     }
-    return Array.from(this.#latest, ([incarnation, { atMs }]) => ({
-      incarnation,
-      agoMs: Math.round(nowMs - atMs),
-    }));
+  }
+
+  async #round(signal: AbortSignal): Promise<void> {
+    const { isStateKnown, clock } = this.#deps;
+    // A busy name moves to the end of the map again and again.
+    for (const key of Array.from(this.#latest.keys())) {
+      if (signal.aborted || !isStateKnown()) return;
+      const latest = this.#latest.get(key);
+      if (latest === undefined) continue;
+      if (this.#lacksRecord(latest.stream, latest)) await this.record(latest.stream, latest);
+      else if (clock.monotonicMs() - latest.beganMs > RECENT_MS) this.#latest.delete(key);
+    }
+  }
+
+  /** A request that began before the delete does not count. */
+  #lacksRecord(stream: StreamKey, { beganMs }: Arrival): boolean {
+    const known = this.#deps.stateOf(stream);
+    if (known?.state !== 'DELETED') return false;
+    const recordedMs = this.#recordedMs.get(known.tombstoneRevision ?? 0);
+    if (recordedMs !== undefined) return beganMs > recordedMs;
+    return this.#deps.clusterTimeAt(beganMs) > (known.deleteTimeMs ?? Infinity);
+  }
+
+  async #send(
+    stream: StreamKey,
+    target: { readonly incarnation: number; readonly tombstoneRevision: number },
+    { sender, beganMs }: Arrival,
+  ): Promise<Refusal | undefined> {
+    const { guards, onRecorded, namesMax, clock } = this.#deps;
+    const input = { ...stream, ...target, sender, ageMs: Math.floor(clock.monotonicMs() - beganMs) };
+    try {
+      onRecorded(await guards.recordLateEvents(input, { timeoutMs: RECORD_TIMEOUT_MS }));
+    } catch (error) {
+      if (!(error instanceof SextonError)) throw error;
+      this.#log(stream, error);
+      const refusal = catalogRefusal(
+        error,
+        stream,
+        `stream ${nameOf(stream)} is deleted, and the catalog has not recorded its new events`,
+      );
+      // Whatever the cause is, the client must keep its events.
+      return { ...refusal, status: 503, retryAfterMs: RECORD_EVERY_MS };
+    }
+    this.#recordedMs.delete(target.tombstoneRevision);
+    this.#recordedMs.set(target.tombstoneRevision, beganMs);
+    keepNewest(this.#recordedMs, namesMax);
+    this.#loggedProblem = undefined;
+    return undefined;
+  }
+
+  /** Each retry of each shipper meets the same problem. */
+  #log(stream: StreamKey, { reason, message }: SextonError): void {
+    if (reason === this.#loggedProblem) return;
+    this.#loggedProblem = reason;
+    this.#deps.logger.warn(
+      { stream: nameOf(stream), err: message },
+      'cannot record the events of a deleted stream',
+    );
   }
 }

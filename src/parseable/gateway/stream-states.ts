@@ -28,6 +28,12 @@ export interface NameState {
   readonly tombstoneRevision?: number | undefined;
   /** From PURGING on: the point of no return. */
   readonly drainRevision?: number | undefined;
+  readonly deleteTimeMs?: number | undefined;
+  readonly drainTimeMs?: number | undefined;
+  /** An operator has decided that events from after the delete are purged too. */
+  readonly discardsNewWrites?: boolean | undefined;
+  /** An admin has ended the grace period. */
+  readonly hasGraceEnded?: boolean | undefined;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
   /** For PURGED: another incarnation may own the prefix from then on. */
@@ -159,7 +165,7 @@ export class StreamStates {
   #take(entries: Map<string, Entry>, stream: Stream): Entry {
     const key = keyOf(stream);
     const { tenant, name, prefix, incarnation, state } = stream;
-    const { purgeAfterMs, reusableAfterMs, tombstoneRevision, drainRevision } = stream;
+    const { purgeAfterMs, reusableAfterMs, tombstoneRevision, drainRevision, deleteTimeMs, purge } = stream;
     // If a node does not report the time, the time of the latest purge is a lower bound.
     this.#clusterTimeMs = Math.max(this.#clusterTimeMs, stream.purgeTimeMs ?? 0);
     const folder = prefixOfParseableStream(tenant, name);
@@ -177,6 +183,10 @@ export class StreamStates {
               reusableAfterMs,
               tombstoneRevision,
               drainRevision,
+              deleteTimeMs,
+              drainTimeMs: purge?.drainTimeMs,
+              discardsNewWrites: purge?.discardNewWrites,
+              hasGraceEnded: purge?.graceEnd !== undefined,
               hasParseablePrefix,
             },
           ]),

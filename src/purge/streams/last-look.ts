@@ -2,7 +2,7 @@
  * P14: the last look at a DELETED stream, before its point of no return. The stream can still be undeleted then, and no node has been
  * asked to forget it. It stays DELETED unless all of this is true:
  *
- *   1. Nobody uses it: it has no metadata of a later incarnation, and no events from after the delete.
+ *   1. Nobody uses it: it has no metadata of a later incarnation, and neither the bucket nor its record shows events from after the delete.
  *   2. Nothing below its prefix belongs to somebody else.
  *   3. The helper has just reported that its nodes are up, and use this store.
  *   4. The store's clock agrees that the grace period is over.
@@ -10,8 +10,10 @@
  * `evidence/rules.ts` decides the first two. `held-back-streams.ts` keeps the results. Nothing is committed about them:
  * a new leader looks again.
  */
+import { undecidedEventsOf } from '../../catalog/streams/late-events.js';
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { lateEventsText } from '../../shared/late-events.js';
 import { joinNotes } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
@@ -26,10 +28,34 @@ import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { readPrefix } from '../pass/read-prefix.js';
 import { retried } from '../pass/request-retry.js';
 import { findStreamAbove } from '../pass/survey.js';
-import { lateEventText } from './late-event.js';
 
 /** A store's clock may be so far behind without delaying a purge. */
 const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
+
+/** What a look has found, and an operator can override. */
+export class StreamInDoubt extends PurgeFailure {
+  readonly #use: string | undefined;
+  readonly #others: string | undefined;
+
+  /** `use`: a sign of use in the bucket. */
+  constructor(stream: StreamRecord, use: string | undefined, others: string | undefined) {
+    super((use ?? undecidedEventsOf(stream)) === undefined ? 'METADATA_UNCLEAR' : 'STREAM_REBORN', '');
+    this.#use = use;
+    this.#others = others;
+    this.message = this.messageFor(stream);
+  }
+
+  /** The latest event and its sender change after the look. */
+  messageFor(stream: StreamRecord): string {
+    const events = undecidedEventsOf(stream);
+    const doubts = joinNotes([
+      events && `it is still in use: ${lateEventsText(events)}`,
+      this.#use && `it seems to be in use, because ${this.#use}`,
+      this.#others,
+    ]);
+    return withAnswers(doubts ?? '', stream);
+  }
+}
 
 /** Returns if the stream may pass its point of no return. Throws PurgeFailure, PurgeStopped. */
 export async function lastLook(deletion: PrefixDeletion): Promise<void> {
@@ -50,22 +76,17 @@ async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promis
   if (occupants.found instanceof PurgeFailure && (occupants.doubt === undefined || discardNewWrites))
     throw occupants.found;
   // One answer overrides all of these, so the operator must see all of them.
-  const use =
-    signs.use ??
-    lateEventText(env, stream) ??
-    (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined);
-  const doubts = joinNotes([
-    use && `it seems to be in use, because ${use}`,
+  const hasEvents = undecidedEventsOf(stream) !== undefined;
+  const use = hasEvents
+    ? undefined
+    : (signs.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined));
+  const others = joinNotes([
     occupants.doubt,
     signs.older,
     signs.strays,
     discardNewWrites ? undefined : storeClockText(env, stream),
   ]);
-  if (doubts === undefined) return;
-  throw new PurgeFailure(
-    use === undefined ? 'METADATA_UNCLEAR' : 'STREAM_REBORN',
-    withAnswers(doubts, stream),
-  );
+  if (hasEvents || (use ?? others) !== undefined) throw new StreamInDoubt(stream, use, others);
 }
 
 function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {

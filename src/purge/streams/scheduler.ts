@@ -25,7 +25,6 @@ import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
 import { HeldBackStreams } from './held-back-streams.js';
 import { lastLook } from './last-look.js';
-import { lateEventText } from './late-event.js';
 import { PurgeAttempt } from './purge-attempt.js';
 import { beginDrain, beginPurge, runPurge, type AttemptOutcome } from './purge-job.js';
 
@@ -156,7 +155,7 @@ export class PurgeScheduler {
     } else {
       const attempt = this.#slots.get(stream.incarnation)?.attempt;
       if (purgeObstacleOf(stream) !== undefined) attempt?.stop('paused');
-      this.heldBack.forget(stream.incarnation);
+      this.heldBack.changed(stream);
       if (stream.state === 'PURGED') this.#deferred.delete(stream.incarnation);
       if (attempt === undefined) this.#consider(stream);
     }
@@ -300,8 +299,6 @@ export class PurgeScheduler {
       await lastLook(attempt.deletion);
       const knowledge = await this.#env.cluster.confirmHistory(); // P10: the point of no return follows.
       if (!attempt.deletion.mayDrain(knowledge)) return false;
-      // A gateway may have reported since. The next look says so.
-      if (lateEventText(this.#env, stream) !== undefined) return false;
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
       return isSame && !this.#env.cluster.noteSessionWait(stream);

@@ -14,6 +14,7 @@ import {
   fromGetPolicy,
   fromHoldStream,
   fromListReceipts,
+  fromRecordLateEvents,
   fromReleaseHold,
   fromSetPolicy,
   toPolicy,
@@ -32,6 +33,7 @@ export function guardHandlers({
   | 'GetPolicy'
   | 'SetPolicy'
   | 'AmendReceipt'
+  | 'RecordLateEvents'
   | 'ListReceipts'
 > {
   return {
@@ -50,6 +52,8 @@ export function guardHandlers({
       await write(purges, fromAmendReceipt(request), call);
       return {};
     },
+    RecordLateEvents: async (request, call) =>
+      answerWith(await write(purges, fromRecordLateEvents(request), call)),
     ListReceipts: async (request, call) => {
       const { query, matches, consistency, nextToken } = fromListReceipts(request);
       const page = await purges.listReceipts(

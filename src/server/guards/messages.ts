@@ -15,6 +15,7 @@ import type {
   Hold,
   HoldStream,
   Policy,
+  RecordLateEvents,
   ReleaseHold,
   Remainder,
   SetPolicy,
@@ -32,6 +33,7 @@ import type { HoldStreamRequest__Output } from '../../generated/sexton/v1/HoldSt
 import type { ListReceiptsRequest__Output } from '../../generated/sexton/v1/ListReceiptsRequest.js';
 import type { Policy__Output } from '../../generated/sexton/v1/Policy.js';
 import type { PurgeReceipt__Output } from '../../generated/sexton/v1/PurgeReceipt.js';
+import type { RecordLateEventsRequest__Output } from '../../generated/sexton/v1/RecordLateEventsRequest.js';
 import type { ReleaseHoldRequest__Output } from '../../generated/sexton/v1/ReleaseHoldRequest.js';
 import type { SetPolicyRequest__Output } from '../../generated/sexton/v1/SetPolicyRequest.js';
 import type { Consistency } from '../../node/api/calls.js';
@@ -115,6 +117,24 @@ export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteReq
   if (command.mayRemain.includes('LATE_OBJECTS_KEPT'))
     violations.add('may_remain', 'must not contain LATE_OBJECTS_KEPT, which only a sweep sets');
   return toWrite(command, request, violations);
+}
+
+export function fromRecordLateEvents(
+  request: RecordLateEventsRequest__Output,
+): WriteRequest<RecordLateEvents> {
+  const violations = new Violations();
+  const { tenant, name, incarnation, tombstoneRevision, sender } = request;
+  const ageMs = durationMs(request.age, 'age', GRACE_PERIOD, violations) ?? 0;
+  const command: RecordLateEvents = {
+    kind: 'recordLateEvents',
+    tenant,
+    name,
+    incarnation,
+    tombstoneRevision,
+    ageMs,
+    sender,
+  };
+  return toWrite(command, { requestId: '' }, violations);
 }
 
 export function fromGetPolicy(request: GetPolicyRequest__Output): Consistency {
@@ -246,6 +266,7 @@ export function toReceipt(receipt: PurgeReceipt): PurgeReceipt__Output {
     createdBy: receipt.createdBy ?? '',
     createTime: toTimestamp(receipt.createTimeMs),
     deletedBy: receipt.deletedBy ?? '',
+    deleteNote: receipt.deleteNote ?? '',
     deleteTime: toTimestamp(receipt.deleteTimeMs),
     gracePeriod: toDuration(receipt.gracePeriodMs),
     approval: toApproval(receipt.approval),

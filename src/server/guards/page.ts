@@ -183,6 +183,7 @@ export function toReceiptRow(receipt: PurgeReceipt): ReceiptRow {
   return {
     ...named(receipt),
     deletedBy: receipt.deletedBy ?? '',
+    deleteNote: receipt.deleteNote ?? '',
     approvedBy: approval === undefined ? null : (approval.by ?? ''),
     graceEndedBy: graceEnd === undefined ? null : (graceEnd.by ?? ''),
     purgeTimeMs,

@@ -185,6 +185,8 @@ export interface UnapprovedRow extends NamedStream {
 
 export interface ReceiptRow extends NamedStream {
   readonly deletedBy: string;
+  /** For whom that principal has acted. '' = unknown. */
+  readonly deleteNote: string;
   /** Null: nobody approved it. */
   readonly approvedBy: string | null;
   /** Null: nobody ended its grace period early. */
@@ -418,6 +420,10 @@ export interface StreamFacts extends StreamRow {
   readonly labels: readonly (readonly [key: string, value: string])[];
   readonly createdBy: string;
   readonly deletedBy: string;
+  /** For whom that principal has acted. '' = unknown. */
+  readonly deleteNote: string;
+  /** Null: no gateway has recorded events since the delete. */
+  readonly lateEvents: { readonly latestTimeMs: number; readonly sender: string } | null;
   /** '' = it cannot be undeleted. */
   readonly undeleteCommand: string;
   readonly holds: readonly HoldFacts[];

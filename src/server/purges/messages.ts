@@ -265,7 +265,15 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     approval: toApproval(record.approval),
     graceEnd: toGraceEnd(record.graceEnd),
     gracePeriodRaised: record.gracePeriodRaised === true,
+    lateEvents: toLateEvents(record),
+    deleteNote: record.deleteNote ?? '',
   };
+}
+
+function toLateEvents({ lateEvents }: StreamRecord): PurgeStatus__Output['lateEvents'] {
+  if (lateEvents === undefined) return null;
+  const { firstTimeMs, latestTimeMs, sender } = lateEvents;
+  return { firstTime: toTimestamp(firstTimeMs), latestTime: toTimestamp(latestTimeMs), sender };
 }
 
 /**

@@ -152,6 +152,7 @@ const PLAIN_FIELDS = [
   'discardNewWrites',
   'settled',
   'reason',
+  'note',
   'remove',
 ] as const;
 

@@ -89,6 +89,7 @@ export function fromDeleteStream(
     ifRevision: fromEtag(request.etag, violations),
     allowMissing: request.allowMissing,
     ...(request.gracePeriod === null ? { usesDefaultGrace: true } : {}),
+    ...(request.note === '' ? {} : { note: request.note }),
   };
   return toWrite(command, request, violations);
 }
@@ -274,6 +275,7 @@ export function estimateStreamBytes(record: StreamRecord): number {
   for (const { reason, by = '' } of holdsOf(record)) characters += reason.length + by.length + 8;
   characters += (record.purge.pause?.reason.length ?? 0) + (record.purge.pause?.by?.length ?? 0);
   characters += record.approval?.by?.length ?? 0;
+  characters += (record.deleteNote?.length ?? 0) + (record.lateEvents?.sender.length ?? 0);
   return 200 + 3 * characters;
 }
 

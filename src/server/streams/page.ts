@@ -258,6 +258,8 @@ function toFacts(record: StreamRecord): StreamFacts {
     labels,
     createdBy,
     deletedBy,
+    deleteNote: record.deleteNote ?? '',
+    lateEvents: record.lateEvents ?? null,
     undeleteCommand: state === 'DELETED' ? undeleteCommand(record) : '',
     holds: holdsOf(record).map(toHoldFacts),
     pause: purge.paused ? toOwnPause(record) : null,

@@ -22,6 +22,7 @@ const RULES = { unknownStreams: 'pass', refusesWhenStale: true, trustsTenantHead
 
 export class Gateway {
   readonly #site: Site;
+  readonly #clock: Stage['clock'];
   readonly #link: CatalogLink;
   readonly #pool: UpstreamPool;
   readonly #releases: ReleasedNodes;
@@ -30,6 +31,7 @@ export class Gateway {
 
   constructor(stage: Stage, site: Site) {
     this.#site = site;
+    this.#clock = stage.clock;
     const client = stage.clientAt(GATEWAY_HOST);
     const deps = {
       client,
@@ -77,10 +79,15 @@ export class Gateway {
   /** Returns the id of the event if the gateway acknowledges it. */
   async send(node: ParseableNode): Promise<number | undefined> {
     const decision = decide({ kind: 'events', streams: [STREAM] }, this.#link.knowledge(), RULES);
+    const arrival = { sender: 'a client', beganMs: this.#clock.monotonicMs() };
+    if (decision.kind === 'recordEvents')
+      return (await this.#link.lateEvents.record(STREAM, arrival)) === undefined
+        ? this.send(node)
+        : undefined;
     if (decision.kind !== 'forward' || !this.uses(node)) return undefined;
     const write = this.#link.begin(decision.counts)!;
     const answer = await this.#post(node, '/api/v1/ingest');
-    if (answer?.status === 200) this.#link.acceptedEvents(decision.counts);
+    if (answer?.status === 200) this.#link.lateEvents.accepted(STREAM, arrival);
     this.#link.end(write, answer === undefined ? 'broken' : 'answered');
     return answer?.status === 200 ? Number(answer.body) : undefined;
   }

@@ -214,9 +214,10 @@ export class AbsenceWorld {
     const { client } = this.#stage;
     await this.#until(async () => {
       if (this.#reached.has('draining')) return true;
-      if (this.#site.incarnations.events.at(-1)!.acknowledgedMs < this.#deletedMs + USE_AFTER_MS)
-        return false;
-      if ((await client.listPurgesPage({ phases: ['BLOCKED'] })).purges.length === 0) return false;
+      const isLate = this.#site.incarnations.events.at(-1)!.acknowledgedMs >= this.#deletedMs + USE_AFTER_MS;
+      if (!isLate && !this.#plan.isStubborn) return false;
+      const [blocked] = (await client.listPurgesPage({ phases: ['BLOCKED'] })).purges;
+      if (blocked === undefined || (!isLate && blocked.stream.purge?.lateEvents === undefined)) return false;
       this.#isDiscarded = true;
       await client.retryPurge({ name: NAME, discardNewWrites: true });
       this.#count('operator discards a late event');

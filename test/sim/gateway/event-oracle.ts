@@ -3,11 +3,15 @@
  *
  * - It forwards no event to a stream that it knows to be PURGING or fenced, whatever other incarnations the name has. Nor does it
  *   forward one to a DELETED stream while it cannot follow the catalog.
- * - It refuses no other event, unless it is strict and cannot follow the catalog. A fence that it knows ends without the catalog.
+ * - It refuses no other event, unless it is strict and cannot follow the catalog, an operator has discarded the stream's new writes,
+ *   or the catalog does not record the event. A fence that it knows ends without the catalog.
+ * - It lets a client drop its events only after such a discard, or when the purge has taken a quarter of an hour.
+ * - A stream for which it has acknowledged an event, while it knew of the delete, passes its point of no return only after a discard (P14).
  * - No purge begins while an event to its prefix is in flight, if the gateway knew the state when the event began, or if the
  *   session that it had then is still open (P3).
  */
 import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { Refusal } from '../../../src/parseable/gateway/refusal.js';
 import type { Committed, CommittedLog } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import { describe, type Request } from './oracle.js';
@@ -35,12 +39,18 @@ export interface EventOracleDeps {
 
 /** The last message of a watch may carry a time that is this old. */
 const OLD_TIME_MS = 10_000;
+/** A quarter of an hour, less the errors of the clocks. */
+const KEEPS_EVENTS_MS = 14 * 60_000;
 
 export class EventOracle {
   readonly #deps: EventOracleDeps;
   readonly #flights = new Set<Flight>();
   /** The node id of each open session, in the order of their opening. */
   readonly #sessions = new Map<number, string>();
+  /** The revisions of the deletes that an acknowledged event has followed. */
+  readonly #inUse = new Set<number | undefined>();
+  /** The same for the deletes that have passed their point of no return without a discard. */
+  readonly #unasked = new Set<number | undefined>();
   #entriesSeen = 0;
 
   constructor(deps: EventOracleDeps) {
@@ -70,15 +80,36 @@ export class EventOracle {
     return () => this.#flights.delete(flight);
   }
 
-  refuses(request: Request, view: View, reason: string): void {
+  /** `view`: when the gateway forwarded the request. */
+  acknowledges(request: Request, view: View): void {
+    for (const stream of this.#incarnations(request, view)) {
+      if (stream.prefix !== prefixOf(request) || stream.state !== 'DELETED') continue;
+      this.#inUse.add(stream.tombstoneRevision);
+      this.#judgeDecision(stream);
+    }
+  }
+
+  #judgeDecision({ prefix, tombstoneRevision }: StreamRecord): void {
+    if (this.#inUse.has(tombstoneRevision) && this.#unasked.has(tombstoneRevision))
+      this.#violated('an acknowledged event needs a decision', `${prefix} is purged without a discard`);
+  }
+
+  refuses(request: Request, view: View, { reason, status }: Refusal): void {
     if (view.isStrict && !view.isStateKnown) return;
     const nowMs = this.#deps.wallMs();
+    const mayDrop = this.#incarnations(request, view).some(({ state, purge }) =>
+      state === 'DELETED'
+        ? purge.discardNewWrites
+        : nowMs > (purge.drainTimeMs ?? Infinity) + KEEPS_EVENTS_MS,
+    );
+    if (status === 410 && !mayDrop)
+      this.#violated('clients keep their events during a purge', `${describe(request)} gets 410`);
     // Without the catalog, the gateway counts a fence at half speed.
     const isJustified = this.#incarnations(request, view).some(
-      ({ state, purgeTimeMs = 0, reusableAfterMs = 0 }) =>
+      ({ state, purge, purgeTimeMs = 0, reusableAfterMs = 0 }) =>
         state === 'PURGED'
           ? nowMs < 2 * reusableAfterMs - purgeTimeMs + 2 * OLD_TIME_MS
-          : isClosedIn(state, view),
+          : isClosedIn(state, view) || purge.discardNewWrites,
     );
     if (!isJustified)
       this.#violated(
@@ -100,6 +131,10 @@ export class EventOracle {
       command?.result.ok === true && command.result.changed ? command.result.session : undefined;
     if (session?.state === 'OPEN') this.#sessions.set(session.id, session.nodeId);
     else if (session !== undefined) this.#sessions.delete(session.id);
+    if (before?.state === 'DELETED' && after?.state === 'PURGING' && !after.purge.discardNewWrites) {
+      this.#unasked.add(after.tombstoneRevision);
+      this.#judgeDecision(after);
+    }
     if (after === undefined || before?.purge.phase !== 'DRAINING' || after.purge.phase === 'DRAINING') return;
     for (const { request, isChecked, session: id = Infinity } of this.#flights) {
       const isAwaited = isChecked || (this.#sessions.has(id) && id < (after.drainRevision ?? 0));

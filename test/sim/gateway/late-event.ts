@@ -1,47 +1,142 @@
-/** A client sends its only event shortly before the end of a grace period. No node uploads it, so only the gateway knows of it. */
-import { EVENT_MARGIN_MS } from '../../../src/purge/evidence/rules.js';
+/**
+ * A client sends one event around a delete. No node uploads it, so only the gateway knows of it. `event-oracle.ts` judges the events
+ * for a delete that the gateway knows.
+ */
+import type { StreamRecord } from '../../../src/catalog/types.js';
 import { delay } from '../../../src/shared/clock.js';
 import { Violation } from '../violation.js';
 import { insist, type OutageDeps } from './outage.js';
 import { authorizationOf, EDITOR } from './parseable.js';
+import type { LateEventStory } from './plan.js';
+import type { Gateway } from './programs.js';
 
 const NAME = 'late';
-/** Covers the errors of the clocks, and the time that a node needs for the event. */
+/** Covers the errors of the clocks, the time that a node needs for an event, and a round of records. */
 const SLACK_MS = 15_000;
+const GRACE_MS = 2 * SLACK_MS;
 
-export async function sendLateEvent(
-  deps: Pick<
-    OutageDeps,
-    | 'plan'
-    | 'parseable'
-    | 'gateways'
-    | 'admin'
-    | 'oracle'
-    | 'streams'
-    | 'send'
-    | 'clock'
-    | 'random'
-    | 'violated'
-  >,
-): Promise<void> {
-  const { plan, parseable, gateways, admin, oracle, streams, send, clock, random, violated } = deps;
-  const tenant = plan.hasTenants ? EDITOR.tenant : '';
-  const stream = { tenant, name: NAME };
-  const record = () => streams().find(({ name }) => name === NAME);
-  const folder = parseable.folderOf(EDITOR, NAME);
-  const prefix = `${folder}/`;
-  await insist(clock, () => admin.resumePurges('cluster'));
-  await insist(clock, () => admin.createStream({ ...stream, prefix }));
-  // Metadata from around the delete would stop the purge by itself.
-  parseable.create(folder);
-  await delay(clock, SLACK_MS);
-  oracle.permits(record()?.incarnation);
-  await insist(clock, () => admin.deleteStream({ ...stream, gracePeriodMs: EVENT_MARGIN_MS + 2 * SLACK_MS }));
-  await delay(clock, EVENT_MARGIN_MS + SLACK_MS);
-  const gateway = random.pick(gateways);
-  const headers = { authorization: authorizationOf(EDITOR), ...(tenant && { 'x-p-tenant': tenant }) };
-  await send(gateway, { method: 'POST', name: NAME, below: '', headers });
-  await delay(clock, 2 * SLACK_MS);
-  if (gateway.acknowledged.has(NAME) && record()?.state !== 'DELETED')
-    violated(new Violation('an acknowledged event needs a decision', `${prefix} is ${record()?.state}`));
+export class LateEvent {
+  readonly #deps: Omit<OutageDeps, 'startGateway'>;
+  readonly #stream: { readonly tenant: string; readonly name: string };
+  readonly #gateway: Gateway;
+
+  constructor(deps: Omit<OutageDeps, 'startGateway'>) {
+    this.#deps = deps;
+    this.#stream = { tenant: deps.plan.hasTenants ? EDITOR.tenant : '', name: NAME };
+    this.#gateway = deps.random.pick(deps.gateways);
+  }
+
+  async play(story: LateEventStory): Promise<void> {
+    const { parseable, admin, clock, network } = this.#deps;
+    const folder = parseable.folderOf(EDITOR, NAME);
+    await insist(clock, () => admin.resumePurges('cluster'));
+    await insist(clock, () => admin.createStream({ ...this.#stream, prefix: `${folder}/` }));
+    // Metadata from around the delete would stop the purge by itself.
+    parseable.create(folder);
+    await delay(clock, SLACK_MS);
+    await {
+      race: () => this.#race(),
+      'cut off': () => this.#cutOff(),
+      'second delete': () => this.#secondDelete(),
+      'missed delete': () => this.#missedDelete(),
+      'earlier request': () => this.#earlierRequest(),
+      discard: () => this.#discard(),
+    }[story]();
+    network.healAll();
+    while (!this.#gateway.isStateKnown) await delay(clock, 500);
+  }
+
+  /** The record and the point of no return are proposed at about the same time. */
+  async #race(): Promise<void> {
+    const { clock, random } = this.#deps;
+    await this.#delete(random.pick([0, 200]));
+    // The stream may be PURGING, or wait for a decision. The oracle accepts both.
+    await delay(clock, random.between(0, 250));
+    await this.#send();
+    await delay(clock, SLACK_MS);
+  }
+
+  /** For the catalog, that is the same as a crash of the gateway. */
+  async #cutOff(): Promise<void> {
+    await this.#delete(SLACK_MS);
+    await delay(this.#deps.clock, 1_000);
+    await this.#send();
+    this.#isolate();
+    await delay(this.#deps.clock, 2 * SLACK_MS);
+  }
+
+  async #secondDelete(): Promise<void> {
+    const { admin, clock } = this.#deps;
+    await this.#delete(GRACE_MS);
+    await delay(clock, 1_000);
+    await this.#send();
+    await delay(clock, SLACK_MS);
+    await insist(clock, () => admin.undeleteStream(this.#stream));
+    this.#demand(this.#record()?.lateEvents === undefined, 'an undelete clears the record of events');
+    await this.#cutOff();
+  }
+
+  async #missedDelete(): Promise<void> {
+    const { clock, network } = this.#deps;
+    this.#isolate();
+    await this.#delete(GRACE_MS);
+    await delay(clock, 2_000);
+    await this.#send();
+    await delay(clock, 3_000);
+    network.healAll();
+    await delay(clock, GRACE_MS);
+    const isKept = this.#record()?.lateEvents !== undefined;
+    this.#demand(isKept || !this.#gateway.acknowledged.has(NAME), 'an acknowledged event needs a decision');
+  }
+
+  async #earlierRequest(): Promise<void> {
+    const { clock } = this.#deps;
+    await this.#send();
+    await delay(clock, 500);
+    await this.#delete(GRACE_MS);
+    await delay(clock, SLACK_MS);
+    this.#demand(
+      this.#record()?.lateEvents === undefined,
+      'a request from before the delete needs no decision',
+    );
+  }
+
+  async #discard(): Promise<void> {
+    const { admin, clock } = this.#deps;
+    await this.#delete(GRACE_MS);
+    await delay(clock, 1_000);
+    await this.#send();
+    await delay(clock, SLACK_MS);
+    await insist(clock, () => admin.retryPurge({ ...this.#stream, discardNewWrites: true }));
+    await delay(clock, 3_000);
+    this.#demand((await this.#send()) !== 'forwarded', 'a stream gets no events after a discard');
+  }
+
+  #record(): StreamRecord | undefined {
+    return this.#deps.streams().find(({ name }) => name === NAME);
+  }
+
+  #delete(gracePeriodMs: number): Promise<void> {
+    const { admin, oracle, clock } = this.#deps;
+    oracle.permits(this.#record()?.incarnation);
+    return insist(clock, () => admin.deleteStream({ ...this.#stream, gracePeriodMs }));
+  }
+
+  #send(): Promise<string> {
+    const { tenant } = this.#stream;
+    const headers = { authorization: authorizationOf(EDITOR), ...(tenant && { 'x-p-tenant': tenant }) };
+    return this.#deps.send(this.#gateway, { method: 'POST', name: NAME, below: '', headers });
+  }
+
+  #isolate(): void {
+    const { members, network } = this.#deps;
+    for (const member of members) {
+      network.cut(this.#gateway.host, member);
+      network.cut(member, this.#gateway.host);
+    }
+  }
+
+  #demand(holds: boolean, invariant: string): void {
+    if (!holds) this.#deps.violated(new Violation(invariant, `${NAME} is ${this.#record()?.state}`));
+  }
 }

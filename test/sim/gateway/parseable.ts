@@ -99,11 +99,16 @@ export class GuardedParseable {
 
   /** Events create a stream that the node does not have. */
   receiveEvents(name: string, headers: Headers): boolean {
+    const user = this.senderOf(headers);
+    if (user !== undefined) this.create(this.folderOf(user, name));
+    return user !== undefined;
+  }
+
+  /** Undefined: the caller may not send events. */
+  senderOf(headers: Headers): User | undefined {
     const user = this.userOf(headers);
     const isOwnTenant = !this.#deps.hasTenants || headers['x-p-tenant'] === user?.tenant;
-    if (user?.isEditor !== true || !isOwnTenant) return false;
-    this.create(this.folderOf(user, name));
-    return true;
+    return user?.isEditor === true && isOwnTenant ? user : undefined;
   }
 
   /** The node neither holds nor lists the stream any more, as if it had been started with another bucket. */

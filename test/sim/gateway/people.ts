@@ -120,13 +120,15 @@ export class People {
 
   async #administer(): Promise<void> {
     const { admin, streams, random } = this.#deps;
-    const { tenant, name, incarnation, state, hold } = random.pick(streams());
+    const { tenant, name, incarnation, state, hold, lateEvents } = random.pick(streams());
     const stream = { tenant, name, incarnation };
     try {
       if (random.chance(0.1))
         await (random.chance(0.5) ? admin.pausePurges('cluster') : admin.resumePurges('cluster'));
       else if (state !== 'ACTIVE' && random.chance(0.3))
         await admin.createStream({ tenant, name, prefix: `after-${incarnation}/` });
+      else if (state === 'DELETED' && lateEvents !== undefined && random.chance(0.5))
+        await admin.retryPurge({ ...stream, discardNewWrites: true });
       else if (state === 'DELETED') await admin.undeleteStream(stream);
       else if (hold === undefined) await admin.guards.hold({ ...stream, reason: 'simulated' });
       else if (random.chance(0.5)) await admin.guards.release(stream);

@@ -13,9 +13,19 @@ export interface GatewayPlan extends GuardedPlan {
   readonly hasStrictGateway: boolean;
   /** Follows the other faults. */
   readonly outage: OutagePlan | undefined;
-  /** See `late-event.ts`. */
-  readonly hasLateEvent: boolean;
+  readonly lateEvent: LateEventStory | undefined;
 }
+
+/** See `late-event.ts`. */
+const LATE_EVENT_STORIES = [
+  'race',
+  'cut off',
+  'second delete',
+  'missed delete',
+  'earlier request',
+  'discard',
+] as const;
+export type LateEventStory = (typeof LATE_EVENT_STORIES)[number];
 
 export interface OutagePlan {
   /** `cut off`: the cluster continues without the gateways. */
@@ -46,6 +56,6 @@ export function gatewayPlanOf(seed: number): GatewayPlan {
     ingressFailure: random.pick([0, 0.05, 0.2]),
     hasStrictGateway: random.chance(0.3),
     outage: random.chance(0.5) ? random.pick(OUTAGES) : undefined,
-    hasLateEvent: random.chance(0.15),
+    lateEvent: random.chance(0.4) ? random.pick(LATE_EVENT_STORIES) : undefined,
   };
 }

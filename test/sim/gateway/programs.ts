@@ -10,8 +10,10 @@ import { CatalogLink, gatewaySessions } from '../../../src/parseable/gateway/cat
 import { createStream } from '../../../src/parseable/gateway/create-stream.js';
 import { decide, type Decision } from '../../../src/parseable/gateway/decide.js';
 import { deleteStream } from '../../../src/parseable/gateway/delete-stream.js';
+import type { Arrival } from '../../../src/parseable/gateway/late-events.js';
 import { maySetRetention } from '../../../src/parseable/gateway/retention.js';
 import { routeOf } from '../../../src/parseable/gateway/route.js';
+import { senderOf } from '../../../src/parseable/gateway/sender.js';
 import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
 import type { StreamKey } from '../../../src/parseable/stream-key.js';
 import { ClientSessions } from '../../../src/parseable/sync/client-sessions.js';
@@ -98,8 +100,13 @@ export class Gateway {
       if (method === 'POST') this.#forwardEvents(request, decision.counts);
       return 'forwarded';
     }
+    if (decision.kind === 'recordEvents') {
+      if (this.#deps.parseable.senderOf(headers) === undefined) return 'denied';
+      const refusal = await this.#link.lateEvents.record(decision.stream, arrivalOf(request));
+      return refusal?.reason ?? this.handle(request);
+    }
     if (method === 'POST' && decision.kind === 'refuse')
-      eventOracle.refuses(request, this.#view(), decision.refusal.reason);
+      eventOracle.refuses(request, this.#view(), decision.refusal);
     const outcome = await this.#execute(request, decision);
     if ('refusal' in outcome) this.#deps.oracle.refuses(request, outcome.refusal.reason);
     if (outcome.kind === 'ready' || outcome.kind === 'allowed') this.#forward(request);
@@ -117,7 +124,8 @@ export class Gateway {
     const random = this.#writeRandom;
     const write = this.#link.begin(streams);
     if (write === undefined) throw new Error('writes to too many streams are in flight');
-    const landed = eventOracle.forwards(request, this.#view());
+    const view = this.#view();
+    const landed = eventOracle.forwards(request, view);
     const arrive = (): boolean => {
       landed();
       return parseable.receiveEvents(request.name, request.headers);
@@ -126,14 +134,15 @@ export class Gateway {
     clock.setTimer(random.between(1, random.pick([20, WRITE_TIMEOUT_MS])), () => {
       if (isBroken) clock.setTimer(BROKEN_WRITE_MS - 1, arrive);
       else if (arrive()) {
-        this.#link.acceptedEvents(streams);
+        for (const stream of streams) this.#link.lateEvents.accepted(stream, arrivalOf(request));
+        eventOracle.acknowledges(request, view);
         this.acknowledged.add(request.name);
       }
       this.#link.end(write, isBroken ? 'broken' : 'answered');
     });
   }
 
-  async #execute(request: Request, decision: Decision) {
+  async #execute(request: Request, decision: Exclude<Decision, { kind: 'recordEvents' }>) {
     if (decision.kind === 'refuse') return decision;
     if (!('stream' in decision)) throw new Error(`a change of a stream is handled as '${decision.kind}'`);
     const { gracePeriodMs } = this.#deps.plan;
@@ -173,6 +182,10 @@ export class Gateway {
       },
     };
   }
+}
+
+function arrivalOf({ headers, beganMs }: Request): Arrival {
+  return { sender: senderOf(headers), beganMs };
 }
 
 /** With tenants, the helper serves that of {@link EDITOR}. */

@@ -20,7 +20,7 @@ import type { Violation } from '../violation.js';
 import { uuid } from '../workload.js';
 import type { RunOptions, RunResult } from '../world.js';
 import { EventOracle } from './event-oracle.js';
-import { sendLateEvent } from './late-event.js';
+import { LateEvent } from './late-event.js';
 import { GatewayOracle } from './oracle.js';
 import { Outage } from './outage.js';
 import { EDITOR, GuardedParseable } from './parseable.js';
@@ -148,10 +148,17 @@ export class GatewayWorld {
       admin: admin.client,
       gateways,
       streams,
+      members: machines.map(({ host }) => host),
+      network: this.#deps.network,
       send: people.sendTo.bind(people),
       violated: (violation: Violation) => loop.violated(violation),
     };
-    if (this.#plan.hasLateEvent) await loop.done(sendLateEvent(scene), 3 * ANSWER_WITHIN_MS, 'a late event');
+    const { lateEvent } = this.#plan;
+    if (lateEvent !== undefined) {
+      trace.write('world', `--- late event: ${lateEvent} ---`);
+      await loop.done(new LateEvent(scene).play(lateEvent), 3 * ANSWER_WITHIN_MS, 'a late event');
+      this.#count(`late event: ${lateEvent}`, 1);
+    }
 
     if (this.#plan.outage === undefined) return;
     const { kind, lengthMs } = this.#plan.outage;
@@ -164,8 +171,6 @@ export class GatewayWorld {
         gateway.run().catch((error: unknown) => loop.surprised(error));
         return gateway;
       },
-      members: machines.map(({ host }) => host),
-      network: this.#deps.network,
     });
     await loop.done(outage.run(), lengthMs + 3 * ANSWER_WITHIN_MS, 'gateways that follow the catalog again');
     this.#count(`outage: ${kind}`, 1);

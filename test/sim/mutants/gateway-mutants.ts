@@ -3,6 +3,7 @@ import type { Mutant } from './mutant.js';
 const CALLER = 'src/parseable/gateway/caller.ts';
 const DELETE = 'src/parseable/gateway/delete-stream.ts';
 const DECIDE = 'src/parseable/gateway/decide.ts';
+const LATE = 'src/parseable/gateway/late-events.ts';
 const LINK = 'src/parseable/gateway/catalog-link.ts';
 const RETENTION = 'src/parseable/gateway/retention.ts';
 const FOLLOW = 'src/parseable/compare/stream-actions.ts';
@@ -136,12 +137,12 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-refuses-events-of-a-deleted-stream',
     about: 'Shippers drop their events during the grace period, and an undelete leaves a hole.',
-    edits: [{ file: DECIDE, find: "if (state === 'DELETED') {", replace: 'if (false) {' }],
+    edits: [{ file: DECIDE, find: "if (known?.state === 'DELETED') {", replace: 'if (false) {' }],
   },
   {
     name: 'gateway-trusts-an-old-grace-period',
     about: 'Without the catalog, the gateway acknowledges events for a stream whose purge may have begun.',
-    edits: [{ file: DECIDE, find: 'if (stale === undefined) continue;', replace: 'if (true) continue;' }],
+    edits: [{ file: DECIDE, find: 'if (stale !== undefined) return reveal(stale.refusal);', replace: '' }],
   },
   {
     name: 'gateway-reports-deletes-as-drained',
@@ -149,20 +150,48 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     edits: [{ file: LINK, find: 'countsDeletes: false', replace: 'countsDeletes: true' }],
   },
   {
-    name: 'gateway-does-not-report-late-events',
-    about: 'An event that no node has uploaded yet is purged without a decision (P14).',
-    edits: [{ file: LINK, find: 'events.length === 0 ?', replace: 'true ?' }],
+    name: 'gateway-records-events-after-its-answer',
+    about:
+      'A gateway that is cut off after its answer leaves an acknowledged event to a purge that asks nobody (P14).',
+    edits: [{ file: DECIDE, find: '!knowledge.hasRecordedEvents(known)', replace: 'false' }],
   },
   {
-    name: 'last-look-ignores-the-gateways',
-    about: 'The last look relies on the bucket alone, and misses events that are still staged (P14).',
+    name: 'gateway-trusts-the-record-of-an-earlier-delete',
+    about: 'After an undelete and a second delete, the first event is forwarded without a record (P14).',
     edits: [
-      {
-        file: 'src/purge/streams/late-event.ts',
-        find: 'env.cluster.lateEventAgoMs(stream)',
-        replace: 'Infinity',
-      },
+      { file: LATE, find: 'this.#recordedMs.has(tombstoneRevision)', replace: 'this.#recordedMs.size > 0' },
     ],
+  },
+  {
+    name: 'gateway-forgets-events-after-a-missed-delete',
+    about:
+      'A gateway that learns of a delete late does not record the events that it has acknowledged since (P14).',
+    edits: [{ file: LATE, find: 'known.deleteTimeMs ?? Infinity', replace: 'Infinity' }],
+  },
+  {
+    name: 'gateway-counts-requests-from-before-the-delete',
+    about: 'A stream whose clients had stopped waits for a decision.',
+    edits: [{ file: LATE, find: 'known.deleteTimeMs ?? Infinity', replace: '0' }],
+  },
+  {
+    name: 'drain-overtakes-the-record-of-events',
+    about: 'Events that are recorded after the last look do not stop the point of no return (P14).',
+    edits: [{ file: 'src/catalog/purges/commands.ts', find: 'refusedWhileInUse(before) ??', replace: '' }],
+  },
+  {
+    name: 'undelete-keeps-the-record-of-events',
+    about: 'The next delete of the stream waits for a decision about events that it has not received.',
+    edits: [{ file: 'src/catalog/streams/commands.ts', find: 'lateEvents: undefined,', replace: '' }],
+  },
+  {
+    name: 'gateway-misses-a-discard',
+    about: 'The gateway acknowledges events that are certain to be purged.',
+    edits: [{ file: LINK, find: 'includePurgeProgress: true', replace: 'includePurgeProgress: false' }],
+  },
+  {
+    name: 'gateway-drops-events-during-a-purge',
+    about: 'Clients drop the events that the next stream of the name should get.',
+    edits: [{ file: DECIDE, find: 'if (isFreeSoon(known, knowledge.clusterTimeMs))', replace: 'if (false)' }],
   },
   {
     name: 'gateway-changes-streams-without-the-catalog',

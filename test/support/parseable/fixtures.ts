@@ -90,6 +90,8 @@ export function purgeOf(fields: Partial<PurgeStatus>): PurgeStatus {
     pause: undefined,
     emptiedRevision: undefined,
     wasEmptied: undefined,
+    lateEvents: undefined,
+    deleteNote: '',
     ...fields,
   };
 }

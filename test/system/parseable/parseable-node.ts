@@ -116,7 +116,11 @@ export class ParseableNode {
 
   /** Deletes it by Parseable's own call. The answer's status. */
   async remove(stream: string): Promise<number> {
-    return (await this.#call('DELETE', pathOf(stream))).status;
+    return (await this.removeWithAnswer(stream)).status;
+  }
+
+  removeWithAnswer(stream: string): Promise<Answer> {
+    return this.#call('DELETE', pathOf(stream));
   }
 
   /** The answer's status. */

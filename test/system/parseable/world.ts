@@ -149,6 +149,11 @@ export class World {
     this.gateway.process.start();
   }
 
+  /** The caller starts and stops it. */
+  secondGateway(): Promise<World['gateway']> {
+    return gatewayOf(this.deployment, this.cluster.endpoints.join(), this.#directory, 'gateway-2.log');
+  }
+
   untilGatewayIsReady(): Promise<void> {
     return untilTrue('the gateway lets writes through', START_WITHIN_MS, () =>
       isReady(this.gateway.node.url),
@@ -255,10 +260,11 @@ async function gatewayOf(
   deployment: Deployment,
   endpoints: string,
   directory: string,
+  logName = 'gateway.log',
 ): Promise<World['gateway']> {
   const [port = 0] = await freePorts(HOST, 1);
   return {
-    process: gatewayProcess(deployment, endpoints, port, join(directory, 'gateway.log')),
+    process: gatewayProcess(deployment, endpoints, port, join(directory, logName)),
     node: new ParseableNode(`http://${HOST}:${port}`, deployment.credentials),
   };
 }

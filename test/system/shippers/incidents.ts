@@ -31,6 +31,8 @@ const LONG_OUTAGE_MS = 390_000;
 /** Longer than the gateway trusts its last view of the catalog. */
 const NO_MAJORITY_MS = 45_000;
 const DRAINING_WITHIN_MS = 60_000;
+/** Every shipper retries several times. */
+const STALLED_MS = 45_000;
 /** Every shipper sends a batch within this time. */
 const FLUSHED_WITHIN_MS = 5_000;
 /** On a busy machine, Fluentd can work on one portion of a backlog for 40 s before it reads the next. */
@@ -68,7 +70,7 @@ async function realLogs(world: World, deleted: readonly string[], traffic: Traff
     log.stopTrickle();
     await log.untilReadersRest(quietMs);
   };
-  await passPointOfNoReturn(world, deleted);
+  await discard(world, deleted);
   await lastIngestNode(world).stop();
   await trickle();
   log.writeBacklog();
@@ -87,17 +89,25 @@ async function remove({ client }: World, streams: readonly string[]): Promise<vo
   await Promise.all(streams.map((name) => client.deleteStream({ name })));
 }
 
-/** The streams stay PURGING. */
-async function passPointOfNoReturn({ client }: World, streams: readonly string[]): Promise<void> {
+/** The streams stay DELETED, and their events get 410. */
+async function discard(world: World, streams: readonly string[]): Promise<void> {
+  await remove(world, streams);
+  await Promise.all(streams.map((name) => world.client.retryPurge({ name, discardNewWrites: true })));
+}
+
+/** The streams stay PURGING, and their events get 503. */
+async function stallPurges({ client }: World, streams: readonly string[]): Promise<void> {
   await Promise.all(
     streams.map(async (name) => {
       await client.deleteStream({ name, gracePeriodMs: 0 });
+      await client.retryPurge({ name, discardNewWrites: true });
       await untilTrue(`${name} is PURGING`, DRAINING_WITHIN_MS, async () => {
         return (await client.getStream({ name })).stream.state === 'PURGING';
       });
       await client.pausePurges({ name });
     }),
   );
+  await sleep(STALLED_MS);
 }
 
 async function undeleteLater({ client }: World, streams: readonly string[]): Promise<void> {
@@ -145,6 +155,7 @@ export const INCIDENTS: readonly Incident[] = [
       await undeleteLater(world, deleted);
     },
   },
+  { name: 'other-purging', kind: 'standalone', deletes: 'for good', run: stallPurges },
   {
     name: 'recovery-open',
     kind: 'standalone',

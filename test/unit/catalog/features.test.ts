@@ -21,6 +21,7 @@ it.each([
   [{ kind: 'correctDeleteTime' }, 38],
   [{ kind: 'finishRecovery' }, 42],
   [{ kind: 'raiseGeneration' }, 43],
+  [{ kind: 'recordLateEvents' }, 46],
 ])('refuses %j below level %i', (command, level) => {
   const refusal = { reason: 'FEATURE_NOT_ENABLED', metadata: { feature_level: String(level) } };
   expect(at(level - 1, command)).toMatchObject({ ok: false, refusal });
@@ -41,6 +42,7 @@ it.each([
   ['createStream', 'isPrefixDerived', 44],
   ['createStream', 'occupiedIncarnations', 44],
   ['createStream', 'isPrefixEmpty', 45],
+  ['markDeleted', 'note', 46],
 ])('proposes %s without %s below level %i', (kind, field, level) => {
   const command = { kind, [field]: true };
   expect(at(level - 1, command)).toEqual({ ok: true, command: { kind } });

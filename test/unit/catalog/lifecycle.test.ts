@@ -56,6 +56,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: '! STREAM_NOT_FOUND',
     endGracePeriod: '! STREAM_NOT_FOUND',
     amendReceipt: '! STREAM_NOT_FOUND',
+    recordLateEvents: '! STREAM_NOT_FOUND',
   },
   ACTIVE: {
     createStream: '! STREAM_EXISTS',
@@ -79,6 +80,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: '! STREAM_NOT_DELETED',
     endGracePeriod: '! STREAM_NOT_DELETED',
     amendReceipt: '! STREAM_NOT_DELETED',
+    recordLateEvents: '! STREAM_NOT_DELETED',
   },
   DELETED: {
     createStream: 'new incarnation',
@@ -103,6 +105,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: 'DELETED (no event)',
     endGracePeriod: '=',
     amendReceipt: '! PURGE_PENDING',
+    recordLateEvents: 'DELETED (no event)',
   },
   DRAINING: {
     createStream: 'new incarnation',
@@ -127,6 +130,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: 'DRAINING (no event)',
     endGracePeriod: '=',
     amendReceipt: 'DRAINING (no event)',
+    recordLateEvents: '! PURGE_STARTED',
   },
   PURGING: {
     createStream: 'new incarnation',
@@ -151,6 +155,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: 'PURGING (no event)',
     endGracePeriod: '=',
     amendReceipt: 'PURGING (no event)',
+    recordLateEvents: '! PURGE_STARTED',
   },
   PURGED: {
     createStream: 'new incarnation',
@@ -175,6 +180,7 @@ const TABLE: Record<LifecycleState, Record<StreamCommandKind, Expected>> = {
     correctDeleteTime: 'PURGED (no event)',
     endGracePeriod: '=',
     amendReceipt: 'PURGED (no event)',
+    recordLateEvents: '! PURGE_STARTED',
   },
 };
 
@@ -207,6 +213,15 @@ const COMMANDS: Record<
     tombstoneRevision: incarnation + 1,
     realDeleteTimeMs: 1,
     deleteLagMs: undefined,
+  }),
+  recordLateEvents: (incarnation) => ({
+    kind: 'recordLateEvents',
+    tenant: '',
+    name: 'app',
+    incarnation,
+    tombstoneRevision: incarnation + 1,
+    ageMs: 0,
+    sender: 'user shipper',
   }),
   endGracePeriod: () => endGrace('app'),
   amendReceipt: (incarnation) => amend('app', incarnation),

@@ -231,6 +231,7 @@ describe('the methods', () => {
         "StorageService/ListReceipts": "reader ingest operator admin",
         "StorageService/ListUsage": "reader ingest operator admin",
         "StorageService/PausePurges": "operator admin",
+        "StorageService/RecordLateEvents": "ingest operator admin",
         "StorageService/RepairStream": "operator admin",
         "StorageService/ResumePurges": "operator admin",
         "StorageService/RetryPurge": "operator admin",

@@ -37,10 +37,11 @@ const FILTERS = `allTenants namePrefix pageSize pageToken showDeleted states pha
 /** Fields that cannot reach another stream. The catalog accepts an incarnation only together with its own name. */
 const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife checkPrefix gracePeriod allowMissing reason
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
-  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter`;
+  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter note
+  tombstoneRevision age sender`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
-  nodeKind nodeFault forgotten occupied refusedEvents keepsNoData nodeVersion safeHolds retentionProblem`;
+  nodeKind nodeFault forgotten occupied keepsNoData nodeVersion safeHolds retentionProblem`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));

@@ -147,11 +147,11 @@ export function policyText(policy) {
 }
 
 /** @param {ReceiptRow} row */
-function orderText({ deletedBy, approvedBy, graceEndedBy }) {
+function orderText({ deletedBy, deleteNote, approvedBy, graceEndedBy }) {
   /** @param {string} act @param {string | null} by */
   const signed = (act, by) => by !== null && (by === '' ? act : `${act} by ${by}`);
   const graceEnded = signed('grace period ended', graceEndedBy === '' ? 'hand' : graceEndedBy);
-  const parts = [deletedBy, signed('approved', approvedBy), graceEnded];
+  const parts = [deletedBy, deleteNote && `for ${deleteNote}`, signed('approved', approvedBy), graceEnded];
   return parts.filter(Boolean).join(', ') || '-';
 }
 

@@ -210,7 +210,7 @@ function findingCard(finding) {
 
 /** @param {StreamFacts} stream @param {number} nowMs */
 function recordSections(stream, nowMs) {
-  const { labels, deleteTimeMs, purgeTimeMs } = stream;
+  const { labels, deleteTimeMs, deleteNote, lateEvents, purgeTimeMs } = stream;
   return [
     section(
       'record',
@@ -221,6 +221,11 @@ function recordSections(stream, nowMs) {
         ['Incarnation', String(stream.incarnation)],
         ['Created', whenAndWho(stream.createTimeMs, stream.createdBy, nowMs)],
         deleteTimeMs > 0 && ['Deleted', whenAndWho(deleteTimeMs, stream.deletedBy, nowMs)],
+        deleteNote !== '' && ['Deleted for', h('bdi', {}, deleteNote)],
+        lateEvents !== null && [
+          'Latest event',
+          whenAndWho(lateEvents.latestTimeMs, lateEvents.sender, nowMs),
+        ],
         purgeTimeMs > 0 && ['Purged', whenAndWho(purgeTimeMs, '', nowMs)],
       ]),
     ),

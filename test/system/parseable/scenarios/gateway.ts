@@ -7,7 +7,6 @@ import { eventsOf } from '../test-stream.js';
 import { until, untilTrue } from '../waiting.js';
 
 const EVENTS = 100;
-const GONE = 410;
 const NOT_YET = 503;
 const REFUSED_WITHIN_MS = 10_000;
 const REUSABLE_WITHIN_MS = 180_000;
@@ -40,10 +39,9 @@ async function run(stage: Stage): Promise<void> {
     deleted !== undefined && deleted.state !== 'ACTIVE',
     `DELETE through the gateway must mark ${stream.name} deleted; it is ${deleted?.state ?? 'unknown'}`,
   );
-  await stream.send(node, 1);
   await stage.untilDraining(stream);
-  await untilTrue('the gateway refuses events with 410', REFUSED_WITHIN_MS, async () => {
-    return (await node.ingest(stream.name, eventsOf(stream.name, 1))) === GONE;
+  await untilTrue('the gateway refuses events with 503', REFUSED_WITHIN_MS, async () => {
+    return (await node.ingest(stream.name, eventsOf(stream.name, 1))) === NOT_YET;
   });
   await stream.untilPurged();
   await stream.mustBePurged();
@@ -52,7 +50,7 @@ async function run(stage: Stage): Promise<void> {
     late === NOT_YET,
     `events for a name whose prefix is not free yet must be refused with 503; the gateway answers ${late}`,
   );
-  stage.note('200 in the grace period, 410 after it, 503 for the purged name, 0 objects');
+  stage.note('503 during the purge and for the purged name, 0 objects');
 
   const again = await until('PUT creates the name again', REUSABLE_WITHIN_MS, async () => {
     const status = await node.create(stream.name);

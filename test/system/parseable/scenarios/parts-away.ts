@@ -14,7 +14,7 @@ const OLD_ON_EACH = 20;
 /** No old event has one of these numbers. */
 const NEW_NUMBERS = Array.from({ length: 10 }, (_, at) => OLD_ON_EACH + at);
 const RETENTION = [{ description: 'old', action: 'delete', duration: '1d' }];
-const GONE = 410;
+const NOT_YET = 503;
 const LOOK_EVERY_MS = 2_000;
 /** Enough for a purge that wrongly continues without the part. */
 const PURGE_MS = 15_000;
@@ -152,7 +152,7 @@ async function mustWait(stage: Stage, outage: Outage, before: readonly string[])
       // An event for a DELETED stream would make its purge ask an operator. Without a node, nobody can check the login.
       if (state === 'DELETED' || part === 'standalone node') continue;
       const status = await gateway.node.ingest(stream.name, eventsOf(stream.name, 1));
-      stage.must(status === GONE, `the gateway answers ${status} for ${stream.name} ${when}`);
+      stage.must(status === NOT_YET, `the gateway answers ${status} for ${stream.name} ${when}`);
     }
   });
   if (part !== 'query node') await late.mustStillHold(before, when);

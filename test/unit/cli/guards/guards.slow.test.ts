@@ -71,6 +71,29 @@ describe('purge now', () => {
     });
   });
 
+  it('says at once that a stream is in use, and purges it only with --discard-new-writes', async () => {
+    const web = () => readCurrent(world.node.catalog, '', 'web')!;
+    const { incarnation, tombstoneRevision = 0 } = web();
+    const events = { tenant: '', name: 'web', incarnation, tombstoneRevision, ageMs: 0, sender: 'user ann' };
+    world.node.apply({ kind: 'recordLateEvents', ...events });
+    expect((await sexton('stream get web')).stdout).toMatch(/late events +first at .* from user ann/);
+    const waiting = await sexton('purge now web -y --wait');
+    expect(waiting.status).not.toBe(0);
+    expect(waiting.stderr).toMatch(
+      /error: web is still in use: .*user ann.*stream undelete.*--discard-new-writes/,
+    );
+    expect((await sexton('purge now web --discard-new-writes --dry-run')).stdout).toMatch(
+      /new writes +are also removed.*user ann/,
+    );
+    await sexton('purge now web --discard-new-writes', { ask: () => Promise.resolve('n') });
+    expect(web().purge.discardNewWrites).toBe(false);
+    expect(await sexton('purge now web --discard-new-writes -y')).toMatchObject({
+      status: 0,
+      stdout: expect.not.stringContaining('in use'),
+    });
+    expect(web().purge.discardNewWrites).toBe(true);
+  });
+
   it('says what only a person can lift before --wait waits', async () => {
     await sexton('purge pause --all');
     expect((await sexton('purge now web --dry-run')).stdout).not.toMatch(/waits for +nothing/);

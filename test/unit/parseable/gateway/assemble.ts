@@ -95,7 +95,7 @@ export async function assembleGateway(
       backoff: { initialMs: 1, maxMs: 10 },
     },
     {
-      client: catalog.client,
+      client: { ...catalog.client, guards: { recordLateEvents: (input) => catalog.recordLateEvents(input) } },
       sessions,
       closeSession: async (_sessionId, options) => closings.push(options),
       nodeProblem: () => nodeProblem(pools, systemClock.monotonicMs()),

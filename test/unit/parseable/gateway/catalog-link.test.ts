@@ -27,7 +27,7 @@ it('asks for a listing after each interruption, during which a rollback may have
       backoff: { initialMs: 1, maxMs: 1 },
     },
     {
-      client: { watchStreams },
+      client: { watchStreams, guards: { recordLateEvents: refuse } },
       sessions: { open: refuse },
       closeSession: refuse,
       clock: systemClock,

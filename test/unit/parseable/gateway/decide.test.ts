@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   decide,
+  KEEP_EVENTS_MS,
   notReadyBecause,
   type Decision,
   type Knowledge,
@@ -36,11 +37,13 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
           incarnation: 7,
           tombstoneRevision: 9,
           purgeAfterMs: NOW_MS + 1,
+          drainTimeMs: state === 'PURGING' ? NOW_MS - KEEP_EVENTS_MS : undefined,
           reusableAfterMs: NOW_MS + 90_000,
         };
   return {
     unknownBecause,
     stateOf: () => known,
+    hasRecordedEvents: () => true,
     isListed: true,
     isAdmitted: true,
     hasDead: known !== undefined,
@@ -74,6 +77,27 @@ describe('decide', () => {
       );
     },
   );
+
+  it.each([
+    [{ state: 'DELETED' }, 'recordEvents'],
+    [{ state: 'DELETED', discardsNewWrites: true }, '410 STREAM_DELETED'],
+    [{ state: 'DELETED', discardsNewWrites: true, hasGraceEnded: true }, '503 STREAM_DELETED'],
+    [{ state: 'DELETED', discardsNewWrites: true, purgeAfterMs: NOW_MS }, '503 STREAM_DELETED'],
+    [
+      { state: 'DELETED', discardsNewWrites: true, purgeAfterMs: NOW_MS - KEEP_EVENTS_MS },
+      '410 STREAM_DELETED',
+    ],
+    [{ state: 'PURGING', purgeAfterMs: 0, drainTimeMs: NOW_MS - KEEP_EVENTS_MS + 1 }, '503 STREAM_PURGING'],
+    [{ state: 'PURGING', purgeAfterMs: 0, drainTimeMs: NOW_MS - KEEP_EVENTS_MS }, '410 STREAM_PURGING'],
+  ] as const)('answers the first events for %j with %s', (fields, answer) => {
+    const known = { ...knowing('DELETED').stateOf(WEB)!, ...fields };
+    const knowledge = { ...knowing('DELETED'), stateOf: () => known, hasRecordedEvents: () => false };
+    const decision = decide(ROUTES['events']!, knowledge, RULES);
+    expect(shown(decision)).toBe(answer);
+    expect(decision.kind === 'refuse' && decision.refusal.retryAfterMs !== undefined).toBe(
+      answer.startsWith('503'),
+    );
+  });
 
   it("neither creates nor deletes Parseable's own streams", () => {
     const stream = { tenant: '', name: 'pstats' };

@@ -322,23 +322,6 @@ describe('forwarding', () => {
 });
 
 describe('refusals', () => {
-  it('forwards events for a DELETED stream, and reports those that the node has accepted', async () => {
-    const node = await fakeNode();
-    const world = await gateway({ node: node.url }, (catalog) => {
-      catalog.change('DELETED', { name: 'dead', ...DELETED });
-    });
-    await untilReady(world);
-    const [holder] = world.sessions.holders.values();
-    const post = async (headers: http.OutgoingHttpHeaders) =>
-      (await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '{}' })).status;
-    expect(await post({ 'x-p-stream': 'dead' })).toBe(401);
-    expect(await post({ ...auth, 'x-p-stream': 'web' })).toBe(200);
-    expect(holder?.problems()).toEqual({});
-    expect(await post({ ...auth, 'x-p-stream': 'dead' })).toBe(200);
-    expect(holder?.problems().refusedEvents).toMatchObject([{ incarnation: 7 }]);
-    expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'dead']);
-  });
-
   it('refuses events from the point of no return on, and says until when a stream can be undeleted', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url }, (catalog) => {

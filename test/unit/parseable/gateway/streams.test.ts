@@ -70,7 +70,9 @@ describe('DELETE /api/v1/logstream/NAME', () => {
         /^log stream web deleted\n.*SQL can read.*sexton purge now web\n.*pstats.*\n$/,
       ),
     });
-    expect(asked).toEqual([{ tenant: '', name: 'web', incarnation: 7, gracePeriodMs: 3_600_000 }]);
+    expect(asked).toEqual([
+      { tenant: '', name: 'web', incarnation: 7, note: 'user admin at 127.0.0.1', gracePeriodMs: 3_600_000 },
+    ]);
     expect(node.calls()).toEqual([TENANT_PROBE, PROBE]);
     expect(node.streams.has('web')).toBe(true);
   });

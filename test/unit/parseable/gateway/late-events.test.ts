@@ -1,0 +1,115 @@
+/** Events for a deleted stream, over real connections. The simulator has the races, the rounds and the lost connections. */
+import type { OutgoingHttpHeaders } from 'node:http';
+import { describe, expect, it } from 'vitest';
+import { noteViolations } from '../../../../src/catalog/names.js';
+import { SextonError, type DeleteStreamInput } from '../../../../src/client/index.js';
+import { senderOf } from '../../../../src/parseable/gateway/sender.js';
+import { purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
+import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
+import { answerOf, call, fakeNode, gateway, until, untilReady, useGatewayWorld } from './world.js';
+
+useGatewayWorld();
+
+const DELETED = { state: 'DELETED', purgeAfterMs: Date.UTC(2099, 0, 1), tombstoneRevision: 90 } as const;
+const basic = (login: string): string => `Basic ${Buffer.from(login).toString('base64')}`;
+
+async function deployment() {
+  const node = await fakeNode();
+  const world = await gateway({ node: node.url }, (catalog) => {
+    catalog.change('DELETED', { name: 'dead', ...DELETED });
+  });
+  await untilReady(world);
+  const post = (name = 'dead', login: OutgoingHttpHeaders = { authorization: WRITER }) =>
+    call(world.port, 'POST', '/api/v1/ingest', { headers: { ...login, 'x-p-stream': name }, body: '{}' });
+  return { node, world, post };
+}
+
+it('records the first events for a DELETED stream, and none of a stranger or a live stream', async () => {
+  const { node, world, post } = await deployment();
+  expect([(await post('dead', {})).status, (await post('web')).status]).toEqual([401, 200]);
+  expect(world.catalog.lateEvents).toEqual([]);
+  expect([(await post()).status, (await post()).status]).toEqual([200, 200]);
+  expect(world.catalog.lateEvents[0]).toMatchObject({
+    name: 'dead',
+    tombstoneRevision: 90,
+    sender: expect.stringMatching(/^user \w+ at 127.0.0.1$/),
+  });
+  expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'dead', 'dead']);
+});
+
+it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED', 'PURGE_STARTED', 'DEADLINE_EXCEEDED'] as const)(
+  'lets the client keep its events while their record fails with %s',
+  async (reason) => {
+    const { node, world, post } = await deployment();
+    const { recordLateEvents } = world.catalog;
+    world.catalog.recordLateEvents = () => Promise.reject(new SextonError(reason, 'refused'));
+    expect(await post()).toMatchObject({ status: 503, headers: { 'retry-after': '5' } });
+    expect(node.events).toEqual([]);
+    world.catalog.recordLateEvents = recordLateEvents;
+    expect((await post()).status).toBe(200);
+  },
+);
+
+it('lists again when a record shows a discard that the watch has missed', async () => {
+  const { world, post } = await deployment();
+  const { catalog, link } = world;
+  catalog.streams.set('/dead', {
+    ...catalog.streams.get('/dead')!,
+    purge: purgeOf({ discardNewWrites: true }),
+  });
+  await post();
+  catalog.progress();
+  await until(() => link.states.get({ tenant: '', name: 'dead' })?.discardsNewWrites === true);
+  expect((await post()).status).toBe(410);
+});
+
+it.each([true, false])('notes who deletes, and says whether the stream is in use: %s', async (isInUse) => {
+  const { world, post } = await deployment();
+  if (isInUse) await post('web');
+  const orders: DeleteStreamInput[] = [];
+  world.calls.getStream = () => answerOf(streamOf({ name: 'web', state: 'ACTIVE' }));
+  world.calls.deleteStream = (input) => {
+    orders.push(input);
+    return Promise.resolve(streamOf({ name: 'web', ...DELETED, revision: 1 }));
+  };
+  const { body } = await call(world.port, 'DELETE', '/api/v1/logstream/web', {
+    headers: { authorization: EDITOR },
+  });
+  expect(orders).toMatchObject([{ note: expect.stringMatching(/^user \w+ at 127.0.0.1$/) }]);
+  expect(/in use: user .*stream undelete web .*purge now web .*--discard-new-writes/s.test(body)).toBe(
+    isInUse,
+  );
+});
+
+describe('the sender', () => {
+  const authorization = basic('ann:secret');
+  it.each([
+    [{ authorization }, 'user ann'],
+    [{ authorization, cookie: 'session=1' }, 'user ann'],
+    [{ authorization, 'x-api-key': 'key' }, 'an API key'],
+    [{ authorization: 'Bearer key' }, 'an API key'],
+    [{ authorization, 'x-amz-firehose-common-attributes': '{}' }, 'a Firehose client'],
+    [{ cookie: 'session=1; username=boss' }, 'a console session'],
+    [{ authorization: `${basic('boss:x')}!`, cookie: 'session=1' }, 'an unknown login'],
+    [{ authorization, 'x-forwarded-for': '::ffff:10.0.0.1' }, 'user ann at 10.0.0.1'],
+    [
+      { authorization, 'x-forwarded-for': '9.9.9.9, 10.0.0.7, ::1' },
+      'user ann at ::1, forwarded for 10.0.0.7',
+    ],
+    [{ authorization, 'x-forwarded-for': '<b>, 10.0.0.1' }, 'user ann at 10.0.0.1'],
+  ])('of %j is %s', (headers, sender) => {
+    expect(senderOf(headers)).toBe(sender);
+  });
+
+  it.each(['\u0007\n\u202e', '語'.repeat(99), `a${'😀'.repeat(99)}`])(
+    'fits into the catalog with the name %j',
+    (name) => {
+      const address = 'ffff:ffff:ffff:ffff:ffff:ffff:255.255.255.255';
+      const sender = senderOf({
+        authorization: basic(`${name}:x`),
+        'x-forwarded-for': `${address}, ${address}`,
+      });
+      expect(noteViolations('sender', sender)).toEqual([]);
+    },
+  );
+});
