@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EVENT_MARGIN_MS } from '../../../../src/purge/evidence/rules.js';
+import { dataKeys } from '../bucket.js';
 import type { Scenario, Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';
 import { rarely, untilTrue } from '../waiting.js';
@@ -90,11 +91,13 @@ async function stale(stage: Stage): Promise<void> {
   await sleep(Math.max(0, (purged.deleteTimeMs ?? 0) + EVENT_MARGIN_MS + 60_000 - Date.now()));
   // The node makes the stream again; its metadata then go, as a delete that skips the node takes them.
   await stream.send(node, ON_EACH);
+  // Parseable 3 uploads new columns only if the query node knows their stream.
+  stage.must(await stage.world.query.holds(stream.name), `the query node must load ${stream.name}`);
   await stage.world.bucket.empty(stream.prefix);
   await stream.send(node, ON_EACH);
   await untilTrue('the node uploads without metadata', STALE_UPLOAD_WITHIN_MS, async () => {
     const keys = await stream.keys();
-    return keys.length > 0 && !keys.some((key) => key.endsWith('stream.json'));
+    return dataKeys(keys).length > 0 && !keys.some((key) => key.endsWith('stream.json'));
   });
   const uploaded = (await stream.keys()).length;
   stage.say(`${node.url} wrote ${uploaded} objects that no node lists`);
