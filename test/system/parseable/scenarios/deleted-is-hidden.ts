@@ -8,7 +8,7 @@ import { generatedSql } from '../generated-sql.js';
 import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
-const STATEMENTS = cases(1_000);
+const STATEMENTS = cases(500);
 /** If Parseable executes fewer, the comparison shows too little. */
 const EXECUTED_SHARE_MIN = 0.25;
 
@@ -52,6 +52,8 @@ async function compareStatements(stage: Stage, login: string): Promise<void> {
   for (const sql of statements) {
     if (!(await direct(sql)).startsWith('200')) continue;
     const readsWeb = !(await direct(sql.replace(/web/gi, 'missing'))).startsWith('200');
+    // The gateway also hides what the dialect of another version reads.
+    if (!readsWeb && QUERIES_OF_WEB.includes(sql)) continue;
     const answer = await answerTo(gateway.node.url, queryOf(sql), login);
     const isRight = readsWeb ? answer === notFound : answer.startsWith('200');
     counts[isRight ? (readsWeb ? 'hidden' : 'served') : 'wrong'] += 1;

@@ -5,7 +5,7 @@
 import { answerTo, basic, queryOf, type Call } from '../api-calls.js';
 import type { Scenario, Stage } from '../stage.js';
 import { UPLOAD_CYCLE_MS } from '../test-stream.js';
-import { rarely, untilTrue } from '../waiting.js';
+import { untilTrue } from '../waiting.js';
 
 /** It is the value of a field, and the name of another. */
 const SECRET = 'hunter2';
@@ -45,7 +45,7 @@ function routesOf({ name, pTimestamp }: Planted): readonly Call[] {
     ...reads('prism/v1', `home home/search?key=secret logstream/${name}/info otel_generator`),
     queryOf(`select * from "${name}"`),
     ['POST', 'v1/query?streaming=true&fields=true', { query: `select * from "${name}"`, ...range() }],
-    ['POST', 'v1/query/context', { dataset: name, pTimestamp, message: 'anchor', contextWindow: '5m' }],
+    ['POST', 'v1/query/context', { dataset: name, pTimestamp, message: 'anchor', contextWindow: '2s' }],
     ['POST', 'v1/counts', { stream: name, ...range(), conditions: { groupBy: ['message'] } }],
     ['POST', 'prism/v1/datasets', {}],
     ['POST', 'prism/v1/datasets', { streams: [name] }],
@@ -61,10 +61,11 @@ function toolCallsOf(stage: Stage, { name: tool, inputSchema }: Tool, planted: P
   const values: Readonly<Record<string, readonly unknown[]>> = {
     ...Object.fromEntries(Object.entries(range()).map(([member, time]) => [member, [time]])),
     dataset: [name],
-    query: [`select message from "${name}"`, 'secret'],
+    query: [`select p_timestamp, message from "${name}"`, 'secret'],
     telemetryType: [telemetryType],
     pTimestamp: [pTimestamp],
     message: ['anchor'],
+    contextWindow: ['2s'],
     traceId: [TRACE_ID],
     selectedDataset: [undefined, name.toUpperCase()],
     contextDataset: [undefined, name],
@@ -122,11 +123,16 @@ async function run(stage: Stage): Promise<void> {
   const calls: (readonly [name: string, call: Call])[] = [];
   for (const telemetryType of ['logs', 'traces'] as const) {
     const { name } = streams[telemetryType];
-    let answer = '';
-    await untilTrue(`SQL finds the events of ${name}`, rarely(2 * UPLOAD_CYCLE_MS), async () => {
-      answer = await ask(queryOf(`select p_timestamp from "${name}"`));
-      return answer.startsWith('200 [{');
+    // The context of an event is found only after its upload.
+    await untilTrue(`the events of ${name} are uploaded`, 2 * UPLOAD_CYCLE_MS, async () => {
+      const [key] = await streams[telemetryType].dataKeys();
+      return key !== undefined && (await stage.world.bucket.hasSnapshotSince(key));
     });
+    await streams[telemetryType].untilCount(
+      telemetryType === 'logs' ? events.length : 1,
+      'before the delete',
+    );
+    const answer = await ask(queryOf(`select p_timestamp from "${name}"`));
     const [{ p_timestamp: time }] = bodyOf(answer) as [{ p_timestamp: string }];
     const planted = { name, telemetryType, pTimestamp: `${time}Z` };
     for (const call of [...routesOf(planted), ...tools.flatMap((tool) => toolCallsOf(stage, tool, planted))])
