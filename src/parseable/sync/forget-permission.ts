@@ -10,7 +10,7 @@
  *   that one up too.
  * - Once the prefix is emptied, a node's memory may be stale, and only the bucket shows a later incarnation.
  */
-import { incarnationOfMetadata } from '../../bucket-layout/incarnation-of-metadata.js';
+import { incarnationOfMetadata, SKEW_MS } from '../../bucket-layout/incarnation-of-metadata.js';
 import type { PurgeSummary, SextonClient, Stream } from '../../client/index.js';
 import type { Clock } from '../../shared/clock.js';
 import { clearStream, type Clearance, type Occupant } from '../../shared/destruction-gate.js';
@@ -25,9 +25,10 @@ const PAUSE_READS_MAX = 6;
 
 /**
  * A clearance: the delete may be sent now. `absent`: the node does not hold this incarnation. `over`: the node need not
- * forget the stream any more. `again`: time has passed, and the facts must be read again.
+ * forget the stream any more. `again`: time has passed, and the facts must be read again. `early`: the stream was deleted a moment ago, and
+ * the answer will be clear within seconds.
  */
-export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'again';
+export type Permission = Clearance<'forget'> | 'absent' | 'over' | 'again' | 'early';
 
 /** `occupied`: the node has the stream, and the bucket has metadata of the name. `isDiscarded`: an operator has given up new writes. */
 export type LastPermission =
@@ -81,6 +82,7 @@ export class ForgetPermission {
     const occupant = isDiscarded ? 'none' : occupantOf(entry, facts);
     // The purge spares a later incarnation too, and adopts it.
     if (occupant === 'other') return 'absent';
+    if (occupant === 'unknown' && isJustDeleted(facts)) return 'early';
     // Somebody may have put the stream back, and a second delete could destroy its last copy. The purge asks an operator.
     if (facts.stream.purge?.wasEmptied === true && entry.hasMetadata && !isDiscarded) return 'absent';
     const permission = this.#passGate(tombstone, facts, occupant);
@@ -196,6 +198,11 @@ const WAITS = {
     'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
     "'sexton purge retry NAME --discard-new-writes' discards whatever the node holds",
 } as const;
+
+/** So soon after the delete, an unclear time of creation is normal for a young stream. */
+function isJustDeleted({ stream, clusterTimeMs = Infinity }: CatalogFacts): boolean {
+  return clusterTimeMs < (stream?.deleteTimeMs ?? -Infinity) + 2 * SKEW_MS;
+}
 
 /** The request would be the first step that removes anything. The purge therefore counts as beginning now. */
 function occupantOf({ hasMetadata, createdMs }: StreamEntry, facts: CatalogFacts): Occupant {

@@ -15,6 +15,8 @@ import { ForgetPlan, type ForgetPlanOptions, type ForgetRequest } from './forget
 import { HotTierQuestions } from './hot-tier-questions.js';
 import type { ReceiptAmender } from './receipt-amender.js';
 
+const EARLY_RETRY_MS = 1_000;
+
 export interface NodeDutiesDeps {
   readonly node: ParseableNode;
   readonly permission: Pick<ForgetPermission, 'whileDraining' | 'mayLoad' | 'afterEmptying'>;
@@ -92,8 +94,8 @@ export class NodeDuties {
     const { prefix, incarnation } = tombstone;
     const askedMs = clock.monotonicMs();
     const permission = await this.#deps.permission.whileDraining(tombstone, signal);
-    if (permission === 'again') {
-      drains.withdrawn(request, clock.monotonicMs());
+    if (permission === 'again' || permission === 'early') {
+      drains.withdrawn(request, clock.monotonicMs() + (permission === 'early' ? EARLY_RETRY_MS : 0));
       return;
     }
     if (permission === 'over') {

@@ -217,7 +217,10 @@ describe('a later incarnation of a draining stream', () => {
     const fake = await holding('Standalone');
     fake.createdAt.set('web', time);
     catalog.drain('web');
-    help(fake);
+    const sync = help(fake);
+    await clock.advance(5_000);
+    // The first ten seconds after the delete of a young stream are a wait, and not a failure.
+    expect([fake.deletes.length, statusOf(sync, fake).lastError]).toEqual([time === '' ? 1 : 0, '']);
     await clock.advance(MINUTE_MS);
     expect(fake.deletes).toHaveLength(1);
   });
