@@ -14,7 +14,7 @@ import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
-import { inUseText } from '../purges/in-use.js';
+import { inUseText, refuseWhileInUse } from '../purges/in-use.js';
 import { reason } from '../purges/render.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
 import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
@@ -137,7 +137,9 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
       io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
     if (flags.wait !== undefined) {
       // A script has no line of progress, and nobody would learn that the purge needs a person.
-      for (const text of (await progressOf(io, client, after)).waitsFor)
+      const now = await progressOf(io, client, after);
+      refuseWhileInUse(now.stream);
+      for (const text of now.waitsFor)
         io.stderr(`${printable(`the purge of ${qualifiedName(after)} waits for ${text}`)}\n`);
       await waitForPurge(io, client, after, { limitMs: flags.wait });
     }

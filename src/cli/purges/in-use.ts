@@ -1,6 +1,8 @@
 /** What the command line says about a deleted stream that still gets events. */
 import type { Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import { lateEventsText, replaceCommand } from '../../shared/late-events.js';
+import { qualifiedName } from '../../shared/text.js';
 import { undeleteCommand } from '../../shared/undelete-command.js';
 
 /** Undefined: no gateway has recorded events, or an operator has decided about them. */
@@ -11,4 +13,10 @@ export function inUseText(stream: Stream): string | undefined {
     `is still in use: ${lateEventsText(purge.lateEvents)}. ` +
     `Keep it with '${undeleteCommand(stream)}', or purge it with these events: '${replaceCommand(stream)}'`
   );
+}
+
+/** No wait can end that. Throws PURGE_PENDING. */
+export function refuseWhileInUse(stream: Stream): void {
+  const inUse = inUseText(stream);
+  if (inUse !== undefined) throw new SextonError('PURGE_PENDING', `${qualifiedName(stream)} ${inUse}`);
 }

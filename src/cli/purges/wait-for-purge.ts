@@ -7,7 +7,7 @@ import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
 import { count, qualifiedName, time, phaseName } from '../terminal/format.js';
 import { ProgressLine } from '../terminal/progress-line.js';
-import { inUseText } from './in-use.js';
+import { refuseWhileInUse } from './in-use.js';
 import { left, reason } from './render.js';
 
 type PurgeReader = Pick<SextonClient, 'getStream' | 'listPurgesPage'>;
@@ -34,8 +34,7 @@ export async function waitForPurge(
     while (stream.state !== 'PURGED') {
       if (stream.state === 'ACTIVE')
         throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
-      const inUse = inUseText(stream);
-      if (inUse !== undefined) throw new SextonError('PURGE_PENDING', `${qualifiedName(stream)} ${inUse}`);
+      refuseWhileInUse(stream);
       // The wait continues, because Sexton retries. The line is also for a log, which has no line of progress.
       // Only the list of purges shows that a stream has failed its last look.
       const isDue = stream.state === 'DELETED' && (stream.purgeAfterMs ?? Infinity) < Date.now() - intervalMs;

@@ -342,6 +342,7 @@ export class CatalogLink {
     // The purge waits for this report.
     if (closed.length > 0) this.#held?.nudge();
     if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
+    if (item.kind === 'event' && item.type === 'DELETED') this.lateEvents.hurryIfMissed(item.stream);
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;
       this.states.prune();

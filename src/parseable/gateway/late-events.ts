@@ -4,11 +4,12 @@
  * - The first event after a delete is forwarded only once it is recorded. No crash and no race with the point of no return can
  *   therefore leave an acknowledged event without a record.
  * - Later events do not wait. Every few seconds, a round records the latest one of each stream.
- * - The gateway may learn of a delete only after it has acknowledged events that followed it. The rounds record those too.
+ * - The gateway may learn of a delete only after it has acknowledged events that followed it. A round then begins at once.
  */
 import type { SextonClient, Stream } from '../../client/index.js';
 import { keepNewest } from '../../shared/bounded-map.js';
-import { sleep, type Clock } from '../../shared/clock.js';
+import type { Clock } from '../../shared/clock.js';
+import { WakeUp } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -40,7 +41,7 @@ export interface Arrival {
 }
 
 /** The pause between two rounds. */
-export const RECORD_EVERY_MS = 5_000;
+const RECORD_EVERY_MS = 5_000;
 /** A client waits for the first record, and some give up after 10 s. */
 const RECORD_TIMEOUT_MS = 5_000;
 /** An event of this age still shows that a stream is in use. */
@@ -54,10 +55,12 @@ export class LateEvents {
   readonly #recordedMs = new Map<number, number>();
   /** By the revision of a delete. Concurrent requests share one record. */
   readonly #inFlight = new Map<number, Promise<Refusal | undefined>>();
+  readonly #wakeUp: WakeUp;
   #loggedProblem: string | undefined;
 
   constructor(deps: LateEventsDeps) {
     this.#deps = deps;
+    this.#wakeUp = new WakeUp(deps.clock);
   }
 
   /** Whether the catalog has a record of events after this delete. */
@@ -84,6 +87,15 @@ export class LateEvents {
     this.#latest.delete(key);
     this.#latest.set(key, { stream, sender, beganMs });
     keepNewest(this.#latest, this.#deps.namesMax);
+    this.hurryIfMissed(stream);
+  }
+
+  /** Begins a round if an acknowledged event has followed the stream's delete, and none is recorded. The grace period may be short. */
+  hurryIfMissed(stream: StreamKey): void {
+    const known = this.#deps.stateOf(stream);
+    if (known?.state !== 'DELETED' || this.isRecorded(known)) return;
+    const latest = this.#latest.get(keyOf(stream));
+    if (latest !== undefined && this.#lacksRecord(stream, latest)) this.#wakeUp.notify();
   }
 
   /** The latest request that this gateway has acknowledged for the name, unless that was minutes ago. */
@@ -97,7 +109,7 @@ export class LateEvents {
   /** Runs the rounds until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     for (;;) {
-      await sleep(this.#deps.clock, RECORD_EVERY_MS, signal);
+      await this.#wakeUp.wait(RECORD_EVERY_MS, signal);
       if (signal.aborted) return;
       await this.#round(signal);
     }

@@ -1,5 +1,5 @@
 /**
- * A client sends one event around a delete. No node uploads it, so only the gateway knows of it. `event-oracle.ts` judges the events
+ * A client sends events around a delete. No node uploads them, so only the gateway knows of them. `event-oracle.ts` judges the events
  * for a delete that the gateway knows.
  */
 import type { StreamRecord } from '../../../src/catalog/types.js';
@@ -10,25 +10,35 @@ import { authorizationOf, EDITOR } from './parseable.js';
 import type { LateEventStory } from './plan.js';
 import type { Gateway } from './programs.js';
 
-const NAME = 'late';
 /** Covers the errors of the clocks, the time that a node needs for an event, and a round of records. */
 const SLACK_MS = 15_000;
 const GRACE_MS = 2 * SLACK_MS;
 
-export class LateEvent {
+/** The moment between the last look and the point of no return is short, so a world tries to hit it several times. */
+const RACES = 8;
+
+export async function playLateEvents(
+  deps: Omit<OutageDeps, 'startGateway'>,
+  story: LateEventStory,
+): Promise<void> {
+  const length = story === 'race' ? RACES : 1;
+  await Promise.all(Array.from({ length }, (_, at) => new LateEvent(deps, `late-${at}`).play(story)));
+}
+
+class LateEvent {
   readonly #deps: Omit<OutageDeps, 'startGateway'>;
   readonly #stream: { readonly tenant: string; readonly name: string };
   readonly #gateway: Gateway;
 
-  constructor(deps: Omit<OutageDeps, 'startGateway'>) {
+  constructor(deps: Omit<OutageDeps, 'startGateway'>, name: string) {
     this.#deps = deps;
-    this.#stream = { tenant: deps.plan.hasTenants ? EDITOR.tenant : '', name: NAME };
+    this.#stream = { tenant: deps.plan.hasTenants ? EDITOR.tenant : '', name };
     this.#gateway = deps.random.pick(deps.gateways);
   }
 
   async play(story: LateEventStory): Promise<void> {
     const { parseable, admin, clock, network } = this.#deps;
-    const folder = parseable.folderOf(EDITOR, NAME);
+    const folder = parseable.folderOf(EDITOR, this.#stream.name);
     await insist(clock, () => admin.resumePurges('cluster'));
     await insist(clock, () => admin.createStream({ ...this.#stream, prefix: `${folder}/` }));
     // Metadata from around the delete would stop the purge by itself.
@@ -49,10 +59,12 @@ export class LateEvent {
   /** The record and the point of no return are proposed at about the same time. */
   async #race(): Promise<void> {
     const { clock, random } = this.#deps;
-    await this.#delete(random.pick([0, 200]));
+    await this.#delete(random.pick([0, 20]));
     // The stream may be PURGING, or wait for a decision. The oracle accepts both.
-    await delay(clock, random.between(0, 250));
-    await this.#send();
+    for (let sent = 0; sent < 10; sent++) {
+      await delay(clock, random.between(0, 5));
+      await this.#send();
+    }
     await delay(clock, SLACK_MS);
   }
 
@@ -86,7 +98,10 @@ export class LateEvent {
     network.healAll();
     await delay(clock, GRACE_MS);
     const isKept = this.#record()?.lateEvents !== undefined;
-    this.#demand(isKept || !this.#gateway.acknowledged.has(NAME), 'an acknowledged event needs a decision');
+    this.#demand(
+      isKept || !this.#gateway.acknowledged.has(this.#stream.name),
+      'an acknowledged event needs a decision',
+    );
   }
 
   async #earlierRequest(): Promise<void> {
@@ -113,7 +128,7 @@ export class LateEvent {
   }
 
   #record(): StreamRecord | undefined {
-    return this.#deps.streams().find(({ name }) => name === NAME);
+    return this.#deps.streams().find(({ name }) => name === this.#stream.name);
   }
 
   #delete(gracePeriodMs: number): Promise<void> {
@@ -125,7 +140,7 @@ export class LateEvent {
   #send(): Promise<string> {
     const { tenant } = this.#stream;
     const headers = { authorization: authorizationOf(EDITOR), ...(tenant && { 'x-p-tenant': tenant }) };
-    return this.#deps.send(this.#gateway, { method: 'POST', name: NAME, below: '', headers });
+    return this.#deps.send(this.#gateway, { method: 'POST', name: this.#stream.name, below: '', headers });
   }
 
   #isolate(): void {
@@ -137,6 +152,7 @@ export class LateEvent {
   }
 
   #demand(holds: boolean, invariant: string): void {
-    if (!holds) this.#deps.violated(new Violation(invariant, `${NAME} is ${this.#record()?.state}`));
+    if (!holds)
+      this.#deps.violated(new Violation(invariant, `${this.#stream.name} is ${this.#record()?.state}`));
   }
 }

@@ -80,6 +80,8 @@ export class Outage {
     await this.#delete('fenced', 0);
     await this.#delete('spared', HOUR_MS);
     await delay(clock, LEAD_MS);
+    // After this record, the events of the stream need no call to the catalog.
+    for (const gateway of this.#gateways) await this.#deps.send(gateway, this.#events('spared'));
   }
 
   async #interrupt(): Promise<void> {

@@ -20,7 +20,7 @@ import type { Violation } from '../violation.js';
 import { uuid } from '../workload.js';
 import type { RunOptions, RunResult } from '../world.js';
 import { EventOracle } from './event-oracle.js';
-import { LateEvent } from './late-event.js';
+import { playLateEvents } from './late-event.js';
 import { GatewayOracle } from './oracle.js';
 import { Outage } from './outage.js';
 import { EDITOR, GuardedParseable } from './parseable.js';
@@ -156,7 +156,7 @@ export class GatewayWorld {
     const { lateEvent } = this.#plan;
     if (lateEvent !== undefined) {
       trace.write('world', `--- late event: ${lateEvent} ---`);
-      await loop.done(new LateEvent(scene).play(lateEvent), 3 * ANSWER_WITHIN_MS, 'a late event');
+      await loop.done(playLateEvents(scene, lateEvent), 3 * ANSWER_WITHIN_MS, 'a late event');
       this.#count(`late event: ${lateEvent}`, 1);
     }
 

@@ -188,6 +188,7 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   'gateway-counts-requests-from-before-the-delete': gateway((plan) => plan.lateEvent === 'earlier request'),
   'drain-overtakes-the-record-of-events': gateway((plan) => plan.lateEvent === 'race'),
   'undelete-keeps-the-record-of-events': gateway((plan) => plan.lateEvent === 'second delete'),
+  'gateway-trusts-an-old-grace-period': gateway((plan) => plan.outage !== undefined),
   'gateway-misses-a-discard': gateway((plan) => plan.lateEvent === 'discard'),
   'gateway-ends-a-fence-early-without-the-catalog': gateway((plan) => plan.outage !== undefined),
 

@@ -80,7 +80,7 @@ describe('purge now', () => {
     const waiting = await sexton('purge now web -y --wait');
     expect(waiting.status).not.toBe(0);
     expect(waiting.stderr).toMatch(
-      /error: web is still in use: .*user ann.*stream undelete.*--discard-new-writes/,
+      /ended\nerror: \[PURGE_PENDING\] web is still in use: .*user ann.*stream undelete.*--discard-new-writes/,
     );
     expect((await sexton('purge now web --discard-new-writes --dry-run')).stdout).toMatch(
       /new writes +are also removed.*user ann/,
@@ -332,7 +332,7 @@ it('purge history filters receipts, as a table and as CSV', async () => {
   const stdoutBytes = (bytes: Uint8Array) => Promise.resolve(void (csv += Buffer.from(bytes).toString()));
   await sexton('purge history web -o csv', { stdoutBytes });
   expect(csv).toMatch(
-    /^\ufefftenant,name,.*,may_remain,grace_ended_by,grace_end_time\r\n,web,.*,1200,0,2048,0,false,.*,REPLICAS,,\r\n$/,
+    /^\ufefftenant,name,.*,may_remain,grace_ended_by,grace_end_time,delete_note\r\n,web,.*,1200,0,2048,0,false,.*,REPLICAS,,,\r\n$/,
   );
 });
 

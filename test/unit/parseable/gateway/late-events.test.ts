@@ -50,6 +50,16 @@ it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED', 'PURGE_STARTED', 'DEADLINE_EXCE
   },
 );
 
+it('records an event that has followed a delete of which it had not heard', async () => {
+  const { world, post } = await deployment();
+  const { catalog } = world;
+  const deleteTimeMs = Date.now() - 60_000;
+  await post('web');
+  catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 91, deleteTimeMs });
+  await until(() => catalog.lateEvents.length > 0);
+  expect(catalog.lateEvents).toMatchObject([{ name: 'web', tombstoneRevision: 91 }]);
+});
+
 it('lists again when a record shows a discard that the watch has missed', async () => {
   const { world, post } = await deployment();
   const { catalog, link } = world;
