@@ -29,9 +29,11 @@ async function deleteOutsideAscii(stage: Stage): Promise<void> {
     stage.must(status === 200, `${node.url} answers ${status} to events for ${stream.name}`);
   }
   // SQL of a query node that knew the stream before its events finds no columns: objects are counted here.
-  await untilTrue('events are uploaded', 2 * UPLOAD_CYCLE_MS, async () => {
-    return (await stream.dataKeys()).length >= ingest.length;
-  });
+  // Parseable 3 never uploads them, because its query node cannot read such a stream's schema. They stay staged.
+  if ((await query.majorVersion()) < 3)
+    await untilTrue('events are uploaded', 2 * UPLOAD_CYCLE_MS, async () => {
+      return (await stream.dataKeys()).length >= ingest.length;
+    });
   const finding = await findingOf(stage, stream);
   stage.must(
     finding?.adoptable === true,
