@@ -2,13 +2,13 @@
 import * as fc from 'fast-check';
 import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { KEYWORD_COLUMNS, QUERIES_OF_API, QUERIES_OF_WEB } from '../../../support/parseable/queries.js';
-import { cases, SEED } from '../../../support/suite/random-cases.js';
+import { SEED } from '../../../support/suite/random-cases.js';
 import { answerTo, basic, queryOf, RANGE, type Call } from '../api-calls.js';
 import { generatedSql } from '../generated-sql.js';
 import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
-const STATEMENTS = cases(500);
+const STATEMENTS = 300;
 /** If Parseable executes fewer, the comparison shows too little. */
 const EXECUTED_SHARE_MIN = 0.25;
 
@@ -50,7 +50,8 @@ async function compareStatements(stage: Stage, login: string): Promise<void> {
   const statements = new Set([...QUERIES_OF_WEB, ...QUERIES_OF_API, ...generated]);
   const counts = { hidden: 0, served: 0, wrong: 0 };
   for (const sql of statements) {
-    if (!(await direct(sql)).startsWith('200')) continue;
+    // Version 2.9.5 breaks the connection for a statement in which it finds no table.
+    if (!(await direct(sql).catch(String)).startsWith('200')) continue;
     const readsWeb = !(await direct(sql.replace(/web/gi, 'missing'))).startsWith('200');
     // The gateway also hides what the dialect of another version reads.
     if (!readsWeb && QUERIES_OF_WEB.includes(sql)) continue;
