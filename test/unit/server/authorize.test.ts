@@ -41,7 +41,7 @@ const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife c
   tombstoneRevision age sender`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
-  nodeKind nodeFault forgotten occupied keepsNoData nodeVersion safeHolds retentionProblem`;
+  nodeKind nodeFault forgotten occupied unsettled keepsNoData nodeVersion safeHolds retentionProblem`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));
