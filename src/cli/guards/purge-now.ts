@@ -141,7 +141,7 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
       refuseWhileInUse(now.stream);
       for (const text of now.waitsFor)
         io.stderr(`${printable(`the purge of ${qualifiedName(after)} waits for ${text}`)}\n`);
-      await waitForPurge(io, client, after, { limitMs: flags.wait });
+      await waitForPurge(io, client, now.stream, { limitMs: flags.wait });
     }
     const { stream, waitsFor } = await progressOf(io, client, after);
     print({ ...stream, waitsFor }, answerText(stream, waitsFor));

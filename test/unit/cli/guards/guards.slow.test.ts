@@ -87,10 +87,10 @@ describe('purge now', () => {
     );
     await sexton('purge now web --discard-new-writes', { ask: () => Promise.resolve('n') });
     expect(web().purge.discardNewWrites).toBe(false);
-    expect(await sexton('purge now web --discard-new-writes -y')).toMatchObject({
-      status: 0,
-      stdout: expect.not.stringContaining('in use'),
-    });
+    // Nothing purges here, so the wait ends by its limit.
+    expect((await sexton('purge now web --discard-new-writes -y --wait 1s')).stderr).toContain(
+      'DEADLINE_EXCEEDED',
+    );
     expect(web().purge.discardNewWrites).toBe(true);
   });
 
