@@ -151,6 +151,12 @@ describe('a damaged listing does not pass for a short one', () => {
       expect(await list(answer(empty))).toMatchObject({ items: [], next: undefined });
   });
 
+  it('and the error names the listing, also if the SDK trips over it', async () => {
+    await expect(list(answer('<Blobs><Blob><Name>a</Name></Blob></Blobs>'))).rejects.toThrow(
+      'cannot read the answer as a listing',
+    );
+  });
+
   it('wherever it is cut', async () => {
     for (const { index } of WHOLE.matchAll(/(?<=>).|.>/g))
       await expect(list(WHOLE.slice(0, index)), `${index}`).rejects.toMatchObject({ kind: 'TRANSIENT' });
