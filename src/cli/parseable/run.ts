@@ -1,4 +1,5 @@
 /** `sexton parseable run`: a member, the helper and the gateway beside one Parseable, from Parseable's own settings. */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { SextonClientOptions } from '../../client/index.js';
@@ -118,6 +119,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     { localPath },
     { BACKUP_PREFIX },
     { createToken },
+    { hasOwnAccess },
   ] = await Promise.all([
     import('../../client/index.js'),
     import('../../parseable/run/run.js'),
@@ -125,6 +127,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     import('../../backup/backup-place.js'),
     import('../../objectstore/reserved-keys.js'),
     import('../../access/tokens.js'),
+    import('../../parseable/run/own-access.js'),
   ]);
   const { memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
@@ -155,15 +158,20 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
   // Several members need the same access file, so their operator must provide it.
   const makesAccess = !io.env['SEXTON_ACCESS_FILE'] && members.length === 1;
-  const findsToken = !makesAccess || directory === SERVICE_DIRECTORY;
+  const isMoved = (principal: string): boolean =>
+    makesAccess && hasOwnAccess(directory) && !existsSync(tokenFileOf(directory, principal));
+  const hasAdminToken = makesAccess && !isMoved('admin');
   const connection = [
     ...(own === ENDPOINT ? [] : ['--endpoints', endpoints]),
     ...connectionFlags(io.env, makesAccess),
+    ...(isMoved('admin') ? ['--token-file', 'admin.token'] : []),
   ].map(shellWord);
-  const sexton = (command: string): string =>
-    `${findsToken ? '' : `SEXTON_DATA_DIR=${shellWord(directory)} `}sexton ${[command, ...connection].join(' ')}`;
+  const variable =
+    hasAdminToken && directory !== SERVICE_DIRECTORY ? `SEXTON_DATA_DIR=${shellWord(directory)} ` : '';
+  const sexton = (command: string): string => `${variable}sexton ${[command, ...connection].join(' ')}`;
+  const pageToken = isMoved('prometheus') ? 'prometheus.token' : tokenFileOf(directory, 'prometheus');
   const aboutTokens =
-    `Only this user and root can run these commands. The status page asks for the token in ${tokenFileOf(directory, 'prometheus')},\n` +
+    `${hasAdminToken ? 'Only this user and root can run these commands.' : 'Run them where you keep admin.token.'} The status page asks for the token in ${pageToken},\n` +
     'which can only read. Give Prometheus a copy of that file as its credentials_file.\n';
   const summary =
     renderFields([
