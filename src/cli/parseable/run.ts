@@ -10,7 +10,12 @@ import { systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { silentLogger } from '../../shared/logger.js';
-import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY, tokenFileOf } from '../../shared/own-tokens.js';
+import {
+  DEFAULT_DIRECTORY,
+  SERVICE_DIRECTORY,
+  tokenFileOf,
+  type OwnPrincipal,
+} from '../../shared/own-tokens.js';
 import { printable, shellWord } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { clientOptions } from '../client-command.js';
@@ -158,7 +163,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   const page = flags.httpListen === 'off' ? 'off' : `${scheme}://${onThisMachine(flags.httpListen)}/`;
   // Several members need the same access file, so their operator must provide it.
   const makesAccess = !io.env['SEXTON_ACCESS_FILE'] && members.length === 1;
-  const isMoved = (principal: string): boolean =>
+  const isMoved = (principal: OwnPrincipal): boolean =>
     makesAccess && hasOwnAccess(directory) && !existsSync(tokenFileOf(directory, principal));
   const hasAdminToken = makesAccess && !isMoved('admin');
   const connection = [
