@@ -11,7 +11,7 @@ refuse() {
 
 # Any setting of Sexton, of its tests or of Parseable could narrow a check without a word about it. Only paths of programs pass.
 for name in ${!SEXTON_@} ${!P_@} UPDATE_MANUAL; do
-  [[ $name =~ ^SEXTON_TEST_(PARSEABLE|CHROMIUM|SYSLOG_NG|FLUENTD|OTELCOL|FLUENT_BIT)$ ]] || export -n "${name?}"
+  [[ $name =~ ^SEXTON_TEST_(PARSEABLE|PARSEABLE_2|CHROMIUM|SYSLOG_NG|FLUENTD|OTELCOL|FLUENT_BIT)$ ]] || export -n "${name?}"
 done
 export AWS_EC2_METADATA_DISABLED=true PATH=$PWD/node_modules/.bin:$PATH
 

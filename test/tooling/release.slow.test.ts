@@ -129,7 +129,7 @@ describe.runIf(IS_LINUX)('the runner', () => {
     expect(output).toBe('SEXTON_TEST_PARSEABLE=p\n');
   });
 
-  it.each(['PARSEABLE', 'CHROMIUM', 'SYSLOG_NG', 'FLUENTD', 'OTELCOL', 'FLUENT_BIT'])(
+  it.each(['PARSEABLE', 'PARSEABLE_2', 'CHROMIUM', 'SYSLOG_NG', 'FLUENTD', 'OTELCOL', 'FLUENT_BIT'])(
     'passes on the path in SEXTON_TEST_%s',
     (program) => {
       const name = `SEXTON_TEST_${program}`;
@@ -173,7 +173,7 @@ it.runIf(IS_LINUX)('the real steps repeat after a change only if they depend on 
     command.startsWith('.ci/release'),
   );
   // One step of each kind is enough, and each costs several calls of git.
-  const all = ['ci', 'mutants', 'parseable', 'runbooks', 'seeds-disks'];
+  const all = ['ci', 'mutants', 'parseable-2', 'parseable-3', 'runbooks', 'seeds-disks'];
   const after = (texts: Record<string, string>) => {
     commit(texts);
     return bash('.ci/release', ...all).ran.sort();
@@ -182,8 +182,13 @@ it.runIf(IS_LINUX)('the real steps repeat after a change only if they depend on 
   expect(after({ 'docs/parseable/setup.md': 'more\n', 'src/README.md': 'more\n' })).toEqual(['ci']);
   expect(
     after({ 'docs/parseable/setup.md': '```sh\nmore\n```\n', 'docs/operating/backup.md': 'more\n' }),
-  ).toEqual(['ci', 'parseable', 'runbooks']);
-  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual(['ci', 'parseable', 'runbooks']);
+  ).toEqual(['ci', 'parseable-2', 'parseable-3', 'runbooks']);
+  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual([
+    'ci',
+    'parseable-2',
+    'parseable-3',
+    'runbooks',
+  ]);
   expect(after({ 'src/shared/assert.ts': '\n' })).toEqual(all);
 });
 
