@@ -91,10 +91,13 @@ async function isTooOld(client: SextonClient, stream: Stream, path: string): Pro
 
 /** When an earlier stream of this name was last deleted, or 0. */
 async function earlierDeleteMs(client: SextonClient, { tenant, name, incarnation }: Stream): Promise<number> {
-  const known = await client.listIncarnations({ tenant, name });
+  const known: Pick<Stream, 'incarnation' | 'deleteTimeMs'>[] = [
+    ...(await client.listIncarnations({ tenant, name })),
+  ];
   // The cluster forgets a purged stream after about a day, and keeps only its receipt.
-  const receipts = await Array.fromAsync(client.guards.listReceipts({ tenant, name, pageSize: 1_000 }));
-  return [...known, ...receipts]
+  for await (const receipt of client.guards.listReceipts({ tenant, name, pageSize: 1_000 }))
+    known.push(receipt);
+  return known
     .filter((each) => each.incarnation < incarnation)
     .reduce((latestMs, { deleteTimeMs = 0 }) => Math.max(latestMs, deleteTimeMs), 0);
 }
