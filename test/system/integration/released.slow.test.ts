@@ -213,7 +213,8 @@ it.each(OPENED.filter(hasLevel42))(
 describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
   it('stored a generation and a delete that a recovery has paused, which open whole', async () => {
     const { streams, files } = await unpack(release, directory, 'witnesses.json');
-    member = await startMember(REPOSITORY, directory);
+    // A backup would raise the generation.
+    member = await startMember(REPOSITORY, directory, 'released', ['--backup-to=off']);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
 
     const { catalog, recordOf } = await catalogOf(member, 'released');
