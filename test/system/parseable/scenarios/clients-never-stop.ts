@@ -43,7 +43,10 @@ class Clients {
   async #send(at: number): Promise<void> {
     const { name } = this.#stream;
     while (!this.#stop.signal.aborted) {
-      const status = await this.#stage.world.ingest[at]?.ingest(name, eventsOf(name, 1));
+      // Nobody awaits this loop yet, so an error would end all scenarios.
+      const status = await this.#stage.world.ingest[at]
+        ?.ingest(name, eventsOf(name, 1))
+        .catch((error: unknown) => this.#stage.say(`a client got no answer: ${String(error)}`));
       if (status === 200) this.accepted++;
       else this.refused++;
       await sleep(SEND_EVERY_MS);
