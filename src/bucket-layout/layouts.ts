@@ -35,3 +35,14 @@ export function internalPrefixNote(prefix: string): string | undefined {
     ? `'${prefix}' is an internal stream of Parseable, which Sexton never adopts or purges`
     : undefined;
 }
+
+/** Below it, a writer marks the prefixes that it is deleting itself. */
+export const MARKERS_FOLDER = WRITER_LAYOUT.deployment.deletionsFolder;
+
+/** The prefixes whose marker has this key. There can be two, because a marker's folder may lack the encoding of its prefix. */
+export function prefixesMarkedBy(key: string): readonly string[] {
+  const named = WRITER_LAYOUT.streamAt(key.slice(MARKERS_FOLDER.length, key.lastIndexOf('/') + 1));
+  if (named === undefined) return [];
+  const prefixes = new Set([named.prefix, WRITER_LAYOUT.defaultPrefix(named.tenant, named.name)]);
+  return [...prefixes].filter((prefix) => WRITER_LAYOUT.deployment.deletionMarkerKeys(prefix).includes(key));
+}

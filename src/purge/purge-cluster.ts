@@ -52,6 +52,10 @@ export interface PurgeCluster {
   maySweep(stream: StreamRecord): boolean;
   /** Whether another stream of this name is ACTIVE. */
   isNameInUse(stream: StreamRecord): boolean;
+  /** The stream that owns exactly this prefix, or has owned it last. */
+  ownerOf(prefix: string): StreamRecord | undefined;
+  /** Whether a helper or a gateway has an open session, or is expected. */
+  servesParseable(): boolean;
   /** Whether the members have agreed on the level of this feature. */
   hasFeature(feature: Feature): boolean;
   /** Of a PURGED stream. Undefined: none is stored. */

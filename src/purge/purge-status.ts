@@ -64,6 +64,12 @@ export interface RecreatedStream {
   readonly obstacle: string | undefined;
 }
 
+/** A stream that should be kept, and the marker that makes Parseable erase it. Only this leader knows it. */
+export interface MarkedStream {
+  readonly stream: StreamRecord;
+  readonly key: string;
+}
+
 /**
  * Why no stream is purged: an operator's pause, a restore (P10), differing members (S7), the store, the marker of another
  * cluster (P9), or a leader that has just started or cannot rule out a rollback.
@@ -89,6 +95,7 @@ export interface PurgeStatus {
   readonly committedAheadMs: number;
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
   readonly rebornStreams: readonly RecreatedStream[];
+  readonly markedStreams: readonly MarkedStream[];
   readonly waiting: number;
   /** The present limit on parallel store requests (P6). */
   readonly concurrencyLimit: number;
@@ -121,6 +128,7 @@ export const IDLE_PURGES: PurgeStatus = {
   blockedChecks: 0,
   committedAheadMs: 0,
   rebornStreams: [],
+  markedStreams: [],
   waiting: 0,
   concurrencyLimit: 0,
   concurrencyMax: 0,

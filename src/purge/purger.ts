@@ -28,6 +28,7 @@ import { Remainders } from './store/remainders.js';
 import { StoreReadiness } from './store/store-readiness.js';
 import { StoreRequests } from './store/store-requests.js';
 import { watchGracePeriods } from './streams/grace-watch.js';
+import { MarkerWatch } from './streams/marker-watch.js';
 import { NoProgressCounter } from './streams/no-progress-counter.js';
 import { PurgeScheduler } from './streams/scheduler.js';
 import { SweepLane } from './sweep/lane.js';
@@ -162,6 +163,7 @@ export function startPurger(deps: PurgerDeps): Purger {
   };
   const scheduler = new PurgeScheduler(env, readiness, onUnrecoverable);
   const sweeps = new SweepLane(env, readiness, onUnrecoverable);
+  const markers = new MarkerWatch(env, readiness);
 
   const run = async (): Promise<void> => {
     try {
@@ -172,7 +174,7 @@ export function startPurger(deps: PurgerDeps): Purger {
         sweeps,
         isStopped: () => stopOf(env, readiness) !== undefined,
       }).catch(onUnrecoverable);
-      await Promise.all([scheduler.run(), sweeps.run(), watch, stalls]);
+      await Promise.all([scheduler.run(), sweeps.run(), watch, stalls, markers.run().catch(onUnrecoverable)]);
     } finally {
       forget();
       leading.abort(new Error('the purger has ended'));
@@ -182,7 +184,7 @@ export function startPurger(deps: PurgerDeps): Purger {
 
   return {
     done: run(),
-    status: () => describe(env, scheduler, sweeps, readiness),
+    status: () => describe(env, scheduler, sweeps, readiness, markers),
   };
 }
 
@@ -223,6 +225,7 @@ function describe(
   scheduler: PurgeScheduler,
   sweeps: SweepLane,
   readiness: StoreReadiness,
+  markers: MarkerWatch,
 ): PurgeStatus {
   const { throttle } = env.requests;
   const { oldestPendingMs } = scheduler;
@@ -241,6 +244,7 @@ function describe(
     blockedChecks,
     committedAheadMs: env.committedAheadMs(),
     rebornStreams: env.recreated.list(),
+    markedStreams: markers.marked,
     waiting: scheduler.waiting,
     concurrencyLimit: throttle.limit,
     concurrencyMax: env.options.requestConcurrencyMax,

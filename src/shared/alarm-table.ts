@@ -114,6 +114,12 @@ export const ALARMS = {
     next: DELETED,
     mayNameStreams: true,
   },
+  DELETE_PENDING: {
+    severity: 'critical',
+    title: 'Parseable is erasing a stream that should be kept, or does so at its next start.',
+    next: 'sexton check',
+    mayNameStreams: true,
+  },
   RETENTION_NOT_SUSPENDED: {
     severity: 'critical',
     title: "Parseable's retention may still delete days of a held stream.",

@@ -81,6 +81,8 @@ export class ObservedPurge {
       pendingSweeps: () => cluster.pendingSweeps(),
       maySweep: (stream) => cluster.maySweep(stream),
       isNameInUse: (stream) => cluster.isNameInUse(stream),
+      ownerOf: (prefix) => cluster.ownerOf(prefix),
+      servesParseable: () => cluster.servesParseable(),
       hasFeature: (feature) => cluster.hasFeature(feature),
       receiptOf: (stream) => cluster.receiptOf(stream),
       lostRevisions: () => cluster.lostRevisions(),

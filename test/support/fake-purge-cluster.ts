@@ -15,7 +15,7 @@ import { type Feature, forLevel, NEWEST_LEVEL } from '../../src/catalog/features
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
-import { maySweepPrefix } from '../../src/catalog/streams/ownership.js';
+import { maySweepPrefix, readPrefix } from '../../src/catalog/streams/ownership.js';
 import type {
   CatalogReader,
   CatalogSummary,
@@ -46,6 +46,7 @@ export class FakeCatalog {
   /** Why a session keeps a stream DELETED. */
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
   hasSessionAlarm = false;
+  servesParseable = false;
   bucketDoubt: ReturnType<PurgeCluster['bucketDoubt']>;
   nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
   readonly #state = new Map<string, Uint8Array>();
@@ -256,6 +257,14 @@ export class FakeLeader implements CheckedCluster {
 
   isNameInUse({ tenant, name }: StreamRecord): boolean {
     return readCurrent(this.#catalog.reader, tenant, name)?.state === 'ACTIVE';
+  }
+
+  ownerOf(prefix: string): StreamRecord | undefined {
+    return readPrefix(this.#catalog.reader, prefix).owner;
+  }
+
+  servesParseable(): boolean {
+    return this.#catalog.servesParseable;
   }
 
   hasFeature(feature: Feature): boolean {

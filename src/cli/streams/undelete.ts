@@ -5,6 +5,7 @@ import { EXIT_STATUS } from '../../shared/fatal.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { REQUEST_ID, timeFlag, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { onlyGiven } from '../flags/flag.js';
+import { warnAfterUndelete } from '../guards/parseable-warnings.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName } from '../terminal/format.js';
 import { asListed, changeEach, selectStreams } from './many-streams.js';
@@ -53,8 +54,11 @@ export const undeleteCommand = clientCommand({
     requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']),
   run: async (io, flags, client, name) => {
     if (name === undefined) return undeleteMany(io, flags, client);
-    await printChange(io, flags, client, await undeleteOne(name, flags, client));
-    if (!flags.validateOnly) io.stderr(WRITERS_NOTE);
+    const restored = await undeleteOne(name, flags, client);
+    await printChange(io, flags, client, restored);
+    if (flags.validateOnly) return EXIT_STATUS.OK;
+    io.stderr(WRITERS_NOTE);
+    await warnAfterUndelete(io, client, [restored]);
     return EXIT_STATUS.OK;
   },
 });
@@ -122,6 +126,7 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
       "no DELETED stream matches. 'sexton status' names who deleted the next one; without access control, write --deleted-by=\n",
     );
   else if (!validateOnly) io.stderr(WRITERS_NOTE);
+  if (!validateOnly) await warnAfterUndelete(io, client, streams);
   if (hasMore) io.stderr('more streams match: run this command again\n');
   const late = await selectStreams(client, { ...filter, states: ['PURGING', 'PURGED'] }, 'truncate').catch(
     (error: unknown) => {

@@ -17,7 +17,7 @@ import {
 } from '../../catalog/keys.js';
 import { readReceiptOf } from '../../catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
-import { maySweepPrefix } from '../../catalog/streams/ownership.js';
+import { maySweepPrefix, readPrefix } from '../../catalog/streams/ownership.js';
 import type { Command, CommandResult, SessionId, StreamRecord } from '../../catalog/types.js';
 import type { PurgeCluster } from '../../purge/purge-cluster.js';
 import type { LogIndex, RoleChange, Term } from '../../raft/types.js';
@@ -226,6 +226,8 @@ export class LeadershipServices {
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
       isNameInUse: ({ tenant, name }) => readCurrent(storage.catalog, tenant, name)?.state === 'ACTIVE',
+      ownerOf: (prefix) => readPrefix(storage.catalog, prefix).owner,
+      servesParseable: () => tenure.sessions.nodes.servesParseable(),
       hasFeature: (feature) => hasFeature(storage.catalog, feature),
       receiptOf: (stream) => readReceiptOf(storage.catalog, stream),
       lostRevisions: () => readLostRevisions(storage.catalog),

@@ -43,6 +43,8 @@ export interface NodeAnswers {
   alarms(): readonly AlarmView[];
   /** Whether one of the alarms says why purges wait. */
   explainsWaits(): boolean;
+  /** See `PurgeCluster.servesParseable`. */
+  servesParseable(): boolean;
 }
 
 export interface Objection {

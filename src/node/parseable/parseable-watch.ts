@@ -69,6 +69,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
       ...holds.alarms(storage.catalog, nowMs()),
     ],
+    servesParseable: () => health.knowsHelperOrGateway(),
     explainsWaits: () => {
       const { unusableNodes, unreportedNodeIds } = health.troubles(nowMs(), isAwaited);
       return unusableNodes.some(({ isGateway }) => !isGateway) || unreportedNodeIds.length > 0;

@@ -27,7 +27,7 @@ function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
   const awaited = unusableNodes.filter(({ fault }) => fault !== undefined);
   if (awaited.length === 0) return problems;
   const text = awaited.every(({ isQueryNode, fault }) => isQueryNode && fault === 'AWAY')
-    ? `${problems}. No purge can end, and no deleted name becomes free, until every query node is back`
+    ? `${problems}. Until every query node is back, a purge that still needs its confirmation cannot end, and that name stays blocked`
     : `${problems}. Purges cannot finish until this is corrected`;
   const nodeIds = awaited.filter(({ fault }) => fault === 'AWAY').map(({ nodeId }) => nodeId);
   if (nodeIds.length === 0) return text;

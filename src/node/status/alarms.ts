@@ -1,7 +1,9 @@
 /** Alarms about links, clocks, disks, the store and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
+import type { MarkedStream } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
+import { qualifiedName } from '../../shared/text.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { LinkView, PeerView } from '../api/cluster-api.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
@@ -9,6 +11,7 @@ import type { PendingPurges } from './pending-purges.js';
 
 /** The latest time that `Date` can represent. */
 const CALENDAR_END_MS = 8.64e15;
+const MARKER_ALARMS_MAX = 20;
 
 /**
  * Finds pairs of members where one does not hear from the other, although the leader hears from both. Members from which the
@@ -126,6 +129,30 @@ export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
   const lost = store.conditionalDelete ? '' : ', but cannot rely on conditional deletes';
   const message = `the leader cannot write to the object store. Scans are not saved, and purges continue${lost}. The cause: ${store.writeProblem}`;
   return [{ kind: 'STORAGE_NOT_WRITABLE', memberId: undefined, message, raisedMs: undefined }];
+}
+
+/** One for each marker, held streams first. The last one counts those beyond the limit. */
+export function markerAlarms(marked: readonly MarkedStream[]): AlarmView[] {
+  const messages = marked
+    .toSorted((a, b) => Number(a.stream.hold === undefined) - Number(b.stream.hold === undefined))
+    .slice(0, MARKER_ALARMS_MAX)
+    .map(
+      ({ stream, key }) =>
+        `stream ${qualifiedName(stream)} is NOT SAFE, because ${key} exists: Parseable is erasing it, or does so at its next start, even under a hold. ` +
+        'Do not start or restart Parseable before that marker is removed, whatever another alarm says. ' +
+        'To keep the stream, stop all nodes at once, and remove the marker. If the delete is intended, let it finish. ' +
+        'See docs/parseable/check.md#a-stream-that-was-deleted-outside-sexton',
+    );
+  if (marked.length > MARKER_ALARMS_MAX)
+    messages.push(
+      `markers threaten more streams: 'sexton check' names the other ${marked.length - MARKER_ALARMS_MAX}`,
+    );
+  return messages.map((message) => ({
+    kind: 'DELETE_PENDING',
+    memberId: undefined,
+    message,
+    raisedMs: undefined,
+  }));
 }
 
 export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): AlarmView {

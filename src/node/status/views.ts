@@ -21,6 +21,7 @@ import {
   clockAlarms,
   followerStoreAlarms,
   linkAlarms,
+  markerAlarms,
   slowDiskAlarm,
   storeWriteAlarms,
   timeAlarms,
@@ -370,7 +371,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
-  return found;
+  return [...found, ...markerAlarms(purge.markedStreams)];
 }
 
 function missingVoterText({ voters, learners }: AlarmFacts): string {

@@ -92,11 +92,17 @@ export async function checkStream(
 }
 
 /** Reads only the retention policy, and looks only for what endangers a hold, with a few requests. Throws the signal's reason. */
-export async function checkRetention(deps: CheckDeps, stream: CheckedStream): Promise<StreamCheck> {
+export async function checkRetention(
+  deps: CheckDeps,
+  stream: CheckedStream,
+  isNamed = false,
+): Promise<StreamCheck> {
   const context = contextOf(deps, stream);
   const { report } = context;
   const format = liveFormatOf(stream);
-  if (stream.hold !== undefined) await report.attempt(() => findPendingDelete(context, stream));
+  // The helper often asks about all streams, and needs no markers.
+  if (stream.hold !== undefined || (isNamed && stream.state === 'ACTIVE'))
+    await report.attempt(() => findPendingDelete(context, stream));
   const policy = await report.attempt(async () => {
     if (format === undefined) return undefined;
     const file = await currentObject(deps.lister, stream.prefix + format.snapshots.policyKey);

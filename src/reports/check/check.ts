@@ -139,7 +139,8 @@ class CheckRun {
   async #checkOne(stream: CheckedStream, put: (item: CheckItem) => Promise<void>): Promise<void> {
     const { tenant, name } = stream;
     const { listFiles, retentionOnly = false } = this.#request;
-    const deps = { ...this.#checkDeps, budget: this.#deps.budget, isUrgent: true, retentionOnly };
+    const isNamed = this.#named.length > 0;
+    const deps = { ...this.#checkDeps, budget: this.#deps.budget, isUrgent: true, retentionOnly, isNamed };
     const onHiddenFiles: CheckDeps['onHiddenFiles'] = (finding, files) =>
       put({ kind: 'files', tenant, name, finding, files });
     const previous = await this.#deps.previous?.(stream);

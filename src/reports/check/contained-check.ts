@@ -15,6 +15,8 @@ export interface ContainedDeps extends CheckDeps {
   readonly isUrgent: boolean;
   /** Runs {@link checkRetention} instead. */
   readonly retentionOnly?: boolean;
+  /** The caller has asked for this stream by name. */
+  readonly isNamed?: boolean;
 }
 
 /** Like {@link checkStream}. It also throws FatalError, if the node's own storage fails. */
@@ -26,7 +28,7 @@ export async function containedCheck(
   const { budget, signal, isUrgent, onHiddenFiles } = deps;
   try {
     return await budget.withShare(signal, isUrgent, (share) => {
-      if (deps.retentionOnly === true) return checkRetention({ ...deps, share }, stream);
+      if (deps.retentionOnly === true) return checkRetention({ ...deps, share }, stream, deps.isNamed);
       const lending: Pick<CheckDeps, 'onHiddenFiles'> = onHiddenFiles
         ? { onHiddenFiles: (kind, files) => share.aside(() => onHiddenFiles(kind, files)) }
         : {};

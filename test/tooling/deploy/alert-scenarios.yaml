@@ -1073,6 +1073,20 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 8m
         exp_samples: []
+  - name: a kept stream has the marker of a delete, until somebody removes it
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="delete_pending", member="0"}
+        values: 0 1 1 0x5
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonDeletePending", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
   - name: a hold is confirmed within a minute, and a later one is not
     interval: 1m
     input_series:

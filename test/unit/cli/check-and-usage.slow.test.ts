@@ -1,5 +1,6 @@
 /** `sexton check` and `sexton usage` against a gRPC server with a real check, made-up scans, and limited principals. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { hasPermission, type Permission, ROLES } from '../../../src/access/roles.js';
 import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
@@ -127,6 +128,36 @@ describe('sexton check', () => {
       /web is NOT SAFE, because \.tombstones\/web\/\.tombstone exists.*remove the marker/,
     );
     expect((await sexton('check web')).stdout).toMatch(/^web +DAMAGE.* DELETE_PENDING/m);
+  });
+
+  it.each(['web', '--deleted-by='])(
+    'is asked by an undelete of %s, which warns only of a marker',
+    async (target) => {
+      const { node, bucket, sexton } = await withDanglingEntry();
+      node.raiseFeatureLevel();
+      const undelete = async () => {
+        await sexton('stream delete web --grace-period 1h --yes');
+        return sexton(`stream undelete ${target}`);
+      };
+      expect(await undelete()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('warning') });
+      bucket.put('.tombstones/web/.tombstone');
+      expect(await undelete()).toMatchObject({
+        status: 0,
+        stderr: expect.stringContaining('web is NOT SAFE, because .tombstones/web/.tombstone exists'),
+      });
+    },
+  );
+
+  it("is not asked by the undelete of a stream that is not Parseable's", async () => {
+    const { bucket, sexton } = await served();
+    await sexton('stream create app --prefix own/logs/app/');
+    await sexton('stream delete app --grace-period 1h --yes');
+    const before = bucket.requests.length;
+    expect(await sexton('stream undelete app')).toMatchObject({
+      status: 0,
+      stderr: expect.not.stringContaining('warning'),
+    });
+    expect(bucket.requests).toHaveLength(before);
   });
 
   it('counts the damage of a deleted stream only if the stream is held or named', async () => {
@@ -343,6 +374,12 @@ describe('sexton usage', () => {
     await scans.scanNow();
     expect((await sexton('purge list')).stdout).toMatch(/WAITING +~2,048 +~2.0 GiB/);
   });
+});
+
+it('lets every role that may undelete run the check that follows', () => {
+  const roles = (permission: Permission) =>
+    ROLES.filter((role) => hasPermission({ name: 'app', role }, permission));
+  expect(roles('operate')).toEqual(roles('delete'));
 });
 
 it('tells a principal with limits nothing about other tenants, also through a follower', async () => {

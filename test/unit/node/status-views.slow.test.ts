@@ -282,6 +282,25 @@ describe('the leader, of streams that live on', () => {
     expect(other).toMatch(/^stream web was purged, .* drives of the store .* which Sexton keeps: says why$/);
   });
 
+  it('names a stream with the marker of a delete, and warns against a start of Parseable', async () => {
+    let purges: PurgeStatus = { ...IDLE_PURGES, running: true, stopKind: undefined };
+    cluster = await NodeCluster.start(1, {}, () => ({ purgeStatus: () => purges }));
+    const leader = await cluster.leader();
+    const { stream } = await leader.streams.propose(
+      { kind: 'createStream', tenant: '', name: 'web', prefix: 'web/', labels: [] },
+      { ...call(), requestId: undefined },
+    );
+    const marked = { stream: stream!, key: '.tombstones/web/.tombstone' };
+    purges = { ...purges, markedStreams: Array.from({ length: 22 }, () => marked) };
+    const view = await leader.cluster.leaderView();
+    const alarms = view?.alarms.filter(({ kind }) => kind === 'DELETE_PENDING') ?? [];
+    expect(alarms).toHaveLength(21);
+    expect(alarms[0]?.message).toMatch(
+      /^stream web .* \.tombstones\/web\/\.tombstone exists.*Do not start or restart/,
+    );
+    expect(alarms[20]?.message).toContain('the other 2');
+  });
+
   it('says that clients still send, how many purges wait for it, and the ways out', async () => {
     let purger: PurgeCluster | undefined;
     cluster = await NodeCluster.start(1, {}, () => ({

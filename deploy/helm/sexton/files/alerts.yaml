@@ -720,6 +720,16 @@ groups:
             Start the helper, or see its log. If it runs without a node that was removed for good, run
             `sexton parseable release URL`.
 
+      - alert: SextonDeletePending
+        expr: max by (job, namespace) (sexton_alarms{kind="delete_pending"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Parseable is erasing a kept stream of {{ $labels.job }}, or does so at its next start'
+          description: >-
+            `sexton status` names the stream and its marker. Do not start or restart Parseable before that marker is
+            removed: see docs/parseable/check.md.
+
       - alert: SextonRetentionNotSuspended
         expr: max by (job, namespace) (sexton_alarms{kind="retention_not_suspended"}) > 0
         # Each new hold raises the alarm for about a minute.

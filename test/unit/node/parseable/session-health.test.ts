@@ -14,6 +14,14 @@ beforeEach(async () => {
 });
 afterEach(() => world.depose());
 
+it('knows that Parseable is served from the session of a helper, even a silent one', async () => {
+  world.open({}, 'writer');
+  expect(world.service.nodes.servesParseable()).toBe(false);
+  world.open({ coversEarlier: true }, NODE);
+  await world.lead();
+  expect(world.service.nodes.servesParseable()).toBe(true);
+});
+
 describe('objections', () => {
   it('last until the helper has reported to this leader that it has none', async () => {
     const stream = world.deleted('web');
