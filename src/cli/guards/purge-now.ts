@@ -43,6 +43,7 @@ First stop programs that write to the bucket without a session: the purge does n
 const SAME_PREFIX = 'Their late uploads would become part of a new stream that gets the same prefix.\n';
 const STANDALONE = "A standalone Parseable empties the stream's folder within seconds.\n";
 const REUSE = `Parseable's shippers keep their events during the purge, and then create the stream again with default settings.
+After 15 minutes they get 410 and drop those events, so stop them if the purge is held up.
 For other settings, and for the stream's alerts, see docs/parseable/setup.md, "Use a name again".
 `;
 
@@ -180,6 +181,8 @@ async function planFor(
 ): Promise<Plan> {
   const after = await client.guards.endGracePeriod(target, { validateOnly: true });
   const before = await reread(client, after);
+  // Without its grace period, a later discard would leave no time for an undelete.
+  if (!flags.discardNewWrites) refuseWhileInUse(before);
   const endsGrace = after.purge?.graceEnd !== undefined && after.purgeAfterMs !== before.purgeAfterMs;
   const discards = flags.discardNewWrites && after.state === 'DELETED' && !after.purge?.discardNewWrites;
   return { before, after, endsGrace, discards };

@@ -174,7 +174,7 @@ function refusedEvents(stream: StreamKey, knowledge: Knowledge): Refused | undef
   if (known.state !== 'DELETED') return refused;
   return reveal({
     ...refusal,
-    error: `an operator has decided that new events are not wanted: ${refusal.error}`,
+    error: `its new events would be purged too: ${refusal.error}`,
   });
 }
 

@@ -80,8 +80,9 @@ describe('purge now', () => {
     const waiting = await sexton('purge now web -y --wait');
     expect(waiting.status).not.toBe(0);
     expect(waiting.stderr).toMatch(
-      /ended\nerror: \[PURGE_PENDING\] web is still in use: .*user ann.*stream undelete.*--discard-new-writes/,
+      /^error: \[PURGE_PENDING\] web is still in use: .*user ann.*stream undelete.*--discard-new-writes/,
     );
+    expect(web().graceEnd).toBeUndefined();
     expect((await sexton('purge now web --discard-new-writes --dry-run')).stdout).toMatch(
       /new writes +are also removed.*user ann/,
     );
