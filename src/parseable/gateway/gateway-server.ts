@@ -483,8 +483,8 @@ function flawOf({ headers, httpVersion }: IncomingMessage, wish: Wish): Refusal 
   return { status: 417, reason: 'INVALID_ARGUMENT', error: 'the header Expect can only be 100-continue' };
 }
 
-function arrivalOf({ req, beganMs }: Exchange): Arrival {
-  return { sender: senderOf(req.headers), beganMs };
+function arrivalOf({ req: { headers }, beganMs }: Exchange): Arrival {
+  return { sender: () => senderOf(headers), beganMs };
 }
 
 function isChange(route: Route): boolean {

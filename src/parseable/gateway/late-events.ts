@@ -34,8 +34,8 @@ export interface LateEventsDeps {
 
 /** A request with events. */
 export interface Arrival {
-  /** See sender.ts. */
-  readonly sender: string;
+  /** See sender.ts. Few requests ever need these words, and they cost a twentieth of a small request. */
+  readonly sender: () => string;
   /** Monotonic. */
   readonly beganMs: number;
 }
@@ -103,7 +103,7 @@ export class LateEvents {
     const latest = this.#latest.get(keyOf(stream));
     if (latest === undefined) return undefined;
     const ageMs = this.#deps.clock.monotonicMs() - latest.beganMs;
-    return ageMs <= RECENT_MS ? { sender: latest.sender, ageMs } : undefined;
+    return ageMs <= RECENT_MS ? { sender: latest.sender(), ageMs } : undefined;
   }
 
   /** Runs the rounds until `signal` aborts. */
@@ -142,7 +142,12 @@ export class LateEvents {
     { sender, beganMs }: Arrival,
   ): Promise<Refusal | undefined> {
     const { guards, onRecorded, namesMax, clock } = this.#deps;
-    const input = { ...stream, ...target, sender, ageMs: Math.floor(clock.monotonicMs() - beganMs) };
+    const input = {
+      ...stream,
+      ...target,
+      sender: sender(),
+      ageMs: Math.floor(clock.monotonicMs() - beganMs),
+    };
     try {
       onRecorded(await guards.recordLateEvents(input, { timeoutMs: RECORD_TIMEOUT_MS }));
     } catch (error) {

@@ -79,7 +79,7 @@ export class Gateway {
   /** Returns the id of the event if the gateway acknowledges it. */
   async send(node: ParseableNode): Promise<number | undefined> {
     const decision = decide({ kind: 'events', streams: [STREAM] }, this.#link.knowledge(), RULES);
-    const arrival = { sender: 'a client', beganMs: this.#clock.monotonicMs() };
+    const arrival = { sender: () => 'a client', beganMs: this.#clock.monotonicMs() };
     if (decision.kind === 'recordEvents')
       return (await this.#link.lateEvents.record(STREAM, arrival)) === undefined
         ? this.send(node)

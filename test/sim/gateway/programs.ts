@@ -185,7 +185,7 @@ export class Gateway {
 }
 
 function arrivalOf({ headers, beganMs }: Request): Arrival {
-  return { sender: senderOf(headers), beganMs };
+  return { sender: () => senderOf(headers), beganMs };
 }
 
 /** With tenants, the helper serves that of {@link EDITOR}. */
