@@ -47,7 +47,7 @@ COPY --from=build /app/src/server/page/browser src/server/page/browser
 COPY --from=build /app/dist dist
 RUN ln -s /app/dist/cli/main.js /usr/local/bin/sexton
 
-# On a large machine Node 24 lets young objects take 100 MiB more than this limit does, and is no faster for it.
+# On a large machine Node lets young objects take about 50 MiB more than this limit does.
 ENV NODE_ENV=production \
     NODE_OPTIONS=--max-semi-space-size=16 \
     SEXTON_DATA_DIR=/var/lib/sexton \

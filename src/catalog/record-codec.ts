@@ -509,7 +509,7 @@ export function decodeMeta(bytes: Uint8Array): CatalogMeta {
   const reader = new BinaryReader(bytes);
   const version = readVersion(reader, META_VERSION, 'catalog meta');
   // Every field is named here, and those at the end of the record are set below. Apply decodes this record for each batch, and
-  // Node 20 needs a microsecond for each field that a literal adds to a spread object.
+  // V8 is slow at each field that a literal adds to a spread object.
   const meta = {
     lastIndex: reader.varint(),
     committedTimeMs: reader.varint(),
