@@ -21,6 +21,7 @@ for library in (
     "google.rpc.error_details_pb2",
     "google.rpc.status_pb2",
     "sexton.v1.ingest_service_pb2_grpc",
+    "sexton.v1.storage_service_pb2_grpc",
     "sexton.v1.stream_service_pb2_grpc",
 ):
     import_module(library)
