@@ -18,6 +18,7 @@ import { lifecycleStateOf, type LifecycleState } from '../../catalog/lifecycle.j
 import { drainRevisionOf } from '../../catalog/streams/milestones.js';
 import type { BeginDrain, BeginPurge, Remainder, StreamRecord } from '../../catalog/types.js';
 import { OWNERSHIP_MARKER_KEY } from '../../objectstore/reserved-keys.js';
+import { allInOrder } from '../../shared/all-in-order.js';
 import { backoffMs } from '../../shared/backoff.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
@@ -100,8 +101,7 @@ export async function runPurge(attempt: PurgeAttempt): Promise<AttemptOutcome> {
     const recreated = await (stream.purge.emptied === undefined
       ? deleteAllButNewIncarnation(attempt.deletion)
       : listAgain(attempt.deletion));
-    await assertNoWritersDelete(attempt.deletion);
-    await assertSameBucket(attempt.deletion);
+    await allInOrder([assertNoWritersDelete(attempt.deletion), assertSameBucket(attempt.deletion)]);
     outcome = await finish(attempt, recreated);
   } catch (error) {
     outcome = await settle(attempt, error, log);

@@ -129,7 +129,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/purge/streams/purge-job.ts',
-        find: 'await assertSameBucket(attempt.deletion);',
+        find: ', assertSameBucket(attempt.deletion)',
         replace: '',
       },
     ],
