@@ -109,4 +109,6 @@ export interface DeploymentFormat {
   isInternalStream(name: string): boolean;
   /** The internal stream with values of every field of every stream. */
   readonly fieldStatsStream: string;
+  /** The object below the prefix of {@link fieldStatsStream} that lists the latest files of this stream. No retention removes it. */
+  checkpointKey(stream: KeyOwner): string;
 }

@@ -11,7 +11,7 @@
  *   drain    the point of no return of a DELETED stream                         the purger
  *   forget   a request that makes a node drop a stream, and perhaps its data    the Parseable helper
  *   purge    a delete or an abort below the prefix of a PURGING stream          the purger
- *   sweep    the same below the prefix of a PURGED stream                       the purger
+ *   sweep    the same for a PURGED stream, and the removal of its checkpoint    the purger
  *   prune    the removal of an old backup                                       scheduled backups
  *   tidy     the removal of a scratch object, or of old results of a scan       the probe of the store, `doctor`, the scan
  */
@@ -39,7 +39,7 @@ export type Occupant = 'none' | 'other' | 'unknown';
 class Clearance<A extends Act = Act> {
   /** A private field makes the type nominal: an object with the same properties is not a clearance. */
   readonly #act: A;
-  /** The prefix of a stream, or the name of one backup or scratch object. */
+  /** The prefix of a stream, or the name of one backup, checkpoint or scratch object. */
   readonly scope: string;
 
   constructor(act: A, scope: string) {
@@ -135,6 +135,24 @@ export function clearStream<A extends StreamAct>(act: A, facts: StreamFacts): Cl
   });
   if (typeof decided === 'string' || isTombstone) return decided;
   return ALLOWED[facts.knowledge].destroy ? decided : 'unchecked';
+}
+
+/**
+ * A writer's checkpoint of a swept stream is one object outside the stream's prefix. `enclosing`: the catalog's stream whose prefix
+ * contains the key. The object then belongs to that stream.
+ */
+export function clearCheckpoint(
+  sweep: Clearance<'sweep' | 'purge'>,
+  key: string,
+  enclosing: GatedStream | undefined,
+): Clearance<'sweep'> | Denial {
+  return decide('sweep', key, {
+    isCommitted: sweep.act === 'sweep',
+    isOwned: enclosing === undefined || enclosing.state === 'PURGED',
+    isHeld: false,
+    isPaused: false,
+    occupant: 'none',
+  });
 }
 
 export interface BackupFacts {

@@ -16,6 +16,7 @@ import { isStreamJson, METADATA_KEYS_PREFIX } from './stream-metadata.js';
 const REGISTERED_NODE = /^\.parseable\/(ingestor|querier|indexer|prism)\.([^/]+)\.json$/;
 const NO_TENANT = 'DEFAULT_TENANT';
 const DELETIONS_FOLDER = '.tombstones/';
+const FIELD_STATS_STREAM = 'pstats';
 
 /**
  * What Parseable keeps outside its users' streams. Pure.
@@ -55,7 +56,9 @@ const PARSEABLE_DEPLOYMENT: DeploymentFormat = {
     "On a local disk, give all of the stream's folder to Parseable's user with chown -R. " +
     'See docs/parseable/alarms.md#a-delete-that-parseable-does-not-finish',
   isInternalStream,
-  fieldStatsStream: 'pstats',
+  fieldStatsStream: FIELD_STATS_STREAM,
+  checkpointKey: ({ tenant, prefix }) =>
+    `${prefixOfParseableStream(tenant, FIELD_STATS_STREAM)}.stream/checkpoints/${prefix.split('/').at(-2)}.json`,
 };
 
 /** The files of a live Parseable stream, and the rules of its retention, in versions 2.9.5 to 3.2.10. Pure. */

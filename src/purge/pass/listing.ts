@@ -120,6 +120,13 @@ export async function* listObjects(
   for await (const { items } of objectPages(deletion, { prefix })) yield items;
 }
 
+/** It lists, because Sexton's identity need not be allowed to read the key. */
+export async function hasObject(deletion: PrefixDeletion, key: string): Promise<boolean> {
+  for await (const objects of listObjects(deletion, key))
+    if (objects.some((object) => object.key === key)) return true;
+  return false;
+}
+
 /** An object, or one of its versions. */
 export type StoredObject = ObjectInfo & { readonly isLatest?: boolean };
 

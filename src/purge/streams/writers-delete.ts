@@ -6,7 +6,7 @@
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import { delay } from '../../shared/clock.js';
 import { PurgeFailure } from '../failure.js';
-import { listObjects } from '../pass/listing.js';
+import { hasObject } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 
 /** A healthy job is over within moments. The purge keeps its slot for so long, and reports no failure. */
@@ -34,7 +34,7 @@ async function untilUnmarked(deletion: PrefixDeletion, patienceMs: number): Prom
   if (deployment === undefined) return;
   const untilMs = env.clock.monotonicMs() + patienceMs;
   for (const key of deployment.deletionMarkerKeys(stream.prefix)) {
-    while (await exists(deletion, key)) {
+    while (await hasObject(deletion, key)) {
       if (env.clock.monotonicMs() >= untilMs)
         throw new PurgeFailure(
           'retrying',
@@ -43,11 +43,4 @@ async function untilUnmarked(deletion: PrefixDeletion, patienceMs: number): Prom
       await delay(env.clock, POLL_MS, stopSignal);
     }
   }
-}
-
-/** It lists, because Sexton's identity need not be allowed to read the key. */
-async function exists(deletion: PrefixDeletion, key: string): Promise<boolean> {
-  for await (const objects of listObjects(deletion, key))
-    if (objects.some((object) => object.key === key)) return true;
-  return false;
 }

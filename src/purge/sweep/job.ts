@@ -24,6 +24,7 @@ import { deleteAll, findLeft } from '../pass/delete-all.js';
 import { internalStreamNote } from '../pass/internal-stream.js';
 import { listUploads } from '../pass/listing.js';
 import type { PrefixDeletion } from '../pass/prefix-deletion.js';
+import { removeCheckpoint } from './checkpoint.js';
 import { doubtAboutObjects } from './late-objects.js';
 import { nextSweepTimeMs, sweepAgainTimeMs } from './schedule.js';
 import type { SweepAttempt } from './sweep-attempt.js';
@@ -130,11 +131,8 @@ function isDataOnly({ stream, verifier }: PrefixDeletion): boolean {
 async function sweep(deletion: PrefixDeletion): Promise<boolean> {
   if (!isOwn(deletion)) return false;
   try {
-    if (await isEmpty(deletion)) return true;
-    await deletion.verifier.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
-    const doubt = await doubtAboutObjects(deletion);
-    if (doubt !== undefined) throw new PurgeFailure('METADATA_UNCLEAR', doubt);
-    await deleteAll(deletion);
+    if (!(await isEmpty(deletion))) await deleteLateObjects(deletion);
+    await removeCheckpoint(deletion);
     return true;
   } catch (error) {
     if (error instanceof PurgeStopped && error.because === 'gone' && !isOwn(deletion)) return false;
@@ -142,6 +140,13 @@ async function sweep(deletion: PrefixDeletion): Promise<boolean> {
     if (error instanceof StreamRecreated && (await internalStreamNote(deletion)) !== undefined) return false;
     throw error;
   }
+}
+
+async function deleteLateObjects(deletion: PrefixDeletion): Promise<void> {
+  await deletion.verifier.assertNoNewIncarnation(); // P12: before a fence is raised unnecessarily.
+  const doubt = await doubtAboutObjects(deletion);
+  if (doubt !== undefined) throw new PurgeFailure('METADATA_UNCLEAR', doubt);
+  await deleteAll(deletion);
 }
 
 function isOwn({ env, stream }: PrefixDeletion): boolean {

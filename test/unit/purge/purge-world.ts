@@ -85,7 +85,9 @@ export class PurgeWorld {
   }
 
   #checkKey(key: string, caller: string): void {
-    const owners = this.owners.filter(({ prefix }) => key.startsWith(prefix));
+    const owners = this.owners.filter(
+      ({ prefix, name }) => key.startsWith(prefix) || key === `pstats/.stream/checkpoints/${name}.json`,
+    );
     const alive = owners.find(({ incarnation }) => {
       const state = this.catalog.stream(incarnation)?.state;
       return state === 'ACTIVE' || state === 'DELETED';
@@ -153,6 +155,7 @@ export class PurgeWorld {
         | 'clock'
         | 'committedAheadMs'
         | 'tracer'
+        | 'requestScan'
       >
     > = {},
   ): Term {

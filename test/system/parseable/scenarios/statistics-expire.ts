@@ -1,4 +1,5 @@
 /** The values of a purged stream leave `pstats`, although the node that runs retentions was down at the delete. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DAY_MS } from '../../../../src/shared/time-units.js';
 import { EARLY_SWEEPS } from '../settings.js';
 import type { Scenario, Stage } from '../stage.js';
@@ -20,6 +21,8 @@ async function expire(stage: Stage): Promise<void> {
   const stream = stage.stream();
   const valueKeys = async () =>
     (await bucket.keys(`${STATISTICS}/`)).filter((key) => key.includes(`dataset_name=${stream.name}/`));
+  const status = await query.create(stream.name, { 'x-p-custom-partition': 'stream' });
+  stage.must(status === 200, `Parseable must create a stream with a custom partition; it answers ${status}`);
   await stream.sendToEach(EVENTS);
   await stream.untilCount(EVENTS * world.ingest.length, 'before anything else');
   await untilTrue(
@@ -40,15 +43,22 @@ async function expire(stage: Stage): Promise<void> {
   const date = /until \d{4}-\d\d-\d\dT[^]*-X DELETE/;
   const { stderr } = await world.program('purge', 'now', stream.name, '--yes');
   stage.must(date.test(stderr), `purge now must give the date and the remedy; it says ${stderr}`);
-  await stream.untilPurged();
+  const purged = await stream.untilPurged();
   const history = await world.program('purge', 'history', stream.name);
   stage.must(date.test(history.stderr), `the receipt must give them too; it says ${history.stderr}`);
 
   const files = (await valueKeys()).length;
   stage.must(files > 0, 'the purge itself must leave pstats alone');
   // No retention removes the metadata, such as the checkpoint that Parseable 3 keeps for each stream.
-  for (const key of await bucket.keys(`${STATISTICS}/.stream/`))
-    stage.must(!/event \d/.test(await bucket.text(key)), `${key} must have no value of an event`);
+  const hasValues = async (): Promise<boolean> => {
+    const keys = await bucket.keys(`${STATISTICS}/.stream/`);
+    const texts = await Promise.all(keys.map((key) => bucket.text(key)));
+    return texts.some((text) => /event \d/.test(text) || text.includes(`/stream=${stream.name}/`));
+  };
+  if ((await query.majorVersion()) >= 3)
+    stage.must(await hasValues(), 'until the sweep, the checkpoint must have a value of the partition');
+  await sleep(stream.sweptByMs(purged, 1) - Date.now());
+  stage.must(!(await hasValues()), 'after a sweep, the metadata of pstats must have no value of an event');
   await stage.restart('query', { daysBehind: -DAYS_LATER });
   await untilTrue('the values have expired', CHANGED_WITHIN_MS, async () => (await valueKeys()).length === 0);
   stage.note(`${files} files of pstats went with its retention`);
