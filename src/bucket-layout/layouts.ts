@@ -39,10 +39,15 @@ export function internalPrefixNote(prefix: string): string | undefined {
 /** Below it, a writer marks the prefixes that it is deleting itself. */
 export const MARKERS_FOLDER = WRITER_LAYOUT.deployment.deletionsFolder;
 
-/** The prefixes whose marker has this key. There can be two, because a marker's folder may lack the encoding of its prefix. */
-export function prefixesMarkedBy(key: string): readonly string[] {
+/**
+ * The streams whose marker has this key, without the writer's internal ones. There can be two, because a marker's folder may lack the
+ * encoding of its prefix.
+ */
+export function streamsMarkedBy(key: string): readonly KeyOwner[] {
+  const { deployment } = WRITER_LAYOUT;
   const named = WRITER_LAYOUT.streamAt(key.slice(MARKERS_FOLDER.length, key.lastIndexOf('/') + 1));
-  if (named === undefined) return [];
-  const prefixes = new Set([named.prefix, WRITER_LAYOUT.defaultPrefix(named.tenant, named.name)]);
-  return [...prefixes].filter((prefix) => WRITER_LAYOUT.deployment.deletionMarkerKeys(prefix).includes(key));
+  if (named === undefined || deployment.isInternalStream(named.name)) return [];
+  return [...new Set([named.prefix, WRITER_LAYOUT.defaultPrefix(named.tenant, named.name)])]
+    .filter((prefix) => deployment.deletionMarkerKeys(prefix).includes(key))
+    .map((prefix) => ({ ...named, prefix }));
 }

@@ -66,8 +66,11 @@ export interface RecreatedStream {
 
 /** A stream that should be kept, and the marker that makes Parseable erase it. Only this leader knows it. */
 export interface MarkedStream {
-  readonly stream: StreamRecord;
+  readonly tenant: string;
+  readonly name: string;
   readonly key: string;
+  /** Undefined: the stream is not adopted. */
+  readonly stream: StreamRecord | undefined;
 }
 
 /**
@@ -96,6 +99,8 @@ export interface PurgeStatus {
   /** At most 1,024, the most recently found. Adopted ones are shown for an hour. */
   readonly rebornStreams: readonly RecreatedStream[];
   readonly markedStreams: readonly MarkedStream[];
+  /** Why {@link markedStreams} may be incomplete. */
+  readonly markersProblem?: string | undefined;
   readonly waiting: number;
   /** The present limit on parallel store requests (P6). */
   readonly concurrencyLimit: number;

@@ -61,6 +61,8 @@ export interface PurgerDeps {
   readonly identity?: CatalogIdentity;
   /** What to do with a stream that was re-created outside Sexton below a purged prefix (P12). Default: adopt. */
   readonly recreatedPolicy?: RecreatedPolicy;
+  /** Resolves when a scan of the bucket is planned, and rejects only after the signal. Default: there are no scans. */
+  readonly requestScan?: () => Promise<void>;
 }
 
 export interface Purger {
@@ -163,7 +165,7 @@ export function startPurger(deps: PurgerDeps): Purger {
   };
   const scheduler = new PurgeScheduler(env, readiness, onUnrecoverable);
   const sweeps = new SweepLane(env, readiness, onUnrecoverable);
-  const markers = new MarkerWatch(env, readiness);
+  const markers = new MarkerWatch(env, readiness, deps.requestScan ?? (() => Promise.resolve()));
 
   const run = async (): Promise<void> => {
     try {
@@ -245,6 +247,7 @@ function describe(
     committedAheadMs: env.committedAheadMs(),
     rebornStreams: env.recreated.list(),
     markedStreams: markers.marked,
+    markersProblem: markers.problem,
     waiting: scheduler.waiting,
     concurrencyLimit: throttle.limit,
     concurrencyMax: env.options.requestConcurrencyMax,

@@ -39,7 +39,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
     cause:
       'Parseable got a delete of this name, and has not finished it. Its marker below .tombstones/ outlasts a restart.',
     remedy:
-      'To keep the stream, stop all nodes of Parseable at once, and remove the marker before anything else. Then check again, restore what is missing, and only then start the nodes. If the delete is intended, let it finish: a query node repeats a failed delete only when it starts.',
+      'To keep the stream, stop all nodes of Parseable at once, and remove the marker before anything else. A node that keeps running hides its earlier files from queries. Then check again, restore what is missing, and only then start the nodes. If the delete is intended, let it finish: a query node repeats a failed delete only when it starts.',
   }),
   CONFLICTING_SCHEMAS: ({ columns }) => ({
     effect:
@@ -109,7 +109,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
       schema < objects &&
         'Queries over the day of a corrupt manifest fail. Queries omit the rows of a corrupt snapshot, or fail. The node cannot record uploads in such a file.',
       schema > 0 &&
-        'Without its schema, queries that name a column of the stream fail. An empty or corrupt schema file also crashes Parseable at its next start.',
+        'Without its schema, queries that name a column of the stream fail. An empty or corrupt schema file also crashes Parseable 2.9.5 at its next start. Version 3 skips the file, and may replace it with one that lacks its columns.',
     ),
     cause: 'A write was interrupted on a local disk, or another program has changed or deleted the file.',
     remedy: sentences(

@@ -1,7 +1,7 @@
 /** Alarms about links, clocks, disks, the store and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
-import type { MarkedStream } from '../../purge/purge-status.js';
+import type { MarkedStream, PurgeStatus } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
 import { qualifiedName } from '../../shared/text.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
@@ -131,28 +131,39 @@ export function storeWriteAlarms(store: Capabilities | undefined): AlarmView[] {
   return [{ kind: 'STORAGE_NOT_WRITABLE', memberId: undefined, message, raisedMs: undefined }];
 }
 
-/** One for each marker, held streams first. The last one counts those beyond the limit. */
-export function markerAlarms(marked: readonly MarkedStream[]): AlarmView[] {
+/** One for each marker: held streams first, and those outside the catalog last. One more counts those beyond the limit. */
+export function markerAlarms({ markedStreams: marked, markersProblem }: PurgeStatus): AlarmView[] {
+  const rank = ({ stream }: MarkedStream): number =>
+    Number(stream?.hold === undefined) + Number(stream === undefined);
   const messages = marked
-    .toSorted((a, b) => Number(a.stream.hold === undefined) - Number(b.stream.hold === undefined))
+    .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, MARKER_ALARMS_MAX)
-    .map(
-      ({ stream, key }) =>
-        `stream ${qualifiedName(stream)} is NOT SAFE, because ${key} exists: Parseable is erasing it, or does so at its next start, even under a hold. ` +
-        'Do not start or restart Parseable before that marker is removed, whatever another alarm says. ' +
-        'To keep the stream, stop all nodes at once, and remove the marker. If the delete is intended, let it finish. ' +
-        'See docs/parseable/check.md#a-stream-that-was-deleted-outside-sexton',
-    );
+    .map(markerText);
   if (marked.length > MARKER_ALARMS_MAX)
     messages.push(
-      `markers threaten more streams: 'sexton check' names the other ${marked.length - MARKER_ALARMS_MAX}`,
+      `markers threaten more streams: 'sexton inspect' names the other ${marked.length - MARKER_ALARMS_MAX}`,
     );
-  return messages.map((message) => ({
-    kind: 'DELETE_PENDING',
+  const alarm = (kind: AlarmKind, message: string): AlarmView => ({
+    kind,
     memberId: undefined,
     message,
     raisedMs: undefined,
-  }));
+  });
+  const alarms = messages.map((message) => alarm('DELETE_PENDING', message));
+  if (markersProblem === undefined) return alarms;
+  const unseen = 'A stream that Parseable is erasing may go unnoticed, and purges of its streams may wait';
+  return [...alarms, alarm('SCAN_FAILING', `${markersProblem}. ${unseen}`)];
+}
+
+function markerText(marked: MarkedStream): string {
+  const note = marked.stream === undefined ? ", which is not adopted and unknown to 'sexton check'," : '';
+  return (
+    `stream ${qualifiedName(marked)}${note} is NOT SAFE, because ${marked.key} exists: Parseable is erasing it, or does so at its next start, even under a hold. ` +
+    'Do not start or restart Parseable before that marker is removed, whatever another alarm says. ' +
+    'To keep the stream, stop all nodes at once, and only then remove the marker. ' +
+    'If the delete is intended, let it finish: a query node repeats a failed delete only when it starts. ' +
+    'See docs/parseable/check.md#a-stream-that-was-deleted-outside-sexton'
+  );
 }
 
 export function slowDiskAlarm({ memberId, writeMs, isStalled }: DiskTrouble): AlarmView {

@@ -371,7 +371,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
-  return [...found, ...markerAlarms(purge.markedStreams)];
+  return [...found, ...markerAlarms(purge)];
 }
 
 function missingVoterText({ voters, learners }: AlarmFacts): string {

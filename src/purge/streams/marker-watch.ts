@@ -1,11 +1,15 @@
 /**
  * Finds the markers of Parseable's own deletes that threaten a stream which should be kept. A node that starts obeys such a marker, so
  * the daily scan comes too late. It only reads, and therefore also runs while purges are stopped.
+ *
+ * The end of a marker does not show that its stream is whole. The watch asks for a scan when a marker appears, and for another one after
+ * it has gone. The first raises an alarm that outlasts the marker and the leader, and the second ends it or names the loss.
  */
-import { layoutOf, MARKERS_FOLDER, prefixesMarkedBy } from '../../bucket-layout/layouts.js';
+import { layoutOf, MARKERS_FOLDER, streamsMarkedBy } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { listPages } from '../../objectstore/lister.js';
 import { sleep } from '../../shared/clock.js';
+import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import type { PurgeEnvironment } from '../environment.js';
@@ -17,38 +21,76 @@ const FIRST_ROUND_MS = 3_000;
 /** A healthy delete of Parseable is over by then. */
 const MARKER_AGE_MS_MIN = 15_000;
 const PAGES_MAX = 20;
+/** A node that ran while the marker went may hide its files with its next upload, and a scan judges only files older than 15 minutes. */
+const RESCAN_AFTER_MS = 20 * MINUTE_MS;
+/** A restart of the store is no reason for an alarm. */
+const FAILED_ROUNDS_MIN = 3;
 
 export class MarkerWatch {
   readonly #env: PurgeEnvironment;
   readonly #readiness: StoreReadiness;
+  readonly #requestScan: () => Promise<void>;
   #marked: readonly MarkedStream[] = [];
   /** The keys of {@link marked}, and when the last listing that had each began. Wall clock. */
   #listedMs = new Map<string, number>();
+  /** Monotonic clock. */
+  #rescanMs = Infinity;
+  #failures: { readonly rounds: number; readonly cause: string } | undefined;
 
-  constructor(env: PurgeEnvironment, readiness: StoreReadiness) {
+  constructor(env: PurgeEnvironment, readiness: StoreReadiness, requestScan: () => Promise<void>) {
     this.#env = env;
     this.#readiness = readiness;
+    this.#requestScan = requestScan;
   }
 
   get marked(): readonly MarkedStream[] {
     return this.#marked;
   }
 
+  /** Why the last rounds could not list the markers. Undefined: they could, or the store has an alarm of its own. */
+  get problem(): string | undefined {
+    const { rounds = 0, cause } = this.#failures ?? {};
+    return rounds >= FAILED_ROUNDS_MIN && this.#readiness.isUsable ? cause : undefined;
+  }
+
   /** Runs until `env.leading` aborts. Throws only bugs and fatal errors. */
   async run(): Promise<void> {
-    const { clock, cluster, leading, logger } = this.#env;
+    const { clock, leading } = this.#env;
     for (let waitMs = FIRST_ROUND_MS; ; waitMs = MINUTE_MS) {
       await sleep(clock, waitMs, leading);
       if (leading.aborted) return;
-      // A release of all nodes removes no marker.
-      if (this.#marked.length === 0 && !cluster.servesParseable()) continue;
       try {
-        await this.#list();
+        await this.#round();
       } catch (error) {
-        if (isUnrecoverable(error)) throw error;
-        if (!this.#env.leading.aborted) logger.warn({ err: error }, `could not list ${MARKERS_FOLDER}`);
+        if (isUnrecoverable(error) || !this.#env.leading.aborted) throw error;
       }
-      if (!this.#env.leading.aborted) this.#judge();
+    }
+  }
+
+  async #round(): Promise<void> {
+    const { clock, cluster, leading } = this.#env;
+    const known = new Set(this.#listedMs.keys());
+    // A release of all nodes removes no marker.
+    if (known.size > 0 || cluster.servesParseable()) await this.#tryToList();
+    else this.#failures = undefined;
+    leading.throwIfAborted();
+    this.#judge();
+    const isRescanDue = clock.monotonicMs() >= this.#rescanMs;
+    if (isRescanDue) this.#rescanMs = Infinity;
+    if (isRescanDue || this.#marked.some(({ key }) => !known.has(key))) await this.#requestScan();
+  }
+
+  async #tryToList(): Promise<void> {
+    try {
+      await this.#list();
+      this.#failures = undefined;
+    } catch (error) {
+      if (isUnrecoverable(error) || this.#env.leading.aborted) throw error;
+      this.#env.logger.warn({ err: error }, `could not list ${MARKERS_FOLDER}`);
+      this.#failures = {
+        rounds: (this.#failures?.rounds ?? 0) + 1,
+        cause: `the leader cannot list ${MARKERS_FOLDER}: ${errorText(error)}`,
+      };
     }
   }
 
@@ -69,24 +111,31 @@ export class MarkerWatch {
       if (++pageCount === PAGES_MAX && !isLast) throw new Error(`it has more than ${PAGES_MAX} pages`);
     }
     for (const key of gone) this.#listedMs.delete(key);
+    if (gone.size > 0) this.#rescanMs = clock.monotonicMs() + RESCAN_AFTER_MS;
   }
 
   #judge(): void {
     const marked: MarkedStream[] = [];
     for (const [key, listedMs] of this.#listedMs) {
-      const stream = this.#ownerOf(key);
-      // The marker may be that of a purge which has ended since the listing, and whose name is in use again.
-      if (stream !== undefined && isKept(stream) && stream.createTimeMs < listedMs)
-        marked.push({ stream, key });
-      else this.#listedMs.delete(key);
+      const threatened = this.#threatenedBy(key, listedMs);
+      if (threatened === undefined) this.#listedMs.delete(key);
+      else marked.push(threatened);
     }
     this.#marked = marked;
   }
 
-  #ownerOf(key: string): StreamRecord | undefined {
-    return prefixesMarkedBy(key)
-      .map((prefix) => this.#env.cluster.ownerOf(prefix))
-      .find((owner) => owner !== undefined && layoutOf(owner).deployment !== undefined);
+  #threatenedBy(key: string, listedMs: number): MarkedStream | undefined {
+    const named = streamsMarkedBy(key);
+    const owners = named
+      .flatMap(({ prefix }) => this.#env.cluster.ownerOf(prefix) ?? [])
+      .filter((owner) => layoutOf(owner).deployment !== undefined);
+    // The marker may be that of a purge which has ended since the listing. Its name may even be in use again.
+    if (owners.some(({ createTimeMs, purgeTimeMs }) => (purgeTimeMs ?? createTimeMs) >= listedMs))
+      return undefined;
+    const stream = owners.find(({ state }) => state !== 'PURGED');
+    if (stream !== undefined && !isKept(stream)) return undefined;
+    const found = stream ?? named[0];
+    return found && { tenant: found.tenant, name: found.name, key, stream };
   }
 }
 

@@ -51,6 +51,11 @@ export class LeaderScans {
     if (this.current === undefined) this.#term = undefined;
   }
 
+  /** For a scan that no operator has asked for. Rejects like {@link Scanner.scanNow}. */
+  async scanUnlessOff(): Promise<void> {
+    if (this.#deps.settings.everyMs !== undefined) await this.current?.scanNow();
+  }
+
   alarms(): readonly AlarmView[] {
     return (this.current?.alarms() ?? []).map((alarm) => ({
       ...alarm,

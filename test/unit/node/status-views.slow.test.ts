@@ -290,15 +290,18 @@ describe('the leader, of streams that live on', () => {
       { kind: 'createStream', tenant: '', name: 'web', prefix: 'web/', labels: [] },
       { ...call(), requestId: undefined },
     );
-    const marked = { stream: stream!, key: '.tombstones/web/.tombstone' };
-    purges = { ...purges, markedStreams: Array.from({ length: 22 }, () => marked) };
+    const marked = { tenant: '', name: 'web', stream, key: '.tombstones/web/.tombstone' };
+    const markedStreams = [marked, ...Array.from({ length: 21 }, () => ({ ...marked, stream: undefined }))];
+    purges = { ...purges, markedStreams: markedStreams.toReversed(), markersProblem: 'cannot list' };
     const view = await leader.cluster.leaderView();
     const alarms = view?.alarms.filter(({ kind }) => kind === 'DELETE_PENDING') ?? [];
     expect(alarms).toHaveLength(21);
     expect(alarms[0]?.message).toMatch(
-      /^stream web .* \.tombstones\/web\/\.tombstone exists.*Do not start or restart/,
+      /^stream web is .* \.tombstones\/web\/\.tombstone exists.*Do not start or restart/,
     );
+    expect(alarms[1]?.message).toContain('not adopted');
     expect(alarms[20]?.message).toContain('the other 2');
+    expect(view?.alarms.find(({ kind }) => kind === 'SCAN_FAILING')?.message).toMatch(/^cannot list/);
   });
 
   it('says that clients still send, how many purges wait for it, and the ways out', async () => {

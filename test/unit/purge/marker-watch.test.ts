@@ -1,7 +1,8 @@
 /** The leader's look for markers of Parseable's own deletes that threaten a stream which should be kept. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { CHECK_LIMITS } from '../../../src/reports/check/options.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
 import { MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
@@ -11,12 +12,11 @@ const ROUND_MS = 80_000;
 
 let world: PurgeWorld;
 let web: StreamRecord;
+const requestScan = vi.fn(() => Promise.resolve());
 
-const marked = () =>
-  world.terms
-    .at(-1)
-    ?.purger.status()
-    .markedStreams.map(({ stream, key }) => `${stream.name} ${key}`);
+const scans = () => requestScan.mock.calls.length;
+const status = () => world.terms.at(-1)?.purger.status();
+const marked = () => status()?.markedStreams.map(({ name, key }) => `${name} ${key}`);
 const isLook = (request: StoreRequest) => request.kind === 'listObjects' && request.prefix === '.tombstones/';
 const looks = () => world.store.requests.filter(({ request }) => isLook(request)).length;
 
@@ -31,7 +31,8 @@ beforeEach(() => {
   world.catalog.enableGuards();
   world.catalog.servesParseable = true;
   web = world.stream('web', 3, 'web/');
-  world.lead();
+  requestScan.mockClear();
+  world.lead({}, { requestScan });
 });
 afterEach(() => world.assertClean());
 
@@ -47,6 +48,43 @@ it.each<[string, () => unknown]>([
   world.store.remove(MARKER);
   await world.clock.advance(ROUND_MS);
   expect(marked()).toEqual([]);
+});
+
+it('asks for a scan when a marker appears, and again when files that its end hides would count', async () => {
+  world.store.put(MARKER);
+  await world.clock.advance(30 * MINUTE_MS);
+  expect(scans()).toBe(1);
+  world.store.remove(MARKER);
+  await world.clock.advance(CHECK_LIMITS.settleMs + 2 * MINUTE_MS);
+  expect(scans()).toBe(1);
+  await world.clock.advance(5 * MINUTE_MS);
+  expect(scans()).toBe(2);
+  await world.clock.advance(60 * MINUTE_MS);
+  expect(scans()).toBe(2);
+});
+
+it('reports a name that is not adopted, or whose last stream is purged', async () => {
+  world.catalog.markDeleted('web');
+  await world.until(web, 'PURGED');
+  world.store.put(MARKER);
+  world.store.put('.tombstones/acme/app/.tombstone');
+  await world.clock.advance(ROUND_MS);
+  expect(status()?.markedStreams).toEqual([
+    { tenant: 'acme', name: 'app', key: '.tombstones/acme/app/.tombstone', stream: undefined },
+    { tenant: '', name: 'web', key: MARKER, stream: undefined },
+  ]);
+});
+
+it('reports a listing that keeps failing, until one succeeds', async () => {
+  const error = new ObjectStoreError('ACCESS_DENIED', undefined, 'not this folder');
+  world.onRequest = (request) => (isLook(request) ? { error } : undefined);
+  await world.clock.advance(ROUND_MS);
+  expect(status()?.markersProblem).toBeUndefined();
+  await world.clock.advance(MINUTE_MS);
+  expect(status()?.markersProblem).toMatch(/cannot list \.tombstones\/: .*not this folder/);
+  world.onRequest = () => undefined;
+  await world.clock.advance(MINUTE_MS);
+  expect([status()?.markersProblem, scans()]).toEqual([undefined, 0]);
 });
 
 it('finds the marker of a name that the prefix encodes', async () => {
@@ -91,10 +129,13 @@ it('is quiet about the marker of a purge, even if the name is in use again befor
   leader.ownerOf = () => ({ ...web, incarnation: web.incarnation + 100, createTimeMs: world.clock.wallMs() });
   await world.clock.advance(ROUND_MS);
   expect(marked()).toEqual([]);
+  leader.ownerOf = () => ({ ...web, state: 'PURGED', purgeTimeMs: world.clock.wallMs() });
+  await world.clock.advance(ROUND_MS);
+  expect([marked(), scans()]).toEqual([[], 0]);
 });
 
-it('is quiet about other keys, and lists once a minute', async () => {
-  for (const key of ['', 'web/', 'web/.tombstone.bak', 'acme/web/.tombstone', 'app/.tombstone', 'x'])
+it('is quiet about other keys and the advised delete of pstats, and lists once a minute', async () => {
+  for (const key of ['', 'web/', 'web/.tombstone.bak', 'pstats/.tombstone', 'x'])
     world.store.put(`.tombstones/${key}`);
   await world.clock.advance(5 * MINUTE_MS);
   expect([looks(), marked()]).toEqual([5, []]);
