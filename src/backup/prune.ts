@@ -4,14 +4,12 @@
  * removed, and the gate allows the removal only if the backup has the uid of this cluster (P13).
  */
 import { readClusterUid } from '../catalog/cluster/identity.js';
-import { DecodeError } from '../shared/binary.js';
 import { type Clearance, clearBackup } from '../shared/destruction-gate.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
 import type { Logger } from '../shared/logger.js';
-import { decodeBackup } from './backup-file.js';
 import type { BackupPlace } from './backup-place.js';
-import { BackupVerifier } from './backup-verifier.js';
+import { readBackup } from './read-backup.js';
 
 /** In one round. A backup location that retains its objects refuses every removal, and each costs a read. */
 const REFUSALS_MAX = 4;
@@ -106,13 +104,11 @@ export class BackupPruner {
   /** Undefined: the backup cannot be read now. One such backup must not stop the removal of the others. */
   async #read(name: string, signal: AbortSignal): Promise<Contents | undefined> {
     const { place, logger } = this.#deps;
-    const verifier = new BackupVerifier();
     try {
-      for await (const _records of decodeBackup(place.read(name), name, verifier)) signal.throwIfAborted();
-      return { uid: readClusterUid(verifier.catalog), isDamaged: false };
+      const backup = await readBackup(place, name, signal);
+      return { uid: backup && readClusterUid(backup), isDamaged: backup === undefined };
     } catch (error) {
       if (signal.aborted || isUnrecoverable(error)) throw error;
-      if (error instanceof DecodeError) return { uid: undefined, isDamaged: true };
       logger.warn(
         { event: 'backup.kept', place: place.description, name, cause: errorText(error) },
         'an old backup cannot be read, and is therefore not removed',
