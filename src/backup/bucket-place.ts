@@ -2,7 +2,7 @@
  * The default backup location: below `.sexton/` in the bucket of the logs, which is not rolled back with a member's disk.
  * Nobody has set up a lifecycle rule for it, so it removes its own old versions and unfinished uploads.
  */
-import type { LargeObjects } from '../objectstore/large-objects.js';
+import type { LargeObjects, OnOpen } from '../objectstore/large-objects.js';
 import { listPages } from '../objectstore/lister.js';
 import {
   type Capabilities,
@@ -35,8 +35,8 @@ export async function placeInBucket(
   return {
     description,
     save: async (name, content, signal) => (await folder()).save(name, content, signal),
-    async *read(name, onSize) {
-      yield* (await folder()).read(name, onSize);
+    async *read(name, onOpen) {
+      yield* (await folder()).read(name, onOpen);
     },
     list: async () => (await folder()).list(),
     remove: async (clearance) => (await folder()).remove(clearance),
@@ -66,8 +66,8 @@ class PlaceInBucket implements BackupPlace {
     return this.#objects.put(BACKUP_PREFIX + name, content, signal);
   }
 
-  read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer> {
-    return this.#objects.read(BACKUP_PREFIX + name, onSize);
+  read(name: string, onOpen?: OnOpen): AsyncIterable<Buffer> {
+    return this.#objects.read(BACKUP_PREFIX + name, onOpen);
   }
 
   list(clusterId?: string): Promise<readonly string[]> {

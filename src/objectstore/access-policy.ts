@@ -94,7 +94,14 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
   if (setup.allowsRepair) statements.push(allow('Repair', ['s3:PutObject'], below(REPAIR_KEYS)));
   const backups = backupPath(setup.backupTo);
   if (backups !== undefined) {
-    const actions = ['s3:GetObject', 's3:PutObject', 's3:DeleteObject', 's3:AbortMultipartUpload'];
+    // With the second, a read of a backup shows whether it is locked.
+    const actions = [
+      's3:GetObject',
+      's3:GetObjectRetention',
+      's3:PutObject',
+      's3:DeleteObject',
+      's3:AbortMultipartUpload',
+    ];
     statements.push(
       allow('ListBackups', ['s3:ListBucket'], [arn(backups.slice(0, backups.indexOf('/')))]),
       allow('KeepBackups', actions, [arn(`${backups}*`)]),

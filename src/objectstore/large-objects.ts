@@ -6,14 +6,14 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import type { ObjectStoreError } from './object-store.js';
 
+/** Called before the first bytes. `hasRetention`: the store reports a lock on the object. S3 does so only with s3:GetObjectRetention. */
+export type OnOpen = (sizeBytes: number, hasRetention?: boolean) => void;
+
 export interface LargeObjects {
   /** The object exists only when this resolves: if `content` throws or the signal fires, an existing object stays as it is. */
   put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
-  /**
-   * `onSize` gets the size before the first bytes. Throws an error with the code NoSuchKey if the object does not exist.
-   * Its command lists the objects beside the missing one.
-   */
-  read(key: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
+  /** Throws an error with the code NoSuchKey if the object does not exist. Its command lists the objects beside the missing one. */
+  read(key: string, onOpen?: OnOpen): AsyncIterable<Buffer>;
   /** Succeeds if the object is already gone. */
   delete(key: string): Promise<void>;
   close(): void;

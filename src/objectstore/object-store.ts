@@ -132,6 +132,8 @@ export interface Capabilities {
   readonly clockOffsetMs: number | undefined;
   /** The possible error of the offset: half of the round trip, plus half of the range that the header leaves open. Absent: no error. */
   readonly clockErrorMs?: number;
+  /** The store retains new objects, as with a default retention of Object Lock. */
+  readonly isLocked?: true;
   /** Why the probe could not write. The features that only an object can show then count as absent. Absent: it could. */
   readonly writeProblem?: string;
   /** What the probe could not check, or what a purge cannot reach in this store: one sentence each, for status and `doctor`. */

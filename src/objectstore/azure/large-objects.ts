@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { abortable, onAbort } from '../../shared/abort.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
 import { quoted } from '../../shared/text.js';
-import { uploadContent, type LargeObjects } from '../large-objects.js';
+import { uploadContent, type LargeObjects, type OnOpen } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { blobOf, describe } from './account.js';
 import type { AzureConfig } from './config.js';
@@ -54,13 +54,14 @@ export class AzureLargeObjects implements LargeObjects {
     });
   }
 
-  async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
+  async *read(key: string, onOpen?: OnOpen): AsyncGenerator<Buffer, void, undefined> {
     const watch = new Watchdog();
     try {
       const download = await blobOf(this.#connection.container, key).download(0, undefined, {
         abortSignal: watch.signal,
       });
-      if (download.contentLength !== undefined) onSize?.(download.contentLength);
+      if (download.contentLength !== undefined)
+        onOpen?.(download.contentLength, download.immutabilityPolicyExpiresOn !== undefined);
       for await (const bytes of download.readableStreamBody as Readable) {
         watch.progress();
         yield bytes as Buffer;

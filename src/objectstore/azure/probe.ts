@@ -101,6 +101,7 @@ export async function probe(
     clockOffsetMs: account.time.offsetMs,
     clockErrorMs: account.time.errorMs,
     limits,
+    ...(found.isLocked && { isLocked: true }),
     ...(found.writeProblem === undefined
       ? {}
       : { writeProblem: found.writeProblem, needsUncheckedConditions: !found.requestExpiry }),

@@ -6,11 +6,11 @@
  */
 import type { Readable } from 'node:stream';
 import { DeleteObjectCommand, GetObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import type { S3ServiceException } from '@aws-sdk/client-s3';
+import type { GetObjectCommandOutput, S3ServiceException } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { onAbort } from '../../shared/abort.js';
 import { type Clock, systemClock } from '../../shared/clock.js';
-import { uploadContent, type LargeObjects } from '../large-objects.js';
+import { uploadContent, type LargeObjects, type OnOpen } from '../large-objects.js';
 import { ObjectStoreError } from '../object-store.js';
 import { addressOf, openS3Account, type S3Account } from './account.js';
 import type { Encryption, S3Config } from './config.js';
@@ -86,14 +86,11 @@ export class S3LargeObjects implements LargeObjects {
     });
   }
 
-  async *read(key: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
+  async *read(key: string, onOpen?: OnOpen): AsyncGenerator<Buffer, void, undefined> {
     const doing = `reading ${key}`;
-    const customerKey = this.#encryption() === 'customer' ? customerKeyInput(this.#config) : {};
     try {
-      const { Body, ContentLength } = await this.#client.send(
-        new GetObjectCommand({ Bucket: this.#bucket, Key: key, ...customerKey }),
-      );
-      if (ContentLength !== undefined) onSize?.(ContentLength);
+      const { Body, ContentLength, ObjectLockMode } = await this.#get(key);
+      if (ContentLength !== undefined) onOpen?.(ContentLength, ObjectLockMode !== undefined);
       // On Node the SDK returns its own kind of Readable.
       yield* Body as Readable;
     } catch (cause) {
@@ -114,6 +111,24 @@ export class S3LargeObjects implements LargeObjects {
 
   close(): void {
     this.#client.destroy();
+  }
+
+  /** A leader also writes with the customer's key if its probe finds that the bucket demands it. A reader may have run no probe. */
+  async #get(key: string): Promise<GetObjectCommandOutput> {
+    const get = (withKey: boolean): Promise<GetObjectCommandOutput> =>
+      this.#client.send(
+        new GetObjectCommand({
+          Bucket: this.#bucket,
+          Key: key,
+          ...(withKey && customerKeyInput(this.#config)),
+        }),
+      );
+    if (this.#encryption() === 'customer') return get(true);
+    return get(false).catch((error: unknown) => {
+      const mayNeedKey = (error as SdkError).$metadata?.httpStatusCode === 400;
+      if (mayNeedKey && this.#config.customerKey !== undefined) return get(true);
+      throw error;
+    });
   }
 
   /** As for the bucket of the logs, a refused request is sent once more if the source of the credentials has new ones. */

@@ -147,7 +147,9 @@ export class S3Store implements ObjectStore {
     this.#isSigningDecided = true;
     Object.assign(this.#dialect, options.dialect);
     Object.assign(this.#uploads, options.uploads);
-    return scratch.isLocked ? { ...found, limits: [LOCKED_BUCKET, ...(found.limits ?? [])] } : found;
+    return scratch.isLocked
+      ? { ...found, isLocked: true, limits: [LOCKED_BUCKET, ...(found.limits ?? [])] }
+      : found;
   }
 
   listObjects(options: ListOptions, call: CallOptions): Promise<ObjectPage> {
