@@ -40,6 +40,7 @@ import { failedHandshakes } from '../shared/handshake-problem.js';
 import { Ticker } from './driver/ticker.js';
 import { ClusterUidAssigner } from './leader/cluster-uid-assigner.js';
 import { type LeadershipDeps, LeadershipServices } from './leader/leadership.js';
+import { Outages } from './leader/outages.js';
 import { MemberServices, type MemberServicesDeps } from './membership/member-services.js';
 import { StaleAddresses } from './membership/stale-addresses.js';
 import type { BackupLocation } from './monitoring/backup-comparison.js';
@@ -127,6 +128,7 @@ export interface EngineParts {
   readonly digests: DigestMonitor;
   readonly lostEntries: LostEntries;
   readonly clockHandover: ClockHandover;
+  readonly outages: Outages;
   readonly leadership: LeadershipServices;
   readonly uidAssigner: ClusterUidAssigner;
   readonly catchUps: CatchUps;
@@ -380,6 +382,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     clockOf: (member) => reports.clockOf(member),
     transfer: (target) => driver.feed({ kind: 'transferLeadership', target }).kind === 'done',
   });
+  const outages = new Outages(clusterClock);
 
   // What works only on a leader: purges, sessions, and the uid of a new cluster.
   const leadership: LeadershipServices = new LeadershipServices({
@@ -395,6 +398,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     timeIsKnown: () => clusterClock.stampMs() !== undefined,
     inDoubt: () => digests.inDoubt || lostEntries.inDoubt,
     bucketDoubt: () => agreement.bucketDoubt,
+    outages,
     clock: clusterClock,
     logger,
     startService: deps.startService,
@@ -460,6 +464,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     digests,
     lostEntries,
     clockHandover,
+    outages,
     leadership,
     uidAssigner,
     catchUps,
@@ -518,6 +523,7 @@ function tick(options: NodeOptions, parts: EngineParts): void {
   parts.reports.tick();
   // Every member reads the time. The next leader therefore knows it already, and a changed clock is noticed.
   parts.clusterClock.membersMs();
+  if (parts.core.leader !== undefined) parts.outages.sawLeader();
   parts.clockHandover.tick();
   parts.featureLevels.tick();
   parts.uidAssigner.tick();

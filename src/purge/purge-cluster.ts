@@ -33,6 +33,8 @@ export interface PurgeCluster {
   inDoubt(): boolean;
   /** P9: why this node's bucket may not be the majority's. Nothing is purged then. No event reports a change. */
   bucketDoubt(): BucketDoubt | undefined;
+  /** For how long the cluster has had a leader, apart from ordinary elections. At most the time since this member's start. */
+  msSinceOutage(): number;
   /**
    * True: this due purge has to wait for sessions, namely for their consent (P14), drain (P3) or confirmation (P15). The leader
    * notes the wait: it times it, and calls the listeners of {@link onStreamChanged} when a report ends it.

@@ -75,6 +75,7 @@ export class ObservedPurge {
       inDoubt: () => cluster.inDoubt(),
       noteSessionWait: (stream) => cluster.noteSessionWait(stream),
       bucketDoubt: () => cluster.bucketDoubt(),
+      msSinceOutage: () => cluster.msSinceOutage(),
       hasSessionAlarm: () => cluster.hasSessionAlarm(),
       nodesVerdict: (stream) => cluster.nodesVerdict(stream),
       pendingPurges: () => cluster.pendingPurges(),

@@ -46,6 +46,8 @@ export class FakeCatalog {
   /** Why a session keeps a stream DELETED. */
   sessionObjection: (stream: StreamRecord) => string | undefined = () => undefined;
   hasSessionAlarm = false;
+  /** Monotonic. */
+  outageEndMs = -Infinity;
   servesParseable = false;
   bucketDoubt: ReturnType<PurgeCluster['bucketDoubt']>;
   nodesVerdict: PurgeCluster['nodesVerdict'] = () => 'forgotten';
@@ -232,6 +234,10 @@ export class FakeLeader implements CheckedCluster {
 
   bucketDoubt(): ReturnType<PurgeCluster['bucketDoubt']> {
     return this.#catalog.bucketDoubt;
+  }
+
+  msSinceOutage(): number {
+    return this.#catalog.clock.monotonicMs() - this.#catalog.outageEndMs;
   }
 
   hasSessionAlarm(): boolean {

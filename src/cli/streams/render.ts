@@ -132,7 +132,8 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
     if (purge.discardNewWrites) fields.push(['new writes', 'are also removed']);
     if (purge.beginTimeMs !== undefined) fields.push(['purge started', time(purge.beginTimeMs)]);
     if (purge.pauseTimeMs !== undefined) fields.push(['paused', pauseText(purge.pause, purge.pauseTimeMs)]);
-    if (purge.lastError !== '') fields.push(['last error', purge.lastError]);
+    if (purge.lastError !== '')
+      fields.push([purge.phase === 'WAITING' ? 'reason' : 'last error', purge.lastError]);
     if (purge.lastErrorTimeMs !== undefined) fields.push(['last error at', time(purge.lastErrorTimeMs)]);
     if (purge.lateObjectsDeleted > 0)
       fields.push(['late objects', `${count(purge.lateObjectsDeleted)}, written after the purge`]);

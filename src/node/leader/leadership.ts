@@ -31,6 +31,7 @@ import { proposalSpan } from '../driver/proposal-span.js';
 import type { Proposals } from '../driver/proposals.js';
 import type { Reads } from '../driver/reads.js';
 import type { WatchNodes } from './node-watch.js';
+import type { Outages } from './outages.js';
 import { SessionService } from './session-service.js';
 
 /** Queue entries read in one step. It limits memory for a queue of any length. */
@@ -59,6 +60,7 @@ export interface LeadershipDeps {
   /** Whether this node's catalog may be wrong (S7). Purges then stop. */
   readonly inDoubt: () => boolean;
   readonly bucketDoubt: PurgeCluster['bucketDoubt'];
+  readonly outages: Outages;
   readonly watchNodes: WatchNodes;
   readonly startService: (cluster: PurgeCluster, signal: AbortSignal) => LeaderService;
   readonly fatal: (error: unknown) => void;
@@ -222,6 +224,7 @@ export class LeadershipServices {
       },
       inDoubt: this.#deps.inDoubt,
       bucketDoubt: this.#deps.bucketDoubt,
+      msSinceOutage: () => this.#deps.outages.msSinceLast(),
       pendingPurges: () => this.#queued(purgeQueueRange, (key) => decodePurgeQueueKey(key).incarnation),
       pendingSweeps: () => this.#queued(sweepQueueRange, (key) => decodeSweepQueueKey(key).incarnation),
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),

@@ -3,7 +3,7 @@
  * monotonic clock has seen. The leader moves the deadlines by the jump, and commits that, so that it outlasts a restart.
  *
  * A suspended machine looks like a jump, and its sleep therefore does not count either. A jump while no leader runs looks like downtime,
- * and does count.
+ * which `after-outage.ts` handles.
  */
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';

@@ -20,6 +20,7 @@ import { MINUTE_MS } from '../../shared/time-units.js';
 import { mustAllWait, type PurgeEnvironment } from '../environment.js';
 import { PurgeFailure, PurgeStopped } from '../failure.js';
 import type { StoreReadiness } from '../store/store-readiness.js';
+import { extendAfterOutage } from './after-outage.js';
 import { DeleteTimes } from './delete-times.js';
 import { dueTimeOf, type DueTime, type Lane } from './due-time.js';
 import { DueWindow } from './due-window.js';
@@ -299,6 +300,7 @@ export class PurgeScheduler {
       await lastLook(attempt.deletion);
       const knowledge = await this.#env.cluster.confirmHistory(); // P10: the point of no return follows.
       if (!attempt.deletion.mayDrain(knowledge)) return false;
+      if (await extendAfterOutage(this.#env, stream)) return false;
       // The look was about this tombstone. The stream may have been undeleted, used and deleted again since.
       const isSame = this.#env.cluster.stream(stream.incarnation)?.revision === stream.revision;
       return isSame && !this.#env.cluster.noteSessionWait(stream);

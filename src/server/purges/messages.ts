@@ -5,6 +5,7 @@
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
 import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
+import { timeText } from '../../catalog/refusals.js';
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { CatalogSummary, Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
@@ -167,6 +168,13 @@ function objectionTo(record: StreamRecord, live: LivePurgeView | undefined): str
   return live.objectionTo(record);
 }
 
+/** The leader cannot tell an outage from a clock that was wrong at its start, so the text names both. */
+function extensionText(record: StreamRecord): string | undefined {
+  if (record.deleteLagMs === undefined || record.awaitsApproval || !reliesOnClock(record)) return undefined;
+  const until = timeText(tombstoneOf(record).purgeAfterMs);
+  return `the grace period is extended until ${until}, because the cluster was down or a clock was wrong`;
+}
+
 function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
   if (count > 0) return 'DRAIN_WAIT_SESSIONS';
   return takenUp.length > 0 ? 'DRAIN_WAIT_CLIENTS_STILL_SENDING' : 'DRAIN_WAIT_UNSPECIFIED';
@@ -242,12 +250,13 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const heldBack = live?.purges.heldBack.get(record.incarnation);
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : heldBack;
   const { blockedReason } = heldBack ?? purge;
-  const objection = phase === 'PURGE_PHASE_WAITING' ? objectionTo(record, live) : undefined;
+  const waitReason =
+    phase === 'PURGE_PHASE_WAITING' ? (objectionTo(record, live) ?? extensionText(record)) : undefined;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
-    lastError: failure?.lastError ?? purge.lastError ?? objection ?? '',
+    lastError: failure?.lastError ?? purge.lastError ?? waitReason ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
     nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
     blockedReason: `BLOCKED_REASON_${blockedReason === 'NONE' ? 'UNSPECIFIED' : blockedReason}`,

@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.js';
 
 const LAST_LOOK = 'src/purge/streams/last-look.ts';
+const OUTAGES = 'src/node/leader/outages.ts';
 const RULES = 'src/purge/evidence/rules.ts';
 const FINDINGS = 'src/purge/evidence/findings.ts';
 
@@ -62,6 +63,21 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     file: LAST_LOOK,
     find: 'const { clockOffsetMs } = env.capabilities();',
     replace: 'const clockOffsetMs = undefined as number | undefined;',
+  }),
+  mutant('outage-ends-grace-period', 'A stream is purged before anybody can undelete it after an outage.', {
+    file: 'src/purge/streams/scheduler.ts',
+    find: 'if (await extendAfterOutage(this.#env, stream)) return false;',
+    replace: '',
+  }),
+  mutant('outage-seen-only-at-a-start', 'A member that has kept running does not notice an outage.', {
+    file: OUTAGES,
+    find: 'gapMs > ELECTION_MS_MAX',
+    replace: 'gapMs === Infinity',
+  }),
+  mutant('election-taken-for-an-outage', 'Every new leader moves the deadlines that it finds.', {
+    file: 'src/node/engine.ts',
+    find: 'parts.core.leader !== undefined) parts.outages',
+    replace: "parts.core.role === 'leader') parts.outages",
   }),
   mutant(
     'late-upload-taken-for-use',

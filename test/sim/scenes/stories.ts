@@ -2,6 +2,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
 import { encodeStreamJson, minuteFolder, parquetKey, prefixOf, streamJsonKey } from '../parseable/layout.js';
 import { SceneOracle } from './oracle.js';
+import { majorityIsDown, onlyMemberIsAway, ordinaryElection } from './outages.js';
 import { NAME, Site } from './site.js';
 import { SWEEP_AFTER_MS, type Stage } from './stage.js';
 
@@ -28,7 +29,13 @@ export const STORIES: Readonly<Record<string, (stage: Stage) => Promise<void>>> 
   "a standalone node has another program's files in its folder": (stage) =>
     dataOfOthers(stage, ['reports/2025.pdf', 'notes.txt'], 0),
   "a stream is created in another program's folder": createdAmongOthers,
+  'the only member is away at the deadline': onlyMemberIsAway,
+  'the majority is down at the deadline': majorityIsDown,
+  'the deadline falls into an election': ordinaryElection,
 };
+
+/** The other stories have one member. */
+export const WITH_THREE_MEMBERS: ReadonlySet<unknown> = new Set([majorityIsDown, ordinaryElection]);
 
 /** Clients keep sending to a deleted stream. In half of the runs Sexton and the helper are stopped meanwhile. */
 async function staysInUse(stage: Stage): Promise<void> {

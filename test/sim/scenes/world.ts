@@ -5,12 +5,12 @@
 import { BESIDE_PARSEABLE, UNDECIDED_DELETES } from '../alarm-reasons.js';
 import type { RunOptions, RunResult } from '../world.js';
 import { Stage } from './stage.js';
-import { onCopy, STORIES } from './stories.js';
+import { onCopy, STORIES, WITH_THREE_MEMBERS } from './stories.js';
 
 export function playScene(seed: number, options: RunOptions): Promise<RunResult> {
   const stories = Object.entries(STORIES);
   const [title, story] = stories[(seed - 1) % stories.length]!;
-  const stage = new Stage(seed, options);
+  const stage = new Stage(seed, { ...options, members: WITH_THREE_MEMBERS.has(story) ? 3 : 1 });
   stage.note(title);
   const play = async (): Promise<void> => {
     await story(stage);
