@@ -1,9 +1,11 @@
 /**
  * C2 and C5, for every committed entry. An incarnation goes through its states in order and skips none. The only way back is
- * undelete from DELETED. Its drain is the point of no return and begins at the committed deadline or later, and no failover
- * changes that deadline.
+ * undelete from DELETED. Its drain is the point of no return and begins at the committed deadline or later. Only the
+ * extension after an outage changes that deadline. `scenes/outages.ts` demands that an ordinary election causes none.
  */
 import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
+import { firstDeadlineOf } from '../../../src/catalog/streams/milestones.js';
+import type { StreamRecord } from '../../../src/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
 const ALLOWED: Readonly<Record<LifecycleState, readonly LifecycleState[]>> = {
@@ -14,6 +16,16 @@ const ALLOWED: Readonly<Record<LifecycleState, readonly LifecycleState[]>> = {
   PURGING: ['PURGING', 'PURGED'],
   PURGED: ['PURGED'],
 };
+
+/** An extension is recorded as such, and grants at most the whole grace period again. */
+function isExtension(before: StreamRecord, after: StreamRecord, nowMs: number): boolean {
+  const movedMs = after.purgeAfterMs! - before.purgeAfterMs!;
+  return (
+    movedMs > 0 &&
+    movedMs === (after.deleteLagMs ?? 0) - (before.deleteLagMs ?? 0) &&
+    after.purgeAfterMs! <= nowMs + firstDeadlineOf(before) - before.deleteTimeMs!
+  );
+}
 
 export const catalogLifecycle: Invariant = {
   name: 'an incarnation only goes forward',
@@ -33,11 +45,11 @@ export const catalogLifecycle: Invariant = {
         fail(`entry ${entry.index} takes incarnation ${after.incarnation} from ${was} to ${is}`);
       }
       const wasWaiting = before.state === 'DELETED' && after.state !== 'ACTIVE';
-      if (wasWaiting && after.purgeAfterMs !== before.purgeAfterMs) {
+      const stampMs = command?.envelope.stampMs ?? 0;
+      if (wasWaiting && after.purgeAfterMs !== before.purgeAfterMs && !isExtension(before, after, stampMs)) {
         fail(`entry ${entry.index} moves the purge deadline of incarnation ${after.incarnation}`);
       }
       if (was === 'DELETED' && is === 'DRAINING') {
-        const stampMs = command?.envelope.stampMs ?? 0;
         if (stampMs < before.purgeAfterMs!) {
           fail(
             `entry ${entry.index} begins a drain at ${stampMs}, which was to wait until ${before.purgeAfterMs}`,
