@@ -1,5 +1,17 @@
-/** The words about a deleted stream that still gets events, for the leader's alarm, the gateway and the command line. */
+/** A deleted stream that still gets events: the gateway's report, and the words for the leader's alarm, the gateway and the command line. */
 import { printable, shellWord, streamWord } from './text.js';
+import { undeleteCommand } from './undelete-command.js';
+
+/** In one report of a session. */
+export const REPORTED_STREAMS_MAX = 100;
+
+/** The latest event that a client has sent to a deleted stream. The times are whole numbers. */
+export interface ReportedEvent {
+  readonly incarnation: number;
+  readonly agoMs: number;
+  /** Absent or 0: it was accepted, and the catalog has no record of that. */
+  readonly refusedForMs?: number;
+}
 
 interface Target {
   readonly tenant: string;
@@ -11,6 +23,14 @@ interface Target {
 export function lateEventsText(events: { readonly latestTimeMs: number; readonly sender: string }): string {
   const time = new Date(events.latestTimeMs).toISOString();
   return `it has received events through a gateway since its delete, the latest at ${time} from ${senderText(events.sender)}`;
+}
+
+/** Follows the name of the stream, and gives both remedies. */
+export function stillInUseText(stream: Target, events: Parameters<typeof lateEventsText>[0]): string {
+  return (
+    `is still in use: ${lateEventsText(events)}. ` +
+    `Keep it with '${undeleteCommand(stream)}', or purge it with these events: '${replaceCommand(stream)}'`
+  );
 }
 
 /** Quotes mark the commands in a message, and a sender must not be able to suggest one. */

@@ -8,7 +8,7 @@ const FILE = new URL('recordings/surface.txt', import.meta.url);
 const USER_PAGES = ['README.md', 'proto/INGEST_CLIENT.md', 'deploy', 'docs', ':!docs/internals'];
 
 /** What has been removed on purpose since that release. The upgrade guide has the step for each. */
-const WITHDRAWN: ReadonlySet<string> = new Set(['field RefusedEvents.incarnation 1 TYPE_UINT64']);
+const WITHDRAWN: ReadonlySet<string> = new Set();
 
 export function recordedSurface(): string[] {
   const lines = readFileSync(FILE, 'utf8').trimEnd().split('\n');

@@ -43,7 +43,6 @@ First stop programs that write to the bucket without a session: the purge does n
 const SAME_PREFIX = 'Their late uploads would become part of a new stream that gets the same prefix.\n';
 const STANDALONE = "A standalone Parseable empties the stream's folder within seconds.\n";
 const REUSE = `Parseable's shippers keep their events during the purge, and then create the stream again with default settings.
-After 15 minutes they get 410 and drop those events, so stop them if the purge is held up.
 For other settings, and for the stream's alerts, see docs/parseable/setup.md, "Use a name again".
 `;
 

@@ -3,12 +3,14 @@ import { readSummary } from '../../catalog/queries.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import type { SessionId } from '../../catalog/types.js';
 import { SextonError } from '../../shared/errors.js';
+import { holderOf } from '../../shared/session-holders.js';
 import type { NodeWatch, NodeWatchDeps, WatchNodes } from '../leader/node-watch.js';
 import { Confirmations } from './confirmations.js';
 import { HoldConfirmations } from './hold-confirmations.js';
 import { HotTierAlarm } from './hot-tier-alarm.js';
 import { HotTierSettings } from './hot-tier-settings.js';
 import { NodeRoster } from './node-roster.js';
+import { ReportedEvents } from './reported-events.js';
 import { sessionAlarms } from './session-alarms.js';
 import { SessionHealth } from './session-health.js';
 
@@ -23,6 +25,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
   const health = new SessionHealth();
   const confirmations = new Confirmations();
   const holds = new HoldConfirmations();
+  const events = new ReportedEvents(deps);
   const hotTiers = new HotTierSettings((nodeId) => health.helperSessionsOf(nodeId).length > 0);
   const roster = new NodeRoster({ ...deps, health, hotTiers });
   const nowMs = (): number => clock.monotonicMs();
@@ -36,6 +39,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
     learn: (id, record) => {
       changeHealth(id, () => health.learn(id, record, nowMs()));
       confirmations.learn(id, record);
+      events.learn(id, record);
       holds.learn(id, record, nowMs());
     },
     loaded: () => {
@@ -44,7 +48,10 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       hotTiers.inherit(absences);
     },
     heard: (record, report) => {
+      events.heard(record, report);
       changeHealth(record.id, () => health.heard(record, report, nowMs()));
+      // The gateway may have heard of a delete.
+      if (holderOf(record) === 'gateway') deps.onObjectionEnded();
       hotTiers.heard(record, report);
       holds.heard(report);
       const revisions = confirmations.heard(report);
@@ -55,18 +62,23 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       if (readSummary(storage.catalog).pausedByRestore) health.excuseGateways(nowMs());
       try {
         await roster.recordAbsences();
+        await events.record();
       } catch (error) {
         if (!(error instanceof SextonError)) throw error;
-        logger.debug({ err: error }, 'the missing parts are not recorded yet; trying again');
+        logger.debug(
+          { err: error },
+          'the missing parts or the late events are not recorded yet; trying again',
+        );
       }
     },
-    objectionTo: (stream) => health.objectionTo(stream, nowMs()),
+    objectionTo: (stream) => events.objectionTo(stream) ?? health.objectionTo(stream, nowMs()),
     unconfirmed: (stream) => confirmations.missing(stream),
     verdict: (stream) => confirmations.verdict(stream),
     conditionOf: (session, stream) => health.conditionOf(session, stream, nowMs()),
     alarms: () => [
       ...hotTier.alarms(storage.catalog, clock.wallMs()),
       ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
+      ...events.alarms(),
       ...holds.alarms(storage.catalog, nowMs()),
     ],
     servesParseable: () => health.knowsHelperOrGateway(),

@@ -8,6 +8,8 @@
  *   more than the watch has shown. Purges therefore wait for them as long as the session lasts, but not beyond that.
  * - A change of the catalog is applied to the writes in flight in the same turn of the event loop. No write can
  *   therefore begin between the arrival of a point of no return and the report that the stream has drained.
+ * - The point of no return waits for a report that covers the delete. That report follows the writes that were in flight when the delete
+ *   arrived, and names their stream if they were late (P14).
  * - The session ends with the gateway, as settled if no write is in flight. After a crash the cluster waits for one
  *   lease and one upload deadline. By then every write has ended or timed out.
  */
@@ -16,6 +18,7 @@ import type { BackoffOptions } from '../../shared/backoff.js';
 import type { Clock, Timer } from '../../shared/clock.js';
 import { Condition } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
+import { REPORTED_STREAMS_MAX } from '../../shared/late-events.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import { CatalogFollower } from '../catalog-follower.js';
@@ -30,6 +33,7 @@ import {
 import { keyOf, type StreamKey } from '../stream-key.js';
 import type { Knowledge } from './decide.js';
 import { LateEvents, type LateEventsDeps } from './late-events.js';
+import { RefusedEvents } from './refused-events.js';
 import { StreamStates } from './stream-states.js';
 import { WritesInFlight, type Write } from './writes-in-flight.js';
 
@@ -95,6 +99,7 @@ const LAST_TRY_MS = 1_000;
 export class CatalogLink {
   readonly states: StreamStates;
   readonly lateEvents: LateEvents;
+  readonly refusedEvents: RefusedEvents;
   readonly #writes: WritesInFlight;
   readonly #deps: CatalogLinkDeps;
   readonly #options: CatalogLinkOptions;
@@ -103,8 +108,6 @@ export class CatalogLink {
   readonly #progressIntervalMs: number;
   readonly #advanced = new Condition();
   #held: HeldSession | undefined;
-  /** Where the first session began. A restored cluster opens none before its catalog has been repaired. */
-  #admittedRevision: number | undefined;
   #heardMs = -Infinity;
   #hasMissedDiscard = false;
   #prunedMs = -Infinity;
@@ -115,6 +118,7 @@ export class CatalogLink {
     this.#options = options;
     const { entriesMax, keepsActive, brokenWriteMs, namesMax, nodeId, backoff } = options;
     this.states = new StreamStates({ entriesMax, keepsActive });
+    this.refusedEvents = new RefusedEvents(this.states);
     this.#writes = new WritesInFlight({ brokenWriteMs, namesMax });
     const { client, clock, random, logger } = deps;
     this.lateEvents = new LateEvents({
@@ -123,6 +127,7 @@ export class CatalogLink {
       isStateKnown: () => this.unknownBecause() === undefined,
       clusterTimeAt: (monotonicMs) => this.states.clusterTimeMs - (this.#heardMs - monotonicMs),
       onRecorded: (stream) => this.#noteDiscard(stream),
+      onUnrecorded: () => this.#held?.nudge(),
       namesMax,
       clock,
       logger,
@@ -157,7 +162,11 @@ export class CatalogLink {
       }),
       problems: () => {
         const problem = deps.nodeProblem?.();
-        return problem === undefined ? {} : { nodeProblem: `${nodeId} ${problem}` };
+        const events = [...this.lateEvents.unrecorded(), ...this.refusedEvents.report(clock.monotonicMs())];
+        return {
+          ...(problem !== undefined && { nodeProblem: `${nodeId} ${problem}` }),
+          ...(events.length > 0 && { refusedEvents: events.slice(0, REPORTED_STREAMS_MAX) }),
+        };
       },
     });
   }
@@ -197,7 +206,6 @@ export class CatalogLink {
       stateOf: (stream) => states.get(stream, clusterTimeMs),
       hasRecordedEvents: (known) => this.lateEvents.isRecorded(known),
       isListed: states.isListed,
-      isAdmitted: states.revision >= (this.#admittedRevision ?? Infinity),
       inheritedRevision: this.#keeper.inheritedRevision,
       hasDead: states.size > 0,
       clusterTimeMs,
@@ -311,7 +319,6 @@ export class CatalogLink {
   async #open(nodeId: string, holder: LeaseHolder, signal: AbortSignal): Promise<HeldSession> {
     const held = await this.#deps.sessions.open(nodeId, holder, signal);
     this.#held = held;
-    this.#admittedRevision ??= held.initialDrainWatermark;
     this.#advanced.notify();
     void held.ended.then(({ reason }) => {
       // A session that was left is still open in the cluster, and close() must end it.
@@ -338,11 +345,13 @@ export class CatalogLink {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     const closed = this.states.apply(item);
-    for (const { key, revision } of closed) this.#writes.closed(key, revision);
+    if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
+    for (const { key, revision } of closed) {
+      this.#writes.closed(key, revision);
+      this.lateEvents.hurryIfMissed(key);
+    }
     // The purge waits for this report.
     if (closed.length > 0) this.#held?.nudge();
-    if (item.kind !== 'snapshot' || item.last) this.#heardMs = nowMs;
-    if (item.kind === 'event' && item.type === 'DELETED') this.lateEvents.hurryIfMissed(item.stream);
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;
       this.states.prune();

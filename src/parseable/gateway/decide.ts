@@ -4,12 +4,12 @@
  * - A name that is DELETED or PURGING accepts no changes (410), its details are not found (404), and queries do not find it.
  * - A DELETED name accepts events, because an undelete must find them. The catalog must first record that there are any (P14). While
  *   its state is unknown, it may have passed its point of no return, and the client must keep its events (503).
- * - Events that would certainly be purged are refused: after a discard, and from the point of no return on. While the name should be
- *   free soon, the client must keep them for the next stream (503). Otherwise it must drop them (410).
+ * - Events that would certainly be purged are refused: after a discard, and from the point of no return on. During the grace period,
+ *   the client must drop them (410). Afterwards it must keep them for the next stream (503), however long the purge takes: one 410
+ *   would drop all that it has kept.
  * - A refusal that depends on the state of a name is only for a caller with a login.
  * - While the state of names is unknown, creates, deletes and other changes are refused (503), and reads pass. Events are
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
- * - Before the first session, events are never refused for good (503, not 410): the catalog may come from an unfinished restore.
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
@@ -19,7 +19,6 @@
  */
 import { isInternalStream } from '../../bucket-layout/parseable/internal-streams.js';
 import { streamWord } from '../../shared/text.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
 import type { StreamList } from './list-filter.js';
 import type { QueryCall } from './query-filter.js';
 import type { NameState } from './stream-states.js';
@@ -55,8 +54,6 @@ export interface Knowledge {
   readonly hasRecordedEvents: (known: NameState) => boolean;
   /** The catalog has been listed at least once. */
   readonly isListed: boolean;
-  /** The gateway has had a session, and the states are at least as new as its beginning. */
-  readonly isAdmitted: boolean;
   /** Deletes up to this revision may have lost their undelete (P10). */
   readonly inheritedRevision?: number;
   readonly hasDead: boolean;
@@ -73,8 +70,6 @@ export interface Rules {
 }
 
 export const STATE_UNKNOWN_RETRY_MS = 5_000;
-/** How long clients keep their events for the next stream. A purge can be stuck, and some shippers then stall their other streams. */
-export const KEEP_EVENTS_MS = 15 * MINUTE_MS;
 const KEEP_EVENTS_RETRY_MS = 10_000;
 
 /** Why events are refused, whatever their stream; undefined: they are not. The gateway is ready exactly then. */
@@ -151,8 +146,7 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
       }
     }
     const refused = refusedEvents(stream, knowledge);
-    if (refused !== undefined)
-      return knowledge.isAdmitted || stale === undefined ? refused : reveal(stale.refusal);
+    if (refused !== undefined) return refused;
     if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
       const error = `stream ${nameOf(stream)} is not in the catalog; create it first: PUT /api/v1/logstream/${stream.name}`;
       // The stream may have been created meanwhile. A client repeats its events after 503, and drops them after 404.
@@ -167,25 +161,19 @@ function refusedEvents(stream: StreamKey, knowledge: Knowledge): Refused | undef
   const known = knowledge.stateOf(stream);
   if (known === undefined || refused?.refusal.status !== 410) return refused;
   const { refusal } = refused;
-  if (isFreeSoon(known, knowledge.clusterTimeMs)) {
+  if (isDue(known, knowledge.clusterTimeMs)) {
     const error = `stream ${nameOf(stream)} is deleted and is being purged; send the events again, and the next stream of this name gets them`;
     return reveal({ ...refusal, status: 503, error, retryAfterMs: KEEP_EVENTS_RETRY_MS });
   }
-  if (known.state !== 'DELETED') return refused;
   return reveal({
     ...refusal,
     error: `its new events would be purged too: ${refusal.error}`,
   });
 }
 
-/** A stream whose grace period is over passes its point of no return within moments. */
-function isFreeSoon(
-  { state, purgeAfterMs = 0, drainTimeMs, hasGraceEnded }: NameState,
-  clusterTimeMs: number,
-): boolean {
+function isDue({ state, purgeAfterMs = 0, hasGraceEnded }: NameState, clusterTimeMs: number): boolean {
   // The estimate of the cluster's time lags a little, and the grace period may have been ended just now.
-  const isDue = state === 'PURGING' || hasGraceEnded === true || purgeAfterMs <= clusterTimeMs;
-  return isDue && clusterTimeMs < (drainTimeMs ?? purgeAfterMs) + KEEP_EVENTS_MS;
+  return state === 'PURGING' || hasGraceEnded === true || purgeAfterMs <= clusterTimeMs;
 }
 
 function change(stream: StreamKey, knowledge: Knowledge): Decision {

@@ -241,8 +241,12 @@ export class GatewayServer {
   }
 
   async #refuseAfterLogin(exchange: Exchange, { refusal, revealsState }: Refused): Promise<void> {
-    if (revealsState !== true || (await this.#hasLogin(exchange, refusal.stream)))
-      this.#refuse(exchange, refusal);
+    const { status, reason, stream } = refusal;
+    if (revealsState === true && !(await this.#hasLogin(exchange, stream))) return;
+    const waitsForPurge = status === 503 && (reason === 'STREAM_DELETED' || reason === 'STREAM_PURGING');
+    if (waitsForPurge && exchange.route.kind === 'events' && stream !== undefined)
+      this.#deps.link.refusedEvents.note(stream, this.#deps.clock.monotonicMs());
+    this.#refuse(exchange, refusal);
   }
 
   /**

@@ -5,17 +5,20 @@
  *   therefore leave an acknowledged event without a record.
  * - Later events do not wait. Every few seconds, a round records the latest one of each stream.
  * - The gateway may learn of a delete only after it has acknowledged events that followed it. A round then begins at once.
+ * - The session reports acknowledged events until they are recorded, and the leader keeps their stream DELETED meanwhile. During an
+ *   upgrade, the cluster cannot record yet. That report then takes the place of the first record.
  */
 import type { SextonClient, Stream } from '../../client/index.js';
 import { keepNewest } from '../../shared/bounded-map.js';
 import type { Clock } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
 import { SextonError } from '../../shared/errors.js';
+import { REPORTED_STREAMS_MAX, type ReportedEvent } from '../../shared/late-events.js';
 import type { Logger } from '../../shared/logger.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { keyOf, nameOf, type StreamKey } from '../stream-key.js';
 import { catalogRefusal } from './catalog-calls.js';
-import type { Refusal } from './refusal.js';
+import { retryLater, type Refusal } from './refusal.js';
 import type { NameState } from './stream-states.js';
 
 export interface LateEventsDeps {
@@ -27,6 +30,8 @@ export interface LateEventsDeps {
   readonly clusterTimeAt: (monotonicMs: number) => number;
   /** Gets the stream as the catalog had it after a record. */
   readonly onRecorded: (stream: Stream) => void;
+  /** The session should report now. */
+  readonly onUnrecorded: () => void;
   readonly namesMax: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -46,6 +51,10 @@ const RECORD_EVERY_MS = 5_000;
 const RECORD_TIMEOUT_MS = 5_000;
 /** An event of this age still shows that a stream is in use. */
 const RECENT_MS = 5 * MINUTE_MS;
+/** This close to the end of the grace period, the point of no return could overtake a report. */
+const REPORT_MARGIN_MS = 10_000;
+/** The largest age that fits into a report: 49 days. */
+const AGO_MS_MAX = 2 ** 32 - 1;
 
 export class LateEvents {
   readonly #deps: LateEventsDeps;
@@ -53,6 +62,8 @@ export class LateEvents {
   readonly #latest = new Map<string, Arrival & { readonly stream: StreamKey }>();
   /** By the revision of a delete: when the latest recorded request began. */
   readonly #recordedMs = new Map<number, number>();
+  /** By the revision of a delete: the streams for the report. `isAdmitted`: the cluster cannot record, and events pass all the same. */
+  readonly #unrecorded = new Map<number, { readonly stream: StreamKey; readonly isAdmitted: boolean }>();
   /** By the revision of a delete. Concurrent requests share one record. */
   readonly #inFlight = new Map<number, Promise<Refusal | undefined>>();
   readonly #wakeUp: WakeUp;
@@ -63,20 +74,20 @@ export class LateEvents {
     this.#wakeUp = new WakeUp(deps.clock);
   }
 
-  /** Whether the catalog has a record of events after this delete. */
+  /** Whether the catalog has a record of events after this delete, or the report stands in for one. */
   isRecorded({ tombstoneRevision = 0 }: NameState): boolean {
-    return this.#recordedMs.has(tombstoneRevision);
+    return (
+      this.#recordedMs.has(tombstoneRevision) || this.#unrecorded.get(tombstoneRevision)?.isAdmitted === true
+    );
   }
 
   /** Call it only for a sender whom Parseable permits to send events. Undefined: decide about the request again. */
   record(stream: StreamKey, arrival: Arrival): Promise<Refusal | undefined> {
     const known = this.#deps.stateOf(stream);
     if (known?.state !== 'DELETED') return Promise.resolve(undefined);
-    const { incarnation, tombstoneRevision = 0 } = known;
+    const { tombstoneRevision = 0 } = known;
     return this.#inFlight.getOrInsertComputed(tombstoneRevision, () =>
-      this.#send(stream, { incarnation, tombstoneRevision }, arrival).finally(() =>
-        this.#inFlight.delete(tombstoneRevision),
-      ),
+      this.#send(stream, known, arrival).finally(() => this.#inFlight.delete(tombstoneRevision)),
     );
   }
 
@@ -87,15 +98,35 @@ export class LateEvents {
     this.#latest.delete(key);
     this.#latest.set(key, { stream, sender, beganMs });
     keepNewest(this.#latest, this.#deps.namesMax);
-    this.hurryIfMissed(stream);
+    this.hurryIfMissed(key);
   }
 
   /** Begins a round if an acknowledged event has followed the stream's delete, and none is recorded. The grace period may be short. */
-  hurryIfMissed(stream: StreamKey): void {
-    const known = this.#deps.stateOf(stream);
-    if (known?.state !== 'DELETED' || this.isRecorded(known)) return;
-    const latest = this.#latest.get(keyOf(stream));
-    if (latest !== undefined && this.#lacksRecord(stream, latest)) this.#wakeUp.notify();
+  hurryIfMissed(key: string): void {
+    const latest = this.#latest.get(key);
+    const known = latest && this.#deps.stateOf(latest.stream);
+    if (latest === undefined || known?.state !== 'DELETED' || this.isRecorded(known)) return;
+    if (!this.#lacksRecord(latest.stream, latest) || this.#unrecorded.has(known.tombstoneRevision ?? 0))
+      return;
+    this.#report(latest.stream, known, false);
+    this.#wakeUp.notify();
+  }
+
+  /** For the session: the streams with acknowledged events that are not recorded. */
+  unrecorded(): readonly ReportedEvent[] {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const events: ReportedEvent[] = [];
+    for (const [revision, { stream }] of this.#unrecorded) {
+      const known = this.#deps.stateOf(stream);
+      const beganMs = this.#latest.get(keyOf(stream))?.beganMs ?? nowMs;
+      if (known?.tombstoneRevision !== revision || !awaitsDecision(known)) this.#unrecorded.delete(revision);
+      else
+        events.push({
+          incarnation: known.incarnation,
+          agoMs: Math.min(AGO_MS_MAX, Math.floor(nowMs - beganMs)),
+        });
+    }
+    return events;
   }
 
   /** The latest request that this gateway has acknowledged for the name, unless that was minutes ago. */
@@ -130,42 +161,68 @@ export class LateEvents {
   /** A request that began before the delete does not count. */
   #lacksRecord(stream: StreamKey, { beganMs }: Arrival): boolean {
     const known = this.#deps.stateOf(stream);
-    if (known?.state !== 'DELETED') return false;
-    const recordedMs = this.#recordedMs.get(known.tombstoneRevision ?? 0);
+    if (known === undefined || !awaitsDecision(known)) return false;
+    const { tombstoneRevision = 0 } = known;
+    const recordedMs = this.#recordedMs.get(tombstoneRevision);
     if (recordedMs !== undefined) return beganMs > recordedMs;
+    if (this.#unrecorded.has(tombstoneRevision)) return true;
     return this.#deps.clusterTimeAt(beganMs) > (known.deleteTimeMs ?? Infinity);
   }
 
-  async #send(
-    stream: StreamKey,
-    target: { readonly incarnation: number; readonly tombstoneRevision: number },
-    { sender, beganMs }: Arrival,
-  ): Promise<Refusal | undefined> {
+  async #send(stream: StreamKey, known: NameState, arrival: Arrival): Promise<Refusal | undefined> {
     const { guards, onRecorded, namesMax, clock } = this.#deps;
+    const { incarnation, tombstoneRevision = 0 } = known;
     const input = {
       ...stream,
-      ...target,
-      sender: sender(),
-      ageMs: Math.floor(clock.monotonicMs() - beganMs),
+      incarnation,
+      tombstoneRevision,
+      sender: arrival.sender(),
+      ageMs: Math.floor(clock.monotonicMs() - arrival.beganMs),
     };
+    let recorded: Stream;
     try {
-      onRecorded(await guards.recordLateEvents(input, { timeoutMs: RECORD_TIMEOUT_MS }));
+      recorded = await guards.recordLateEvents(input, { timeoutMs: RECORD_TIMEOUT_MS });
     } catch (error) {
       if (!(error instanceof SextonError)) throw error;
       this.#log(stream, error);
-      const refusal = catalogRefusal(
-        error,
-        stream,
-        `stream ${nameOf(stream)} is deleted, and the catalog has not recorded its new events`,
-      );
+      if (this.#mayReportInstead(known, error)) {
+        this.#report(stream, known, true);
+        this.accepted(stream, arrival);
+        return undefined;
+      }
+      const outcome = `stream ${nameOf(stream)} is deleted, and the catalog has not recorded its new events`;
       // Whatever the cause is, the client must keep its events.
-      return { ...refusal, status: 503, retryAfterMs: RECORD_EVERY_MS };
+      return { ...catalogRefusal(error, stream, outcome), status: 503, retryAfterMs: RECORD_EVERY_MS };
     }
-    this.#recordedMs.delete(target.tombstoneRevision);
-    this.#recordedMs.set(target.tombstoneRevision, beganMs);
-    keepNewest(this.#recordedMs, namesMax);
+    onRecorded(recorded);
     this.#loggedProblem = undefined;
+    this.#unrecorded.delete(tombstoneRevision);
+    this.#recordedMs.delete(tombstoneRevision);
+    // The watch has not shown the discard yet. The record would not keep these events from the purge.
+    if (recorded.purge?.discardNewWrites === true) {
+      const error = `stream ${nameOf(stream)} is deleted, and its new events would be purged too`;
+      return { ...retryLater('STREAM_DELETED', error), stream, state: 'DELETED' };
+    }
+    this.#recordedMs.set(tombstoneRevision, arrival.beganMs);
+    keepNewest(this.#recordedMs, namesMax);
     return undefined;
+  }
+
+  #mayReportInstead(
+    { purgeAfterMs = 0, tombstoneRevision = 0 }: NameState,
+    { reason }: SextonError,
+  ): boolean {
+    if (reason !== 'FEATURE_NOT_ENABLED' && reason !== 'UNIMPLEMENTED') return false;
+    if (this.#unrecorded.has(tombstoneRevision)) return true;
+    const { clusterTimeAt, clock } = this.#deps;
+    const isNearPurge = Math.abs(purgeAfterMs - clusterTimeAt(clock.monotonicMs())) < REPORT_MARGIN_MS;
+    return !isNearPurge && this.#unrecorded.size < REPORTED_STREAMS_MAX;
+  }
+
+  #report(stream: StreamKey, { tombstoneRevision = 0 }: NameState, isAdmitted: boolean): void {
+    const isNew = !this.#unrecorded.has(tombstoneRevision);
+    this.#unrecorded.set(tombstoneRevision, { stream, isAdmitted });
+    if (isNew) this.#deps.onUnrecorded();
   }
 
   /** Each retry of each shipper meets the same problem. */
@@ -177,4 +234,8 @@ export class LateEvents {
       'cannot record the events of a deleted stream',
     );
   }
+}
+
+function awaitsDecision({ state, discardsNewWrites }: NameState): boolean {
+  return state === 'DELETED' && discardsNewWrites !== true;
 }

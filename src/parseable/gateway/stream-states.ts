@@ -29,7 +29,6 @@ export interface NameState {
   /** From PURGING on: the point of no return. */
   readonly drainRevision?: number | undefined;
   readonly deleteTimeMs?: number | undefined;
-  readonly drainTimeMs?: number | undefined;
   /** An operator has decided that events from after the delete are purged too. */
   readonly discardsNewWrites?: boolean | undefined;
   /** An admin has ended the grace period. */
@@ -40,7 +39,7 @@ export interface NameState {
   readonly reusableAfterMs: number | undefined;
 }
 
-/** A name that has passed its point of no return at this revision, and accepts no events any more. */
+/** A name that was deleted or has passed its point of no return at this revision. Its purge waits for the writes that began earlier. */
 export interface Closed {
   readonly key: string;
   readonly revision: number;
@@ -153,11 +152,15 @@ export class StreamStates {
     return this.#closed(key, before, this.#take(this.#entries, stream), revision);
   }
 
-  /** The drain of the incarnation that counts now, unless it was known before. */
+  /** The delete or the drain of the incarnation that counts now, unless it was known before. */
   #closed(key: string, before: Entry | undefined, after: Entry, revision: number): readonly Closed[] {
     const stream = countingIncarnation(after, this.#clusterTimeMs);
-    if (stream?.state !== 'PURGING') return [];
+    if (stream?.state !== 'DELETED' && stream?.state !== 'PURGING') return [];
     const known = countingIncarnation(before ?? [], this.#clusterTimeMs);
+    if (stream.state === 'DELETED') {
+      const { tombstoneRevision = revision } = stream;
+      return known?.tombstoneRevision === tombstoneRevision ? [] : [{ key, revision: tombstoneRevision }];
+    }
     const isKnown = known?.incarnation === stream.incarnation && known.state === 'PURGING';
     return isKnown ? [] : [{ key, revision: stream.drainRevision ?? revision }];
   }
@@ -184,7 +187,6 @@ export class StreamStates {
               tombstoneRevision,
               drainRevision,
               deleteTimeMs,
-              drainTimeMs: purge?.drainTimeMs,
               discardsNewWrites: purge?.discardNewWrites,
               hasGraceEnded: purge?.graceEnd !== undefined,
               hasParseablePrefix,

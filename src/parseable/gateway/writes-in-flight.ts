@@ -20,7 +20,7 @@ export interface WritesInFlightOptions {
   readonly namesMax: number;
 }
 
-/** The period of one name from its first write to its point of no return. */
+/** The period of one name from its first write to its delete or its point of no return. */
 interface Spell {
   readonly key: string;
   count: number;
@@ -76,7 +76,7 @@ export class WritesInFlight {
     }
   }
 
-  /** The name has passed its point of no return at `revision`. No more writes begin. */
+  /** The name was deleted or has passed its point of no return at `revision`. Later writes belong to a new period. */
   closed(key: string, revision: number): void {
     const spell = this.#spells.get(key);
     if (spell === undefined) return;

@@ -5,7 +5,7 @@
  *   forward one to a DELETED stream while it cannot follow the catalog.
  * - It refuses no other event, unless it is strict and cannot follow the catalog, an operator has discarded the stream's new writes,
  *   or the catalog does not record the event. A fence that it knows ends without the catalog.
- * - It lets a client drop its events only after such a discard, or when the purge has taken a quarter of an hour.
+ * - It lets a client drop its events only after such a discard, and never from the point of no return on.
  * - A stream for which it has acknowledged an event, while it knew of the delete, passes its point of no return only after a discard (P14).
  * - No purge begins while an event to its prefix is in flight, if the gateway knew the state when the event began, or if the
  *   session that it had then is still open (P3).
@@ -39,8 +39,6 @@ export interface EventOracleDeps {
 
 /** The last message of a watch may carry a time that is this old. */
 const OLD_TIME_MS = 10_000;
-/** A quarter of an hour, less the errors of the clocks. */
-const KEEPS_EVENTS_MS = 14 * 60_000;
 
 export class EventOracle {
   readonly #deps: EventOracleDeps;
@@ -97,10 +95,8 @@ export class EventOracle {
   refuses(request: Request, view: View, { reason, status }: Refusal): void {
     if (view.isStrict && !view.isStateKnown) return;
     const nowMs = this.#deps.wallMs();
-    const mayDrop = this.#incarnations(request, view).some(({ state, purge }) =>
-      state === 'DELETED'
-        ? purge.discardNewWrites
-        : nowMs > (purge.drainTimeMs ?? Infinity) + KEEPS_EVENTS_MS,
+    const mayDrop = this.#incarnations(request, view).some(
+      ({ state, purge }) => state === 'DELETED' && purge.discardNewWrites,
     );
     if (status === 410 && !mayDrop)
       this.#violated('clients keep their events during a purge', `${describe(request)} gets 410`);

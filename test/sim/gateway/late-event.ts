@@ -88,10 +88,12 @@ class LateEvent {
     await this.#cutOff();
   }
 
+  /** Without a grace period, only the wait for the report of the gateway's session keeps the stream. */
   async #missedDelete(): Promise<void> {
     const { clock, network } = this.#deps;
+    const gracePeriodMs = this.#gateway.isStateKnown ? 0 : GRACE_MS;
     this.#isolate();
-    await this.#delete(GRACE_MS);
+    await this.#delete(gracePeriodMs);
     await delay(clock, 2_000);
     await this.#send();
     await delay(clock, 3_000);

@@ -169,6 +169,18 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     edits: [{ file: LATE, find: 'known.deleteTimeMs ?? Infinity', replace: 'Infinity' }],
   },
   {
+    name: 'drain-does-not-wait-for-the-gateway',
+    about:
+      'A stream passes its point of no return before a gateway that accepts its events has heard of the delete (P14).',
+    edits: [
+      {
+        file: 'src/node/parseable/session-health.ts',
+        find: ' ?? unheardDelete(health, stream)',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'gateway-counts-requests-from-before-the-delete',
     about: 'A stream whose clients had stopped waits for a decision.',
     edits: [{ file: LATE, find: 'known.deleteTimeMs ?? Infinity', replace: '0' }],
@@ -191,7 +203,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-drops-events-during-a-purge',
     about: 'Clients drop the events that the next stream of the name should get.',
-    edits: [{ file: DECIDE, find: 'if (isFreeSoon(known, knowledge.clusterTimeMs))', replace: 'if (false)' }],
+    edits: [{ file: DECIDE, find: 'if (isDue(known, knowledge.clusterTimeMs))', replace: 'if (false)' }],
   },
   {
     name: 'gateway-changes-streams-without-the-catalog',

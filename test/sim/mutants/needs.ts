@@ -185,6 +185,7 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   'gateway-records-events-after-its-answer': gateway((plan) => plan.lateEvent === 'cut off'),
   'gateway-trusts-the-record-of-an-earlier-delete': gateway((plan) => plan.lateEvent === 'second delete'),
   'gateway-forgets-events-after-a-missed-delete': gateway((plan) => plan.lateEvent === 'missed delete'),
+  'drain-does-not-wait-for-the-gateway': gateway((plan) => plan.lateEvent === 'missed delete'),
   'gateway-counts-requests-from-before-the-delete': gateway((plan) => plan.lateEvent === 'earlier request'),
   'drain-overtakes-the-record-of-events': gateway((plan) => plan.lateEvent === 'race'),
   'undelete-keeps-the-record-of-events': gateway((plan) => plan.lateEvent === 'second delete'),

@@ -149,13 +149,13 @@ describe.each([{}, { authorization: 'Basic d3Jvbmc6d3Jvbmc=' }])('a caller with 
 });
 
 describe('a shipper, which may only send events', () => {
-  it('gets 410 from the point of no return on, and nothing reaches the stream', async () => {
+  it('gets 503 from the point of no return on, and nothing reaches the stream', async () => {
     const { node, world } = await deployment();
     node.handler = (request, response) =>
       request.method === 'GET' && response.writeHead(403).end() === response;
     const headers = { ...LOGIN, 'x-p-stream': 'draining' };
     const answer = await call(world.port, 'POST', '/api/v1/ingest', { headers, body: '[{}]' });
-    expect([answer.status, reasonOf(answer)]).toEqual([410, 'STREAM_PURGING']);
+    expect([answer.status, reasonOf(answer)]).toEqual([503, 'STREAM_PURGING']);
     expect(node.events).toEqual([]);
   });
 
@@ -168,7 +168,7 @@ describe('a shipper, which may only send events', () => {
     expect(ports.size).toBe(1);
   });
 
-  it('gets 410 although one ingest node has just died', async () => {
+  it('learns of the purge although one ingest node has just died', async () => {
     const [dead, alive] = [await fakeNode(), await fakeNode()];
     const world = await gateway({ ingest: [dead.url, alive.url], query: alive.url }, (catalog) =>
       catalog.drain('web'),
@@ -176,7 +176,7 @@ describe('a shipper, which may only send events', () => {
     await untilReady(world);
     await dead.stop();
     const post = () => call(world.port, 'POST', '/api/v1/logstream/web', { headers: LOGIN, body: '[{}]' });
-    expect([(await post()).status, (await post()).status]).toEqual([410, 410]);
+    expect([reasonOf(await post()), reasonOf(await post())]).toEqual(['STREAM_PURGING', 'STREAM_PURGING']);
   });
 
   it('gets advice to retry while no node can check its login', async () => {

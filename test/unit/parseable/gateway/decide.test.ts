@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
   decide,
-  KEEP_EVENTS_MS,
   notReadyBecause,
   type Decision,
   type Knowledge,
@@ -37,7 +36,6 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
           incarnation: 7,
           tombstoneRevision: 9,
           purgeAfterMs: NOW_MS + 1,
-          drainTimeMs: state === 'PURGING' ? NOW_MS - KEEP_EVENTS_MS : undefined,
           reusableAfterMs: NOW_MS + 90_000,
         };
   return {
@@ -45,7 +43,6 @@ function knowing(state: NameState['state'] | undefined, unknownBecause?: string)
     stateOf: () => known,
     hasRecordedEvents: () => true,
     isListed: true,
-    isAdmitted: true,
     hasDead: known !== undefined,
     clusterTimeMs: NOW_MS,
   };
@@ -67,14 +64,14 @@ describe('decide', () => {
   });
 
   it.each([
-    [9, '503 STREAM_PURGING'],
-    [8, '410 STREAM_PURGING'],
+    [9, '503 STREAM_DELETED'],
+    [8, '410 STREAM_DELETED'],
   ])(
-    'lets clients keep their events only for a delete that a recovery has inherited (%i)',
+    'lets clients keep their events after a discard only for a delete that a recovery has inherited (%i)',
     (inheritedRevision, answer) => {
-      expect(shown(decide(ROUTES['events']!, { ...knowing('PURGING'), inheritedRevision }, RULES))).toBe(
-        answer,
-      );
+      const known = { ...knowing('DELETED').stateOf(WEB)!, discardsNewWrites: true };
+      const knowledge = { ...knowing('DELETED'), stateOf: () => known, inheritedRevision };
+      expect(shown(decide(ROUTES['events']!, knowledge, RULES))).toBe(answer);
     },
   );
 
@@ -83,12 +80,8 @@ describe('decide', () => {
     [{ state: 'DELETED', discardsNewWrites: true }, '410 STREAM_DELETED'],
     [{ state: 'DELETED', discardsNewWrites: true, hasGraceEnded: true }, '503 STREAM_DELETED'],
     [{ state: 'DELETED', discardsNewWrites: true, purgeAfterMs: NOW_MS }, '503 STREAM_DELETED'],
-    [
-      { state: 'DELETED', discardsNewWrites: true, purgeAfterMs: NOW_MS - KEEP_EVENTS_MS },
-      '410 STREAM_DELETED',
-    ],
-    [{ state: 'PURGING', purgeAfterMs: 0, drainTimeMs: NOW_MS - KEEP_EVENTS_MS + 1 }, '503 STREAM_PURGING'],
-    [{ state: 'PURGING', purgeAfterMs: 0, drainTimeMs: NOW_MS - KEEP_EVENTS_MS }, '410 STREAM_PURGING'],
+    [{ state: 'DELETED', discardsNewWrites: true, purgeAfterMs: 0 }, '503 STREAM_DELETED'],
+    [{ state: 'PURGING', purgeAfterMs: 0 }, '503 STREAM_PURGING'],
   ] as const)('answers the first events for %j with %s', (fields, answer) => {
     const known = { ...knowing('DELETED').stateOf(WEB)!, ...fields };
     const knowledge = { ...knowing('DELETED'), stateOf: () => known, hasRecordedEvents: () => false };
@@ -112,7 +105,7 @@ describe('decide', () => {
     // What, state unknown, no entry, DELETED, PURGING, PURGED and fenced
     ['removal', 'to query', 'to query', 'to query', 'to query', 'to query'],
     ['hotTier', '503 STATE_UNKNOWN', 'to query', 'to query', '410 STREAM_PURGING', '503 STREAM_FENCED'],
-    ['events', 'to ingest', 'to ingest', 'to ingest', '410 STREAM_PURGING', '503 STREAM_FENCED'],
+    ['events', 'to ingest', 'to ingest', 'to ingest', '503 STREAM_PURGING', '503 STREAM_FENCED'],
     ['create', '503 STATE_UNKNOWN', 'create', 'create', 'create', 'create'],
     [
       'update',
@@ -186,7 +179,7 @@ describe('decide', () => {
       stateOf: ({ name }) => (name === 'hose' ? knowing('PURGING').stateOf(WEB) : undefined),
     };
     expect(decide(two, knowledge, RULES)).toMatchObject({
-      refusal: { status: 410, stream: { name: 'hose' } },
+      refusal: { status: 503, stream: { name: 'hose' } },
     });
   });
 

@@ -317,7 +317,7 @@ describe('forwarding', () => {
         sent.flushHeaders();
       });
     expect(await expecting('web')).toEqual([true, 200]);
-    expect(await expecting('dead')).toEqual([false, 410]);
+    expect(await expecting('dead')).toEqual([false, 503]);
   });
 });
 
@@ -332,7 +332,7 @@ describe('refusals', () => {
     for (const path of ['/api/v1/ingest', '/v1/logs', '/api/v1/logstream/dying'])
       expect(
         await call(world.port, 'POST', path, { headers: { ...auth, 'x-p-stream': 'dying' }, body: '{}' }),
-      ).toMatchObject({ status: 410, headers: { 'content-type': 'application/json' } });
+      ).toMatchObject({ status: 503, headers: { 'content-type': 'application/json' } });
     expect(node.events).toEqual([]);
     const info = await call(world.port, 'GET', '/api/v1/logstream/dead/info', { headers: auth });
     expect(info.status).toBe(404);
@@ -519,7 +519,7 @@ describe('refusals', () => {
     await untilReady(other);
   });
 
-  it('forwards events during a restore, and says that a stream is gone only afterwards', async () => {
+  it('forwards events during a restore, and lets clients keep those of a stream that is being purged', async () => {
     const node = await fakeNode();
     const world = await gateway({ node: node.url }, (catalog, sessions) => {
       catalog.drain('dead');
@@ -529,9 +529,6 @@ describe('refusals', () => {
       (await call(world.port, 'POST', '/api/v1/ingest', { headers: { ...auth, 'x-p-stream': name } })).status;
     await until(() => world.link.states.isListed);
     expect([await post('web'), await post('dead')]).toEqual([200, 503]);
-    world.sessions.refuse = undefined;
-    await untilReady(world);
-    expect(await post('dead')).toBe(410);
   });
 
   it('refuses names that are not in the catalog if configured', async () => {

@@ -1,11 +1,13 @@
 /** Events for a deleted stream, over real connections. The simulator has the races, the rounds and the lost connections. */
 import type { OutgoingHttpHeaders } from 'node:http';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { noteViolations } from '../../../../src/catalog/names.js';
 import { SextonError, type DeleteStreamInput } from '../../../../src/client/index.js';
 import { senderOf } from '../../../../src/parseable/gateway/sender.js';
+import { systemClock } from '../../../../src/shared/clock.js';
 import { purgeOf, streamOf } from '../../../support/parseable/fixtures.js';
 import { EDITOR, WRITER } from '../../../support/parseable/parseable-model.js';
+import { NODE_ID } from './assemble.js';
 import { answerOf, call, fakeNode, gateway, until, untilReady, useGatewayWorld } from './world.js';
 
 useGatewayWorld();
@@ -21,7 +23,8 @@ async function deployment() {
   await untilReady(world);
   const post = (name = 'dead', login: OutgoingHttpHeaders = { authorization: WRITER }) =>
     call(world.port, 'POST', '/api/v1/ingest', { headers: { ...login, 'x-p-stream': name }, body: '{}' });
-  return { node, world, post };
+  const reported = () => world.sessions.holders.get(NODE_ID)!.problems().refusedEvents;
+  return { node, world, post, reported };
 }
 
 it('records the first events for a DELETED stream, and none of a stranger or a live stream', async () => {
@@ -37,7 +40,7 @@ it('records the first events for a DELETED stream, and none of a stranger or a l
   expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'dead', 'dead']);
 });
 
-it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED', 'PURGE_STARTED', 'DEADLINE_EXCEEDED'] as const)(
+it.each(['PURGE_STARTED', 'DEADLINE_EXCEEDED'] as const)(
   'lets the client keep its events while their record fails with %s',
   async (reason) => {
     const { node, world, post } = await deployment();
@@ -50,6 +53,60 @@ it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED', 'PURGE_STARTED', 'DEADLINE_EXCE
   },
 );
 
+it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED'] as const)(
+  'accepts and reports events while an upgrade answers %s, and records them afterwards',
+  async (reason) => {
+    const { node, world, post, reported } = await deployment();
+    const { catalog, link } = world;
+    const { recordLateEvents } = catalog;
+    catalog.recordLateEvents = () => Promise.reject(new SextonError(reason, 'refused'));
+    expect([(await post()).status, (await post()).status, node.events.length]).toEqual([200, 200, 2]);
+    expect(reported()).toEqual([{ incarnation: 7, agoMs: expect.any(Number) }]);
+    catalog.recordLateEvents = recordLateEvents;
+    await link.lateEvents.record({ tenant: '', name: 'dead' }, { sender: () => 'a round', beganMs: 0 });
+    expect(reported()).toBeUndefined();
+  },
+);
+
+it('does not rely on a report just before the point of no return', async () => {
+  const { world, post, reported } = await deployment();
+  const { catalog, link } = world;
+  catalog.recordLateEvents = () => Promise.reject(new SextonError('FEATURE_NOT_ENABLED', 'refused'));
+  catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 91, purgeAfterMs: Date.now() });
+  await until(() => link.states.get({ tenant: '', name: 'web' }) !== undefined);
+  expect([(await post('web')).status, reported()]).toEqual([503, undefined]);
+});
+
+it('reports a delete only after the writes that were in flight, and then names their stream', async () => {
+  const { world, reported } = await deployment();
+  const { catalog, link, sessions } = world;
+  const web = { tenant: '', name: 'web' };
+  catalog.recordLateEvents = () => Promise.reject(new SextonError('NO_LEADER', 'refused'));
+  const write = link.begin([web])!;
+  const tombstoneRevision = link.states.revision + 1;
+  catalog.change('DELETED', {
+    name: 'web',
+    ...DELETED,
+    tombstoneRevision,
+    deleteTimeMs: Date.now() - 60_000,
+  });
+  await until(() => link.states.get(web) !== undefined);
+  expect(sessions.drained(NODE_ID)).toBeLessThan(tombstoneRevision);
+  link.lateEvents.accepted(web, { sender: () => 'a client', beganMs: systemClock.monotonicMs() });
+  link.end(write, 'answered');
+  expect(sessions.drained(NODE_ID)).toBeGreaterThanOrEqual(tombstoneRevision);
+  expect(reported()).toHaveLength(1);
+});
+
+it('notes the events that wait for a purge, but not those of a stranger', async () => {
+  const { world, post } = await deployment();
+  const note = vi.spyOn(world.link.refusedEvents, 'note');
+  world.catalog.drain('dying');
+  await until(() => world.link.states.get({ tenant: '', name: 'dying' }) !== undefined);
+  expect([(await post('dying', {})).status, (await post('dying')).status]).toEqual([401, 503]);
+  expect(note.mock.calls).toEqual([[{ tenant: '', name: 'dying' }, expect.any(Number)]]);
+});
+
 it('records an event that has followed a delete of which it had not heard', async () => {
   const { world, post } = await deployment();
   const { catalog } = world;
@@ -60,14 +117,14 @@ it('records an event that has followed a delete of which it had not heard', asyn
   expect(catalog.lateEvents).toMatchObject([{ name: 'web', tombstoneRevision: 91 }]);
 });
 
-it('lists again when a record shows a discard that the watch has missed', async () => {
-  const { world, post } = await deployment();
+it('forwards nothing, and lists again, when a record shows a discard that the watch has missed', async () => {
+  const { node, world, post } = await deployment();
   const { catalog, link } = world;
   catalog.streams.set('/dead', {
     ...catalog.streams.get('/dead')!,
     purge: purgeOf({ discardNewWrites: true }),
   });
-  await post();
+  expect([(await post()).status, node.events]).toEqual([503, []]);
   catalog.progress();
   await until(() => link.states.get({ tenant: '', name: 'dead' })?.discardsNewWrites === true);
   expect((await post()).status).toBe(410);

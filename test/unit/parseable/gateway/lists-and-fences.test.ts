@@ -4,6 +4,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/shared/clock.js';
+import { purgeOf } from '../../../support/parseable/fixtures.js';
 import { call, gateway, NODE_ID, untilReady, useGatewayWorld } from './world.js';
 
 useGatewayWorld();
@@ -38,7 +39,13 @@ it.each<readonly [string, string, (names: readonly string[]) => unknown]>([
 
 it('asks shippers to keep the events of a deleted stream until the leader has vouched for the delete', async () => {
   const world = await gateway({ node: await nodeAnswering('') }, (catalog, sessions) => {
-    catalog.drain('dead', { tombstoneRevision: 1 });
+    catalog.change('DELETED', {
+      name: 'dead',
+      state: 'DELETED',
+      tombstoneRevision: 1,
+      purgeAfterMs: Date.UTC(2099, 0, 1),
+      purge: purgeOf({ discardNewWrites: true }),
+    });
     sessions.onOpened = () => undefined;
   });
   await untilReady(world);

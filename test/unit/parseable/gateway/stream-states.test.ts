@@ -66,7 +66,8 @@ describe('StreamStates', () => {
     const view = states();
     view.apply(listing([streamIn(1, 'ACTIVE')]));
     const dead = streamIn(1, 'DELETED', { purgeAfterMs: NOW_MS + 1, tombstoneRevision: 60 });
-    expect(view.apply(event('DELETED', dead))).toEqual([]);
+    expect(view.apply(event('DELETED', dead))).toEqual([{ key: '/web', revision: 60 }]);
+    expect(view.apply(listing([dead], 60))).toEqual([]);
     expect(view.get(WEB)).toMatchObject({ state: 'DELETED', purgeAfterMs: NOW_MS + 1 });
     expect(view.apply(event('PURGE_STARTED', streamIn(1, 'PURGING', { drainRevision: 61 }), 61))).toEqual([
       { key: '/web', revision: 61 },

@@ -69,7 +69,7 @@ describe('the head of a request', () => {
   it('may have an absolute URL, which neither chooses the node nor avoids a refusal', async () => {
     const { node, other, post } = await start();
     expect(await post({}, `${other.url}${INGEST}?a=%2F`)).toBe(200);
-    expect(await post({}, `${other.url}/api/v1/logstream/dead`)).toBe(410);
+    expect(await post({}, `${other.url}/api/v1/logstream/dead`)).toBe(503);
     expect(await post({}, `${other.url}/x/..${INGEST}`)).toBe(400);
     expect(await post({}, `${other.url}/${INGEST}`)).toBe(400);
     expect(await post({}, `${other.url.replace('//', '//user@')}${INGEST}`)).toBe(400);
@@ -86,7 +86,7 @@ describe('the head of a request', () => {
     expect(node.requests).toMatchObject([
       { headers: { 'x-p-stream': 'web', 'x-p-one': 'a, a', 'x-p-two': 'a, b' } },
     ]);
-    expect(await post({ 'x-p-stream': ['dead', 'dead'] })).toBe(410);
+    expect(await post({ 'x-p-stream': ['dead', 'dead'] })).toBe(503);
   });
 });
 
@@ -125,7 +125,7 @@ describe("CORS headers on the gateway's answers", () => {
         .end().writableEnded;
     const from = (origin: string, method: string) =>
       call(world.port, method, '/api/v1/logstream/dead', { headers: { origin } });
-    expect(await from(ORIGIN, 'POST')).toMatchObject({ status: 410, headers: allowed });
+    expect(await from(ORIGIN, 'POST')).toMatchObject({ status: 503, headers: allowed });
     expect(await from(ORIGIN, 'DELETE')).toMatchObject({ status: 401, headers: allowed });
     expect((await from('https://other.example', 'POST')).headers).not.toHaveProperty(
       'access-control-allow-origin',

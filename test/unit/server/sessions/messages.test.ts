@@ -21,6 +21,7 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     nodeFault: 'NODE_FAULT_UNSPECIFIED' as const,
     forgotten: [],
     occupied: [],
+    refusedEvents: [],
     safeHolds: [],
     unsettled: [],
     retentionProblem: '',
@@ -81,9 +82,18 @@ describe('a keep-alive', () => {
       countsDeletes: false,
       forgotten: [],
       occupied: [],
+      refusedEvents: [],
       safeHolds: [],
       unsettled: [],
     });
+  });
+
+  it('reports refused events for at most 100 valid incarnations', () => {
+    const refused = (length: number, incarnation: number) =>
+      fieldsOf({ refusedEvents: Array.from({ length }, () => ({ incarnation, agoMs: 0 })) });
+    expect(refused(100, 1)).toEqual([]);
+    for (const fields of [refused(101, 1), refused(1, 0), refused(1, 2 ** 53)])
+      expect(fields).toEqual(['refused_events']);
   });
 
   it('confirms at most 10,000 holds of valid incarnations', () => {
