@@ -1,7 +1,8 @@
 /**
- * How serious each alarm is, and what helps. `status`, `doctor` and the status page read this table, and tests hold the Prometheus
- * alerts and the manual against it. The alarm's own message has the cause.
+ * How serious each alarm is, and what helps. `status`, `doctor`, the status page and the webhook read this table, and tests hold the
+ * Prometheus alerts and the manual against it. The alarm's own message has the cause.
  */
+import { HOUR_MS, MINUTE_MS } from './time-units.js';
 
 /**
  * critical: ingestion, writes or the bucket have failed or are about to, or data is at risk.
@@ -13,6 +14,8 @@ export type AlarmSeverity = (typeof SEVERITIES)[number];
 
 interface AlarmDescription {
   readonly severity: AlarmSeverity;
+  /** How long the alarm must last before the webhook posts it and its Prometheus alert fires. Absent: not at all. */
+  readonly waitMs?: number;
   /** What is wrong, as one sentence that is true for every cause. */
   readonly title: string;
   /**
@@ -50,18 +53,21 @@ export const ALARMS = {
   },
   TIME_UNKNOWN: {
     severity: 'critical',
+    waitMs: MINUTE_MS,
     title: 'The cluster has no reliable time.',
     next: CHECK_CLOCK,
     mayNameStreams: false,
   },
   NO_FAULT_TOLERANCE: {
     severity: 'critical',
+    waitMs: 2 * MINUTE_MS,
     title: 'The cluster cannot lose another member.',
     next: MEMBERS,
     mayNameStreams: false,
   },
   DISK_NEARLY_FULL: {
     severity: 'critical',
+    waitMs: MINUTE_MS,
     title: "A member's disk is nearly full.",
     advice: (member) => `free space or inodes on the disk of ${member}, or it will stop`,
     next: 'df -h; df -i',
@@ -69,6 +75,7 @@ export const ALARMS = {
   },
   CERTIFICATE_INVALID: {
     severity: 'critical',
+    waitMs: MINUTE_MS,
     title: 'A certificate is not valid.',
     advice: (member) => `replace the certificate files of ${member}, unless only its clock is wrong`,
     next: 'sexton doctor',
@@ -76,6 +83,7 @@ export const ALARMS = {
   },
   STORAGE_NOT_READY: {
     severity: 'critical',
+    waitMs: 10 * MINUTE_MS,
     title: 'Nothing is purged, because the object store is not ready.',
     next: 'sexton status',
     mayNameStreams: false,
@@ -122,36 +130,42 @@ export const ALARMS = {
   },
   RETENTION_NOT_SUSPENDED: {
     severity: 'critical',
+    waitMs: 3 * MINUTE_MS,
     title: "Parseable's retention may still delete days of a held stream.",
     next: 'sexton stream list --held',
     mayNameStreams: true,
   },
   GATEWAY_WITHOUT_NODES: {
     severity: 'critical',
+    waitMs: MINUTE_MS,
     title: 'A gateway lacks a working node, so events or queries are at risk.',
     next: 'sexton status',
     mayNameStreams: true,
   },
   GATEWAY_GONE: {
     severity: 'critical',
+    waitMs: MINUTE_MS,
     title: 'No gateway reports.',
     next: SESSIONS,
     mayNameStreams: true,
   },
   DISK_STALLED: {
     severity: 'critical',
+    waitMs: 2 * MINUTE_MS,
     title: 'A member answers, but cannot store its data safely.',
     next: MEMBERS,
     mayNameStreams: false,
   },
   MEMBER_UNREACHABLE: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'A member does not answer the leader.',
     next: MEMBERS,
     mayNameStreams: false,
   },
   CALLS_REFUSED: {
     severity: 'warning',
+    waitMs: 2 * MINUTE_MS,
     title: 'A member is overloaded, and refuses calls.',
     advice: (member) =>
       `slow down the clients that call most, or give ${member} more CPU time; refused calls changed nothing and can be repeated`,
@@ -160,6 +174,7 @@ export const ALARMS = {
   },
   MEMBER_BEHIND: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'A member answers, but has not caught up.',
     advice: (member) =>
       `stop no other member until ${member} has caught up; if it makes no progress, check its disk, and its network with large packets (MTU)`,
@@ -168,6 +183,7 @@ export const ALARMS = {
   },
   DISK_SLOW: {
     severity: 'warning',
+    waitMs: 2 * MINUTE_MS,
     title: "A member's disk is slow.",
     advice: (member) =>
       `find what else uses the disk of ${member}, or move its data directory to a faster disk`,
@@ -176,24 +192,28 @@ export const ALARMS = {
   },
   MEMBERS_DISCONNECTED: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'A connection between two members fails.',
     next: MEMBERS,
     mayNameStreams: false,
   },
   FILE_REFUSED: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'A member cannot load a file, and keeps its last valid contents.',
     next: 'sexton doctor',
     mayNameStreams: true,
   },
   SETTINGS_DIFFER: {
     severity: 'warning',
+    waitMs: 15 * MINUTE_MS,
     title: 'The members do not share a setting, the bucket or the backup location.',
     next: 'sexton status',
     mayNameStreams: true,
   },
   ACCESS_FILES_DIFFER: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'The members admit different callers.',
     advice: () =>
       'give every member the current access file, key files, client CA file and cluster secrets; only a new flag needs a restart',
@@ -202,6 +222,7 @@ export const ALARMS = {
   },
   ACCESS_LOG_FAILED: {
     severity: 'warning',
+    waitMs: MINUTE_MS,
     title: 'Lines of the access log are late or lost.',
     next: 'sexton doctor',
     mayNameStreams: true,
@@ -222,12 +243,14 @@ export const ALARMS = {
   },
   PURGE_BLOCKED: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'Deleted data cannot be purged.',
     next: 'sexton purge list --phase BLOCKED',
     mayNameStreams: true,
   },
   PURGES_STOPPED: {
     severity: 'warning',
+    waitMs: 10 * MINUTE_MS,
     title: 'Nothing is purged.',
     next: PURGES,
     mayNameStreams: false,
@@ -240,18 +263,21 @@ export const ALARMS = {
   },
   COMMITTED_TIME_AHEAD: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: "The cluster's time is ahead of its clocks.",
     next: CHECK_CLOCK,
     mayNameStreams: false,
   },
   CLOCK_OFFSET: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'A clock is wrong.',
     next: CHECK_CLOCK,
     mayNameStreams: false,
   },
   CERTIFICATE_EXPIRING: {
     severity: 'warning',
+    waitMs: HOUR_MS,
     title: 'A certificate expires soon.',
     advice: (member) => `renew the certificate that the alarm of ${member} names`,
     next: 'sexton doctor',
@@ -259,6 +285,7 @@ export const ALARMS = {
   },
   ISSUER_UNREACHABLE: {
     severity: 'warning',
+    waitMs: 10 * MINUTE_MS,
     title: 'The keys of a token issuer cannot be fetched.',
     advice: (member) => `check the issuer of JWTs, and the network from ${member} to it`,
     next: 'sexton doctor',
@@ -266,42 +293,49 @@ export const ALARMS = {
   },
   INGEST_NODE_DOWN: {
     severity: 'warning',
+    waitMs: 15 * MINUTE_MS,
     title: 'There is a problem with a Parseable node.',
     next: SESSIONS,
     mayNameStreams: true,
   },
   HELPER_GONE: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'The helper does not report.',
     next: SESSIONS,
     mayNameStreams: true,
   },
   PURGE_OVERDUE: {
     severity: 'warning',
+    waitMs: 15 * MINUTE_MS,
     title: 'A purge takes longer than it should.',
     next: 'sexton status',
     mayNameStreams: true,
   },
   STORAGE_NOT_WRITABLE: {
     severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
     title: 'The leader cannot write to the object store.',
     next: 'sexton status',
     mayNameStreams: false,
   },
   BACKUP_OVERDUE: {
     severity: 'warning',
+    waitMs: MINUTE_MS,
     title: 'There is a problem with the scheduled backups.',
     next: 'sexton status',
     mayNameStreams: true,
   },
   MEMBER_WITHOUT_STORE: {
     severity: 'warning',
+    waitMs: MINUTE_MS,
     title: 'A member cannot use the object store.',
     next: 'sexton status',
     mayNameStreams: false,
   },
   CLIENTS_STILL_SENDING: {
     severity: 'warning',
+    waitMs: 15 * MINUTE_MS,
     title: 'Deleted streams still receive events.',
     next: 'sexton purge list --phase DRAINING',
     mayNameStreams: true,
@@ -315,6 +349,7 @@ export const ALARMS = {
   },
   STREAM_REBORN: {
     severity: 'info',
+    waitMs: 5 * MINUTE_MS,
     title: 'A purged stream has data again.',
     next: 'sexton purge list --phase DONE',
     mayNameStreams: true,
@@ -340,12 +375,26 @@ export const ALARMS = {
   },
   INSECURE: {
     severity: 'info',
+    waitMs: HOUR_MS,
     title: 'A member is not protected.',
     advice: (member) => `start ${member} with TLS and an access file, and without --insecure`,
     next: 'sexton serve --help',
     mayNameStreams: false,
   },
 } satisfies Readonly<Record<string, AlarmDescription>>;
+
+/** No leader can raise this, so each member posts it to the webhook itself. */
+export const NO_LEADER = {
+  kind: 'NO_LEADER',
+  severity: 'critical',
+  waitMs: 5 * MINUTE_MS,
+  title: 'A member has no leader.',
+  next: 'sexton status',
+  mayNameStreams: false,
+} as const satisfies AlarmDescription & { readonly kind: string };
+
+/** A new leader needs this long to find an overdue purge again: five minutes without progress, and two to notice it. */
+export const OVERDUE_FOUND_AFTER_MS = 7 * MINUTE_MS;
 
 /** A kind that only a newer server knows. It may be serious, and its message may name anything. */
 const UNKNOWN_ALARM: AlarmDescription = {

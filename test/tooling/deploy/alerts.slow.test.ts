@@ -5,7 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { alarmAdvice, ALARMS } from '../../../src/shared/alarm-table.js';
+import { parseDuration } from '../../../src/cli/duration.js';
+import { alarmAdvice, ALARMS, describeAlarm, NO_LEADER } from '../../../src/shared/alarm-table.js';
 import { readYaml, root } from './deploy-files.js';
 import { refusedCommands } from './documented-commands.js';
 import { exportedSeries, type Series } from './exported-metrics.js';
@@ -15,6 +16,7 @@ import { unknownNames } from './unknown-names.js';
 interface Alert {
   readonly alert: string;
   readonly expr: string;
+  readonly for?: string;
   readonly labels: { readonly severity: string };
   readonly annotations: { readonly summary: string; readonly description: string };
 }
@@ -41,6 +43,9 @@ const expected = scenarios.tests.flatMap((test) =>
 const valueOf = (matchers: (typeof expected)[number], label: string) =>
   matchers.find((matcher) => matcher.label === label)?.values[0];
 
+const waitMsOf = (alert: Alert | undefined): number =>
+  parseDuration(alert?.for ?? '0s', { minMs: 0, maxMs: Infinity });
+
 let exported: readonly Series[];
 beforeAll(async () => {
   exported = await exportedSeries();
@@ -53,15 +58,24 @@ describe(file, () => {
     ).toEqual([]);
   });
 
-  it('has one alert for every alarm, with the severity of the table', () => {
-    const covered = alerts.flatMap(({ expr, labels }) =>
-      namesIn(expr)
+  it('has one alert for every alarm, with the severity and the waiting time of the table', () => {
+    const covered = alerts.flatMap((alert) =>
+      namesIn(alert.expr)
         .selectors.filter(({ metric }) => metric === 'sexton_alarms')
         .flatMap(({ matchers }) => matchers.flatMap(({ label, values }) => (label === 'kind' ? values : [])))
-        .map((kind) => `${kind} ${labels.severity}`),
+        .map((kind) => `${kind} ${alert.labels.severity} ${waitMsOf(alert)}`),
     );
-    const table = Object.entries(ALARMS).map(([kind, { severity }]) => `${kind.toLowerCase()} ${severity}`);
+    const table = Object.keys(ALARMS).map((kind) => {
+      const { severity, waitMs = 0 } = describeAlarm(kind);
+      return `${kind.toLowerCase()} ${severity} ${waitMs}`;
+    });
     expect(covered.toSorted()).toEqual(table.toSorted());
+  });
+
+  it('waits as long for a member without a leader as the webhook does', () => {
+    expect(waitMsOf(alerts.find(({ alert }) => alert === 'SextonMemberWithoutLeader'))).toBe(
+      NO_LEADER.waitMs,
+    );
   });
 
   it('has a severity, a summary on one line and a description for each alert', () => {
