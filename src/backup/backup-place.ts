@@ -3,7 +3,7 @@
  * show a new one only after its last byte.
  */
 import { dirname, join, resolve } from 'node:path';
-import type { LargeObjects } from '../objectstore/large-objects.js';
+import type { LargeObjects, OnOpen } from '../objectstore/large-objects.js';
 import { type ListedPage, listPages } from '../objectstore/lister.js';
 import type { ObjectInfo, ObjectReader } from '../objectstore/object-store.js';
 import { type BucketPath, parseBucketPath } from '../objectstore/object-store-url.js';
@@ -32,8 +32,7 @@ export interface BackupPlace {
   readonly description: string;
   /** Replaces an existing backup. If `content` throws, that one stays as it is. */
   save(name: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
-  /** `onSize` gets the size of the backup before its first bytes. */
-  read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer>;
+  read(name: string, onOpen?: OnOpen): AsyncIterable<Buffer>;
   /**
    * Names without the directory or prefix, in no particular order. Subfolders are not searched. With `clusterId`, the files of
    * others may be left out.
@@ -67,12 +66,8 @@ export async function openBackupPlace(
   return openPrefix(bucket, path === '' || path.endsWith('/') ? path : `${path}/`);
 }
 
-/** Opens the URL of an object, or the path of a file, while `use` runs. Throws INVALID_ARGUMENT. */
-export async function withBackupFile<T>(
-  location: string,
-  env: Environment,
-  use: (file: BackupFile) => Promise<T>,
-): Promise<T> {
+/** Opens the URL of an object, or the path of a file. The caller closes its place. Throws INVALID_ARGUMENT. */
+export async function openBackupFile(location: string, env: Environment): Promise<BackupFile> {
   const bucket = parseBucketPath(location, env, 'file');
   const path = bucket?.path ?? localPath(location);
   const name = path.slice(path.lastIndexOf('/') + 1);
@@ -82,10 +77,19 @@ export async function withBackupFile<T>(
     bucket === undefined
       ? new BackupDirectory(dirname(path))
       : await openPrefix(bucket, path.slice(0, -name.length));
+  return { place, name, location };
+}
+
+/** Closes the file after `use`. */
+export async function withBackupFile<T>(
+  opening: Promise<BackupFile>,
+  use: (file: BackupFile) => Promise<T>,
+): Promise<T> {
+  const file = await opening;
   try {
-    return await use({ place, name, location });
+    return await use(file);
   } finally {
-    place.close();
+    file.place.close();
   }
 }
 
@@ -94,7 +98,10 @@ export function localPath(location: string): string {
   return resolve(location.replace(/^local:/, ''));
 }
 
-async function openPrefix({ bucket, config }: BucketPath, prefix: string): Promise<BackupPlace> {
+export async function openPrefix(
+  { bucket, config }: Omit<BucketPath, 'path'>,
+  prefix: string,
+): Promise<BackupPlace> {
   const reader = await openReadOnlyStore(config, { clock: systemClock, logger: silentLogger });
   return new BackupPrefix(await openLargeObjects(config), reader, bucket, prefix);
 }
@@ -115,10 +122,10 @@ export class BackupDirectory implements BackupPlace {
     }, signal);
   }
 
-  async *read(name: string, onSize?: (bytes: number) => void): AsyncGenerator<Buffer, void, undefined> {
+  async *read(name: string, onOpen?: OnOpen): AsyncGenerator<Buffer, void, undefined> {
     const path = join(this.description, name);
     threads.refuseIfHung();
-    onSize?.((await stat(path)).size);
+    onOpen?.((await stat(path)).size);
     const file = await open(path, 'r');
     try {
       for (;;) {
@@ -162,8 +169,8 @@ class BackupPrefix implements BackupPlace {
     return this.#objects.put(this.#prefix + name, content, signal);
   }
 
-  read(name: string, onSize?: (bytes: number) => void): AsyncIterable<Buffer> {
-    return this.#objects.read(this.#prefix + name, onSize);
+  read(name: string, onOpen?: OnOpen): AsyncIterable<Buffer> {
+    return this.#objects.read(this.#prefix + name, onOpen);
   }
 
   list(clusterId?: string): Promise<readonly string[]> {

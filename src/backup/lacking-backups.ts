@@ -6,6 +6,7 @@
  */
 import type { LostRevisions } from '../catalog/cluster/after-restore.js';
 import type { Recovery } from '../catalog/cluster/recovery.js';
+import { chooseBackup, endsSearch } from './backup-choice.js';
 import type { LostProtections } from './lost-protection.js';
 
 export interface CatalogFacts {
@@ -61,10 +62,6 @@ const LACKS: Readonly<Record<Origin, Record<'healthy' | 'recovering', readonly R
   foreign: { healthy: [], recovering: [] },
 };
 
-export function endsSearch({ isForeign, recovery }: BackupFacts): boolean {
-  return !isForeign && recovery.phase === 'none';
-}
-
 /** `backups`: the latest first, up to the first one that {@link endsSearch}. */
 export function findLacking(catalog: CatalogFacts, backups: readonly BackupFacts[]): Lacking {
   const lastHealthy = backups.find(endsSearch);
@@ -76,7 +73,9 @@ export function findLacking(catalog: CatalogFacts, backups: readonly BackupFacts
     return LACKS[origin(backup)][state].some((rule) => rule(backup, context));
   });
   const latest = lacking.filter((backup) => lacking.find((each) => isSameRecovery(each, backup)) === backup);
-  const better = latest.find(endsSearch) ?? latest.find((backup) => origin(backup) !== 'abandoned');
+  const better = chooseBackup(
+    latest.filter((backup) => endsSearch(backup) || origin(backup) !== 'abandoned'),
+  );
   return { better, branches: latest.filter((backup) => backup !== better), oldest: lastHealthy ?? better };
 }
 

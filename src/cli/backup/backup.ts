@@ -1,4 +1,4 @@
-/** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and checks such a backup. */
+/** `sexton backup`: saves the catalog of a cluster to a file or a bucket, and lists and checks such backups. */
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
@@ -30,7 +30,9 @@ import { jsonLine } from '../terminal/print.js';
 import { withStepProgress } from '../terminal/steps.js';
 import { renderFields } from '../terminal/table.js';
 import { lastChangeText } from './last-change.js';
+import { listCommand } from './list.js';
 import { withByteProgress } from './progress.js';
+import { BACKUP_FORMS, STORE_FLAGS, withBackup } from './store-flags.js';
 
 const STDOUT = '-';
 
@@ -84,14 +86,14 @@ const verifyCommand = localCommand({
   name: 'verify',
   description: 'read a backup completely, and check it',
   effect: 'reads',
-  argument: new Argument('<file>', 'a path, s3://BUCKET/PATH or azure://CONTAINER/PATH'),
-  flags: [OUTPUT],
-  run: async (io, { output }, file: string) => {
+  argument: new Argument('<file>', BACKUP_FORMS),
+  flags: [...STORE_FLAGS, OUTPUT],
+  run: async (io, flags, file: string) => {
+    const { output } = flags;
     try {
       const { verifyBackup } = await import('../../backup/restore.js');
-      const { withBackupFile } = await import('../../backup/backup-place.js');
       const summary = await withByteProgress(io, (report) =>
-        withBackupFile(file, io.env, (opened) => verifyBackup(opened, report)),
+        withBackup(file, flags, io, (opened) => verifyBackup(opened, report)),
       );
       io.stdout(described(summary, output));
       return EXIT_STATUS.OK;
@@ -101,8 +103,9 @@ const verifyCommand = localCommand({
   },
 });
 
-export const backupCommands = commandGroup('backup', 'save the catalog of a cluster to a file', [
+export const backupCommands = commandGroup('backup', 'save, list and check backups of the catalog', [
   saveCommand,
+  listCommand,
   verifyCommand,
 ]);
 
@@ -187,8 +190,8 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
       for await (const part of encoded) await io.stdoutBytes(part);
       return;
     }
-    const { withBackupFile } = await import('../../backup/backup-place.js');
-    await withBackupFile(file, io.env, async (target) => {
+    const { openBackupFile, withBackupFile } = await import('../../backup/backup-place.js');
+    await withBackupFile(openBackupFile(file, io.env), async (target) => {
       note = await replacementNote(target);
       await target.place.save(target.name, encoded, io.interrupt);
     });

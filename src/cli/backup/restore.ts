@@ -17,9 +17,11 @@ import { memberSettings } from '../serve/options.js';
 import { time } from '../terminal/format.js';
 import { lastChangeText } from './last-change.js';
 import { type ReportBytes, withByteProgress } from './progress.js';
+import { BACKUP_FORMS, STORE_FLAGS, withBackup } from './store-flags.js';
 
 const HELP = `
 Run it once for each initial member, with the same backup. It needs no running node.
+'sexton backup list' says which backup to restore.
 
 Example, on each of three machines with its own --member-id:
   sexton restore sexton.backup --cluster-id logs-eu-2 --member-id 1 --data-dir /var/lib/sexton \\
@@ -27,6 +29,7 @@ Example, on each of three machines with its own --member-id:
 
 const RESTORE_FLAGS = [
   ...MEMBER_FLAGS,
+  ...STORE_FLAGS,
   numberFlag(
     '--after-revision <number>',
     'if you have restored this backup before: the last revision of the cluster that you restored then; give every member the same value',
@@ -40,12 +43,12 @@ type RestoreFlags = FlagValues<typeof RESTORE_FLAGS>;
 export const restoreCommand = localCommand({
   name: 'restore',
   description: 'make the data directory of a member of a new cluster from a backup',
-  argument: new Argument('<file>', 'the backup: a path, s3://BUCKET/PATH or azure://CONTAINER/PATH'),
+  argument: new Argument('<file>', BACKUP_FORMS),
   flags: RESTORE_FLAGS,
   help: HELP,
   run: async (io, flags, file: string) => {
     try {
-      io.stdout(await withByteProgress(io, (report) => restore(file, flags, io.env, report)));
+      io.stdout(await withByteProgress(io, (report) => restore(file, flags, io, report)));
       return EXIT_STATUS.OK;
     } catch (error) {
       const next = nextForBackup(error, file) ?? nextForNode(exitStatusOf(error), flags.dataDir ?? '.');
@@ -57,14 +60,13 @@ export const restoreCommand = localCommand({
 async function restore(
   location: string,
   flags: RestoreFlags,
-  env: CliIo['env'],
+  io: CliIo,
   onProgress: ReportBytes,
 ): Promise<string> {
   const { clusterId, memberId, dataDirectory: directory, members, own } = memberSettings(flags);
   if (own === undefined) throw invalidArgument('--members', `must include member ${memberId}`);
   const { restoreBackup } = await import('../../backup/restore.js');
-  const { withBackupFile } = await import('../../backup/backup-place.js');
-  const { backup, revision } = await withBackupFile(location, env, (file) =>
+  const { backup, revision } = await withBackup(location, flags, io, (file) =>
     restoreBackup({
       file,
       clusterId,
@@ -105,12 +107,12 @@ To replace the cluster '${old}', follow these steps. Writers wait until step 4, 
 3. Adopt the streams that were created after the last change. This command shows them:
      sexton adopt --all
    Then repeat the deletes since the last change, before the writers can fill those streams.
-   If the old nodes kept access logs, those list the changes; also read the rotated files, such as access.log.1.
+   If the old nodes kept access logs, those list the deletes; also read the rotated files, such as access.log.1.
 4. Admit the writers. This ends the outage, and destroys nothing:
      sexton purge resume --all
-5. Repeat the undeletes, holds, pauses and changes of the policy since the last change.
-6. Read which deletes the end of the recovery releases. Then repeat the command with --yes:
+5. List the lost undeletes, holds, pauses and changes of the policy, and run the command that repeats each:
      sexton purge finish-recovery
+6. Read which deletes the end of the recovery releases. Then repeat that command with --yes.
 `;
 }
 

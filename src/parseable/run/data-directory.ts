@@ -108,8 +108,8 @@ The files must belong to the user that runs this command.`;
 
 export function restoreAdvice({ id, address }: MemberAddress, directory: string, clusterId: string): string {
   const member = memberDirectoryIn(directory);
-  return `No other member has a copy of the catalog. Only if it is lost, restore the newest backup under a new name (docs/operating/backup.md).
-Without --backup-to, the backups are below .sexton/backups/ in Parseable's bucket, or below .parseable/.sexton/backups/ in its directory.
+  return `No other member has a copy of the catalog. Only if it is lost, restore a backup under a new name (docs/operating/backup.md).
+'sexton backup list' names the right one. Give it, and the restore, each env file of this command as --member-env FILE.
   1. Move ${member} away, if it exists.
   2. Run: sexton restore BACKUP --cluster-id NEW --member-id ${id} --members ${id}=${address} --data-dir ${quoted(member)}
      Run it as the user of this command. If you run it as root, give the files to that user afterwards: chown -R USER: ${quoted(directory)}

@@ -1,4 +1,4 @@
-/** Takes from Parseable's env file the settings that Sexton uses. */
+/** Takes from the env file of Parseable, or of a member, the settings that Sexton uses. */
 import { parseVariables } from '../../shared/env-file.js';
 import { decodeText, FileProblem, readUserFile } from '../../shared/user-file.js';
 
@@ -23,10 +23,19 @@ export function readEnvFile(path: string): Record<string, string> {
   return readUserFile({ field: '--parseable-env', path, ifMissing }, parseEnvFile);
 }
 
+/** Throws INVALID_ARGUMENT. */
+export function readMemberEnvFile(path: string): Record<string, string> {
+  return readUserFile({ field: '--member-env', path }, (bytes) => parseVariables(decodeText(bytes), isUsed));
+}
+
+function isUsed(name: string): boolean {
+  return USED.some((names) => names.test(name));
+}
+
 /** Throws FileProblem. */
 export function parseEnvFile(bytes: Buffer): Record<string, string> {
   const text = decodeText(bytes);
-  const found = parseVariables(text, (name) => USED.some((names) => names.test(name)));
+  const found = parseVariables(text, isUsed);
   // With the wrong file, Parseable's defaults would apply without a word.
   if (Object.keys(found).length === 0 && !/^[ \t]*(export[ \t]+)?P_\w+[ \t]*=/m.test(text))
     throw new FileProblem("has none of Parseable's settings, which are lines such as P_USERNAME=admin");

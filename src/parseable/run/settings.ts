@@ -87,6 +87,14 @@ export function objectStoreOf(env: Variables, field = '--object-store'): string 
   return location;
 }
 
+/** Parseable's `local-store`, if the variables name no bucket and the directory is certain or has Parseable's files. */
+export function parseableDirectoryOf(env: Variables): string | undefined {
+  if (STORE_VARIABLES.some((name) => name !== 'P_FS_DIR' && env[name])) return undefined;
+  const { location, doubt } = findObjectStore(env);
+  const deployment = join(location.slice('local:'.length), WRITER_LAYOUT.deployment.key);
+  return doubt === undefined || existsSync(deployment) ? location : undefined;
+}
+
 /** Parseable selects its store by a command, which its variables do not show. Throws INVALID_ARGUMENT. */
 export function findObjectStore(
   env: Variables,

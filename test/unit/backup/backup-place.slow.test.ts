@@ -1,7 +1,12 @@
 /** A place shows whole backups only, whether it is a directory or a bucket. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type BackupPlace, openBackupPlace, withBackupFile } from '../../../src/backup/backup-place.js';
+import {
+  type BackupPlace,
+  openBackupFile,
+  openBackupPlace,
+  withBackupFile,
+} from '../../../src/backup/backup-place.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { type TemporaryDirectory, temporaryDirectory } from '../storage/temporary-directory.js';
 import { clearanceFor } from './support.js';
@@ -112,7 +117,7 @@ it('names the place and the error of a bucket that does not exist', async () => 
 
 it('finds a single backup by its whole address', async () => {
   const location = `s3://vault/a/b/c.backup?endpoint=${server.url}`;
-  place = await withBackupFile(location, server.environment, (file) => {
+  place = await withBackupFile(openBackupFile(location, server.environment), (file) => {
     expect([file.place.description, file.name, file.location]).toEqual([
       's3://vault/a/b/',
       'c.backup',
@@ -131,14 +136,16 @@ it.each([
 ])('refuses %s', async (location, message) => {
   place = await openBackupPlace(temporary.path, {}, '--backup-to');
   const env = { ...server.environment, P_S3_BUCKET: 'logs', P_S3_URL: server.url };
-  await expect(withBackupFile(location, env, () => Promise.resolve())).rejects.toThrow(message);
+  await expect(openBackupFile(location, env)).rejects.toThrow(message);
 });
 
 it('takes local:DIRECTORY, as --object-store does', async () => {
   place = await openBackupPlace(`local:${temporary.path}`, {}, '--backup-to');
   await place.save('one.backup', parts('whole'));
   for (const location of [join(temporary.path, 'one.backup'), `local:${temporary.path}/one.backup`])
-    expect(await withBackupFile(location, {}, (file) => textOf(file.place.read(file.name)))).toBe('whole');
+    expect(
+      await withBackupFile(openBackupFile(location, {}), (file) => textOf(file.place.read(file.name))),
+    ).toBe('whole');
 });
 
 it.each([

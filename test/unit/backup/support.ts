@@ -1,7 +1,7 @@
 /** A stopped member with a real catalog, and backups of it. */
 import { join } from 'node:path';
 import { encodeBackup } from '../../../src/backup/backup-file.js';
-import { type BackupFile, withBackupFile, saveFile } from '../../../src/backup/backup-place.js';
+import { type BackupFile, openBackupFile, saveFile } from '../../../src/backup/backup-place.js';
 import { openStoppedMember } from '../../../src/backup/stopped-member.js';
 import { encodeEnvelope } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
@@ -17,8 +17,7 @@ import { temporaryDirectory } from '../storage/temporary-directory.js';
 export const CREATED_MS = 1_800_000_000_000;
 
 /** As the command line opens it. */
-export const fileAt = (path: string): Promise<BackupFile> =>
-  withBackupFile(path, {}, (file) => Promise.resolve(file));
+export const fileAt = (path: string): Promise<BackupFile> => openBackupFile(path, {});
 
 export function clearanceFor(name: string): Clearance<'prune'> {
   const facts = { backupUid: 'u', clusterUid: 'u', newerCount: 1, keepCount: 1, isClusterPaused: false };
