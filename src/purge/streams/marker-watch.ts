@@ -21,8 +21,8 @@ const FIRST_ROUND_MS = 3_000;
 /** A healthy delete of Parseable is over by then. */
 const MARKER_AGE_MS_MIN = 15_000;
 const PAGES_MAX = 20;
-/** A node that ran while the marker went may hide its files with its next upload, and a scan judges only files older than 15 minutes. */
-const RESCAN_AFTER_MS = 20 * MINUTE_MS;
+/** A node that ran while the marker went may hide its files with its next upload, and a scan judges only files older than an hour. */
+const RESCAN_AFTER_MS = 65 * MINUTE_MS;
 /** A restart of the store is no reason for an alarm. */
 const FAILED_ROUNDS_MIN = 3;
 

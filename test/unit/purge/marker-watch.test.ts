@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { CHECK_LIMITS } from '../../../src/reports/check/options.js';
+import { SCAN_LIMITS } from '../../../src/reports/scan/options.js';
 import type { StoreRequest } from '../../support/memory-bucket.js';
 import { MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
@@ -55,11 +55,11 @@ it('asks for a scan when a marker appears, and again when files that its end hid
   await world.clock.advance(30 * MINUTE_MS);
   expect(scans()).toBe(1);
   world.store.remove(MARKER);
-  await world.clock.advance(CHECK_LIMITS.settleMs + 2 * MINUTE_MS);
+  await world.clock.advance(SCAN_LIMITS.settleMs + 2 * MINUTE_MS);
   expect(scans()).toBe(1);
   await world.clock.advance(5 * MINUTE_MS);
   expect(scans()).toBe(2);
-  await world.clock.advance(60 * MINUTE_MS);
+  await world.clock.advance(70 * MINUTE_MS);
   expect(scans()).toBe(2);
 });
 
