@@ -26,6 +26,8 @@ interface Level {
   /** The name of that definition, if it is recursive. */
   readonly ownName?: string | undefined;
   hidesOwnName?: boolean;
+  /** The last brackets in this level were those of DISTINCT ON, which are not an operand. */
+  isAfterDistinctOn?: boolean;
 }
 
 /** Parseable refuses a statement with more than about 50 levels. Beyond this limit every name counts, and no more levels are kept. */
@@ -40,8 +42,8 @@ const SET_OPERATORS = words('union except intersect minus');
 /** `name` is the end of `union by name`. */
 const BEFORE_QUERY = words('( union except intersect minus all distinct name');
 const BEFORE_BY = words('group order cluster distribute sort');
-/** After these words, `is` is a column. */
-const BEFORE_OPERAND = words('select all distinct not and or xor like ilike rlike regexp to from div');
+/** After these words, `is` is a column or a window. Parseable does not execute the other forms that its parser knows, such as TOP. */
+const BEFORE_OPERAND = words('select all distinct not and or xor like ilike rlike regexp to from div over');
 
 /** A table may occur several times. The search goes only as far as the caller reads. */
 export function* tablesOf(sql: string): Generator<string, void, undefined> {
@@ -149,13 +151,15 @@ class TableFinder {
 
   #endsOperand(offset: number): boolean {
     const word = this.#word(offset);
-    return this.#token(offset).kind === 'other' ? /[\d)\]}]/.test(word) : !BEFORE_OPERAND.has(word);
+    if (word === ')') return this.#level.isAfterDistinctOn !== true;
+    return this.#token(offset).kind === 'other' ? /[\d\]}]/.test(word) : !BEFORE_OPERAND.has(word);
   }
 
   #open(expectsTable: boolean): void {
     const outer = this.#level;
     const isDefinition = outer.clause === 'with' && ['as', 'materialized'].includes(this.#word(-1));
     const ownName = isDefinition && outer.isRecursive === true ? outer.defining : undefined;
+    outer.isAfterDistinctOn = this.#word(-1) === 'on' && this.#word(-2) === 'distinct';
     this.#outer.push(outer);
     this.#level = { clause: expectsTable ? 'from' : 'start', defined: [], isDefinition, ownName };
     this.#expectsTable = expectsTable;
