@@ -1,16 +1,22 @@
 /** What a delete would remove, and when: shown before the question of `sexton stream delete`. */
 import type { Session, SessionPage, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
+import { replaceCommand } from '../../shared/late-events.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, qualifiedName, time } from '../terminal/format.js';
 import { renderFields } from '../terminal/table.js';
 import { ago } from '../usage/render.js';
+import { hasDefaultPrefix } from './newer-stream.js';
 
 /** Counting ends after this time: a question must not wait for a long listing. */
 const COUNT_MS_MAX = 3_000;
 const SESSIONS_MAX = 1_000;
 const NODES_SHOWN = 5;
 const NOT_KNOWN = 'not known';
+/** Parseable uploads the events of a stream in use about once a minute. */
+const RECENT_MS = 5 * MINUTE_MS;
 
 /** `active`: the stream as it is. `deleted`: the stream as it would be after the delete. */
 export interface PlannedDelete {
@@ -21,6 +27,7 @@ export interface PlannedDelete {
 interface Contents {
   readonly objects: string;
   readonly lastWrite: string;
+  readonly lastWriteTimeMs?: number | undefined;
 }
 
 export async function deletePreview(
@@ -38,9 +45,20 @@ export async function deletePreview(
     ['objects', contents.objects],
     ...(scanned === undefined || contents.lastWrite !== NOT_KNOWN ? [] : [['last scan', scanned] as const]),
     ['last write', contents.lastWrite],
+    ...inUseTexts(active, contents).map((text) => ['in use', text] as const),
     ['waits for', sessions],
     ['grace period', gracePeriodText(deleted)],
   ]);
+}
+
+function inUseTexts(stream: Stream, { lastWriteTimeMs = 0 }: Contents): readonly string[] {
+  if (Date.now() - lastWriteTimeMs > RECENT_MS) return [];
+  const seems = 'probably, because it was written in the last five minutes';
+  if (hasDefaultPrefix(stream)) return [seems];
+  return [
+    seems,
+    `Parseable's gateway stores further events, and the purge then waits for '${undeleteCommand(stream)}' or '${replaceCommand(stream)}'`,
+  ];
 }
 
 export function gracePeriodText({ deleteTimeMs, purgeAfterMs }: Stream): string {
@@ -69,6 +87,7 @@ export async function contentsOf(client: SextonClient, { prefix, incarnation }: 
       return {
         objects: `${count(item.objectCount)}, ${bytes(item.byteCount)}`,
         lastWrite: time(item.newestWriteTimeMs),
+        lastWriteTimeMs: item.newestWriteTimeMs,
       };
     }
     return { objects: 'none found', lastWrite: '-' };

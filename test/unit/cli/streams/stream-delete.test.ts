@@ -88,6 +88,14 @@ it('shows the prefix, its contents, what the purge waits for and the grace perio
   expect(await remove('', '--grace-period=0s')).toMatchObject({ status: 0, asked: [] });
 });
 
+it('warns before the question if the stream was written just now, and names both remedies', async () => {
+  liftPreviewTimeLimits();
+  vi.spyOn(Date, 'now').mockReturnValue(OLD_MS + 60_000);
+  expect((await remove('')).stderr).toMatch(
+    /in use +probably.*stream undelete web .*purge now web .*--discard-new-writes/s,
+  );
+});
+
 it('with --validate-only, says that nothing was changed', async () => {
   const { stdout } = await remove(undefined, '--validate-only');
   expect(stdout).toMatch(/nothing was changed: web would be DELETED, and web\/ purged after \d/);
