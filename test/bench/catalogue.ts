@@ -4,7 +4,7 @@ import { readBench, writeBench } from './benches/calls.js';
 import { DISTANCE_BENCHES } from './benches/distance.js';
 import { writeDuringPurgeBench } from './benches/disturbed-writes.js';
 import { FLEET_BENCHES } from './benches/fleet.js';
-import { gatewayBench } from './benches/gateway.js';
+import { gatewayBench, gatewayWithDeletesBench } from './benches/gateway.js';
 import { growthBench } from './benches/growth.js';
 import { idleBench } from './benches/idle.js';
 import { largePurgeBench } from './benches/large-purge.js';
@@ -28,6 +28,7 @@ export const BENCHES: readonly Bench[] = [
   writeDuringPurgeBench,
   ...SESSION_BENCHES,
   gatewayBench,
+  gatewayWithDeletesBench,
   ...PURGE_BENCHES,
   largePurgeBench,
 ];

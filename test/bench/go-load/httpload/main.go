@@ -1,7 +1,7 @@
 // The client and the server of the gateway benchmark. Both are much cheaper than the proxies between them.
 //
 // With -serve, it answers every request with 200, prints its port, and ends when its input is closed. Otherwise it
-// posts events to -url, and prints the result as JSON. Any answer but 200 ends it with status 1.
+// posts events or a query to -url, and prints the result as JSON. Any answer but 200 ends it with status 1.
 package main
 
 import (
@@ -23,6 +23,8 @@ func main() {
 	serves := flag.Bool("serve", false, "be the server")
 	url := flag.String("url", "", "where to post")
 	bodyBytes := flag.Int("bytes", 1024, "size of each body")
+	stream := flag.String("stream", "web", "the stream that gets the events")
+	text := flag.String("body", "", "the body; overrides -bytes")
 	connections := flag.Int("connections", 32, "requests in flight, each on its own connection")
 	seconds := flag.Float64("seconds", 1, "how long to send")
 	flag.Parse()
@@ -31,6 +33,9 @@ func main() {
 		return
 	}
 	body := bytes.Repeat([]byte("x"), *bodyBytes)
+	if *text != "" {
+		body = []byte(*text)
+	}
 	started := time.Now()
 	end := started.Add(time.Duration(*seconds * float64(time.Second)))
 	var requests atomic.Int64
@@ -39,7 +44,7 @@ func main() {
 		senders.Go(func() {
 			client := &http.Client{Transport: &http.Transport{}, Timeout: time.Minute}
 			for time.Now().Before(end) {
-				check(post(client, *url, body))
+				check(post(client, *url, *stream, body))
 				requests.Add(1)
 			}
 		})
@@ -49,14 +54,14 @@ func main() {
 	check(json.NewEncoder(os.Stdout).Encode(result))
 }
 
-func post(client *http.Client, url string, body []byte) error {
+func post(client *http.Client, url, stream string, body []byte) error {
 	request, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
 	request.SetBasicAuth("shipper", "password")
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("X-P-Stream", "web")
+	request.Header.Set("X-P-Stream", stream)
 	answer, err := client.Do(request)
 	if err != nil {
 		return err
