@@ -3,10 +3,13 @@
  *
  * - P14: acknowledged events without a record keep their stream DELETED. The leader records them as soon as the feature level allows
  *   it. Until then it remembers them, also beyond the gateway's session, because an upgrade restarts the gateway.
+ * - If the leader and the gateways restart together before that level, the reports are lost. Streams that were deleted earlier then wait
+ *   until the bucket shows their last events.
  * - Events that have been refused for long raise an alarm.
  */
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { readStreamByIncarnation } from '../../catalog/queries.js';
+import { readAbsences } from '../../catalog/sessions/absences.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Incarnation, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import { keepNewest } from '../../shared/bounded-map.js';
@@ -23,6 +26,10 @@ import type { NodeWatchDeps, Objection } from '../leader/node-watch.js';
 const UNRECORDED_MAX = 1_000;
 /** A gateway that records nothing itself reports every few seconds. Only an event that is this much later gets another record. */
 const RECORD_EVERY_MS = MINUTE_MS;
+/** Parseable uploads its events within about two minutes. */
+const UPLOADED_AFTER_MS = 5 * MINUTE_MS;
+/** For an objection that no session has made. */
+const NO_SESSION = 0;
 
 interface Unrecorded {
   readonly sessionId: SessionId;
@@ -33,12 +40,15 @@ interface Unrecorded {
 
 export class ReportedEvents {
   readonly #deps: Pick<NodeWatchDeps, 'storage' | 'clock' | 'propose'>;
+  /** The beginning of this leader's term. */
+  readonly #since: { readonly monotonicMs: number; readonly wallMs: number };
   readonly #unrecorded = new Map<Incarnation, Unrecorded>();
   /** From the last report of each open session that has any. */
   readonly #refused = new Map<SessionId, readonly { stream: StreamRecord; refusedForMs: number }[]>();
 
   constructor(deps: Pick<NodeWatchDeps, 'storage' | 'clock' | 'propose'>) {
     this.#deps = deps;
+    this.#since = { monotonicMs: deps.clock.monotonicMs(), wallMs: deps.clock.wallMs() };
   }
 
   /** `record` undefined: the session is gone. */
@@ -65,8 +75,23 @@ export class ReportedEvents {
 
   objectionTo(stream: StreamRecord): Objection | undefined {
     const events = this.#unrecorded.get(stream.incarnation);
-    if (events === undefined || !lacksRecord(stream, events)) return undefined;
-    return { id: events.sessionId, problem: inUseText(stream, events) };
+    if (events !== undefined && lacksRecord(stream, events))
+      return { id: events.sessionId, problem: inUseText(stream, events) };
+    if (!this.#mayHaveLostReport(stream)) return undefined;
+    const problem =
+      'waits for up to 5 min until the bucket shows the events from before the upgrade or the restart';
+    return { id: NO_SESSION, problem };
+  }
+
+  #mayHaveLostReport({ deleteTimeMs = Infinity, purge }: StreamRecord): boolean {
+    const { storage, clock } = this.#deps;
+    return (
+      clock.monotonicMs() < this.#since.monotonicMs + UPLOADED_AFTER_MS &&
+      deleteTimeMs < this.#since.wallMs &&
+      !purge.discardNewWrites &&
+      !hasFeature(storage.catalog, 'recordLateEvents') &&
+      readAbsences(storage.catalog).gateway !== 'NONE'
+    );
   }
 
   /** Rejects like any proposal. */

@@ -35,8 +35,23 @@ it('keeps a stream DELETED until each gateway has heard of the delete, and no lo
   ]);
   await report();
   expect([world.freed, objection(), alarms()]).toEqual([['(any)'], undefined, []]);
+  world.apply(RAISE_LEVEL);
   await world.lead();
   expect(objection()).toContain('waits for a report of gateway a');
+});
+
+it('waits for the uploads of an earlier delete if a restart during an upgrade may have lost its report', async () => {
+  await report();
+  await world.clock.advance(1_000);
+  await world.lead();
+  const later = world.deleted('api');
+  await report();
+  expect([objection(), world.service.objectionTo(later)]).toEqual([
+    expect.stringContaining('until the bucket shows'),
+    undefined,
+  ]);
+  await world.clock.advance(5 * MINUTE_MS);
+  expect(objection()).toBeUndefined();
 });
 
 it('keeps a stream in use beyond the restart of its gateway, and records that when the level has risen', async () => {
