@@ -16,7 +16,7 @@ const CONNECTIONS_PER_STEP = 20;
 const STEP_MS = 100;
 
 interface Watched {
-  /** The client's own certificate first, in DER. */
+  /** What the client has sent, with its own certificate first, in DER. */
   readonly chain: readonly Buffer[];
   readonly expiresAtMs: number;
   /** The value of `withdrawals` at the last check of the chain. */
@@ -51,14 +51,13 @@ export class ClientCertificates {
   /** Calls `onInvalid` at most once, and never for a connection without an accepted certificate. */
   watch(socket: Socket, onInvalid: Watched['onInvalid']): void {
     if (!(socket instanceof TLSSocket) || !socket.authorized) return;
-    const chain = certificatesOf(socket);
     const nowMs = this.#clock.wallMs();
     // A client may also send an authority that has expired long ago, and that TLS did not need.
-    const expiries = chain
+    const expiries = certificatesOf(socket)
       .map(({ valid_to: validTo }) => Date.parse(validTo))
       .filter((expiryMs, at) => at === 0 || expiryMs > nowMs);
     this.#watched.set(socket, {
-      chain: chain.map(({ raw }) => raw),
+      chain: sentCertificatesOf(socket),
       expiresAtMs: Math.min(...expiries),
       // The handshake may have begun before the last withdrawal.
       checkedAt: 0,
@@ -125,7 +124,15 @@ const REFUSALS: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
 };
 
-/** The client's own certificate first, and then its issuers. */
+/** Unlike {@link certificatesOf}, this has no authority that only the server knows. Call it last: Node removes the issuers from the socket. */
+function sentCertificatesOf(socket: TLSSocket): readonly Buffer[] {
+  const chain: Buffer[] = [];
+  for (let next = socket.getPeerX509Certificate(); next !== undefined; next = next.issuerCertificate)
+    chain.push(next.raw);
+  return chain;
+}
+
+/** The client's own certificate first, and then its issuers. Node adds those that it finds among the server's authorities. */
 function certificatesOf(socket: TLSSocket): readonly DetailedPeerCertificate[] {
   const chain: DetailedPeerCertificate[] = [];
   // A root is its own issuer.

@@ -133,6 +133,21 @@ describe('on the gRPC port', () => {
     expect([await kept.list(), kept.watchEnd()]).toEqual(['OK', undefined]);
   });
 
+  it('a removed intermediate authority ends the rights of the clients that do not send it', async () => {
+    const member = await startMember();
+    const middle = issue('middle', { by: newRoot });
+    const lower = issue('lower', { by: middle });
+    await member.trust(newRoot, middle);
+    const own = job(lower);
+    const withdrawn = member.connect(job(middle));
+    const kept = member.connect({ key: own.key, cert: own.cert + lower.cert + middle.cert });
+    expect([await withdrawn.list(), await kept.list()]).toEqual(['OK', 'OK']);
+    await member.trust(newRoot);
+    await expect.poll(withdrawn.watchEnd, PATIENCE).toMatch(/is no longer trusted/);
+    expect(await withdrawn.list()).toContain('was refused');
+    expect([await kept.list(), kept.watchEnd()]).toEqual(['OK', undefined]);
+  });
+
   it('a client that has changed to the new authority continues', async () => {
     const member = await startMember();
     const client = member.connect(job(oldRoot));
