@@ -61,6 +61,8 @@ export interface ScanCluster {
   readonly term: number;
   /** As applied here. Undefined: the stream is forgotten. */
   stream(incarnation: Incarnation): StreamRecord | undefined;
+  /** The stream that owns exactly this prefix, or has owned it last. */
+  ownerOf(prefix: string): StreamRecord | undefined;
   summary(): Pick<CatalogSummary, 'bucketId'>;
   /** Returns a function that ends the calls. */
   onStreamChanged(listener: (stream: StreamRecord | undefined) => void): () => void;

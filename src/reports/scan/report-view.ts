@@ -23,16 +23,36 @@ export function purgedOf({ purge }: StreamRecord): Amount {
 export class ReportView {
   readonly report: ScanReport | undefined;
   readonly #streams = new Map<string, Followed>();
+  #isOutdated = false;
   #unsubscribe = (): void => undefined;
 
   constructor(report?: ScanReport) {
     this.report = report;
   }
 
-  /** Reads the state of each stream, and follows it until {@link close}. Rejects with the signal's reason. */
-  async follow(deps: ScanDeps): Promise<void> {
+  /** A new stream owns the folder of a finding. Only another scan can correct the findings and the totals. */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
+  }
+
+  /**
+   * Reads the state of each stream, and follows it until {@link close}. Rejects with the signal's reason.
+   * `onOutdated` is called once for each finding that is outdated.
+   */
+  async follow(deps: ScanDeps, onOutdated: () => void): Promise<void> {
     const { cluster } = deps;
-    this.#unsubscribe = cluster.onStreamChanged((record) => this.#update(record));
+    const { prefixFindings = [], startMs = Infinity } = this.report ?? {};
+    const unowned = new Set(prefixFindings.map(({ prefix }) => prefix));
+    const sawOwner = (record: StreamRecord | undefined): void => {
+      if (record === undefined || record.createTimeMs < startMs || !unowned.delete(record.prefix)) return;
+      this.#isOutdated = true;
+      onOutdated();
+    };
+    this.#unsubscribe = cluster.onStreamChanged((record) => {
+      sawOwner(record);
+      this.#update(record);
+    });
+    for (const prefix of unowned) sawOwner(cluster.ownerOf(prefix));
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
       const { verdict } = judgeEntry(entry);
       this.#streams.set(keyOf(entry), { entry, verdict, state: 'PURGED', isKept: false, purged: NOTHING });

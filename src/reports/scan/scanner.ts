@@ -12,7 +12,7 @@ import { delay } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
 import { errorText } from '../../shared/error-text.js';
 import { FatalError } from '../../shared/fatal.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
+import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { Verdict } from '../../shared/verdict.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
@@ -43,6 +43,8 @@ const RETRY_INITIAL_MS = 10 * MINUTE_MS;
 const RETRY_FACTOR = 4;
 /** A scan that takes longer than its period is followed by a pause of this part of the period. */
 const PAUSE_PART = 0.1;
+/** The adoptions of one command follow each other closely, and one scan should see them all. */
+const AFTER_ADOPTION_MS = 5 * SECOND_MS;
 
 export class Scanner implements Scans {
   /** Resolves after the signal has fired. Rejects only with an error that must end the process. */
@@ -250,7 +252,12 @@ export class Scanner implements Scans {
   /** Readers see the old state until the new one is ready. */
   async #adopt(state: ScanState): Promise<void> {
     const view = new ReportView(state.report);
-    await view.follow(this.#deps);
+    await view.follow(this.#deps, () => {
+      // A new view is planned for when it is ready.
+      if (view !== this.#view) return;
+      this.#plan();
+      this.#wakeUp.notify();
+    });
     this.#view.close();
     this.#view = view;
     this.#state = state;
@@ -268,7 +275,14 @@ export class Scanner implements Scans {
   }
 
   #plan(): void {
-    this.#dueMs = this.#deps.clock.monotonicMs() + untilNextScanMs(this.#state, this.#deps, this.#times());
+    const { clock, settings } = this.#deps;
+    const regularMs = untilNextScanMs(this.#state, this.#deps, this.#times());
+    // A scan that has failed or was interrupted keeps its own wait.
+    const isEarly =
+      this.#view.isOutdated &&
+      settings.everyMs !== undefined &&
+      (allFailures(this.#state) ?? this.#state.checkpoint) === undefined;
+    this.#dueMs = clock.monotonicMs() + (isEarly ? Math.min(regularMs, AFTER_ADOPTION_MS) : regularMs);
   }
 
   #times(): { readonly nowMs: number; readonly ledForMs: number } {

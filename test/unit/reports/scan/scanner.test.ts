@@ -353,3 +353,46 @@ describe('the alarms', () => {
     );
   });
 });
+
+describe('after an adoption', () => {
+  async function withResidue() {
+    const world = new ScanWorld();
+    for (const prefix of ['gone/', 'lost/']) world.grow({ prefix }, 2);
+    const leader = world.elect();
+    await world.scan(leader);
+    expect(alarmKinds(leader)).toEqual(['RESIDUE_FOUND']);
+    const adopt = (name: string) =>
+      world.apply({
+        kind: 'adoptStream',
+        tenant: '',
+        name,
+        prefix: `${name}/`,
+        labels: [],
+        state: 'DELETED',
+        gracePeriodMs: DAY_MS,
+      });
+    return { world, leader, adopt };
+  }
+
+  it.each([false, true])('one scan corrects the findings (new leader: %s)', async (failsOver) => {
+    const { world, leader, adopt } = await withResidue();
+    adopt('gone');
+    await world.clock.advance(1_000);
+    adopt('lost');
+    const now = failsOver ? await world.failOver(leader) : leader;
+    await world.clock.advance(MINUTE_MS);
+    expect(alarmKinds(now)).toEqual([]);
+    await world.clock.advance(HOUR_MS);
+    expect(now.scanner.report()).toMatchObject({
+      number: 2,
+      totals: { deleted: { objects: 4 }, residuePrefixes: 0 },
+    });
+  });
+
+  it('of a folder without a finding, no scan begins', async () => {
+    const { world, leader, adopt } = await withResidue();
+    adopt('new');
+    await world.clock.advance(HOUR_MS);
+    expect(leader.scanner.report()?.number).toBe(1);
+  });
+});

@@ -122,6 +122,7 @@ export class ScanWorld {
         clusterId: node.cluster.clusterId,
         term,
         stream: (incarnation) => this.#records.get(incarnation),
+        ownerOf: (prefix) => [...this.#records.values()].findLast((record) => record.prefix === prefix),
         summary: () => ({ bucketId: this.bucketId }),
         onStreamChanged: (listener) => {
           this.#listeners.add(listener);
