@@ -67,8 +67,10 @@ const EARLIEST_MS = Date.UTC(2020, 0, 1);
 const NODE_METADATA = /^\.(?:ingestor|querier|indexer|prism)\.([^/]+)\.(?:stream\.json|schema)$/;
 /** A node id is the first 15 hexadecimal digits of a hash. It follows the host name directly. */
 const NODE_ID_AT_END = /[0-9a-f]{15}$/;
-/** The files of a day. Their exact names differ between Parseable's versions. The last one is written by `sexton check --repair`. */
-const DAY_FILE = /(?:\.parquet|manifest\.json|\/sexton-repair\.txt)$/;
+/** The files of a day other than data. Their exact names differ between Parseable's versions. The last one is written by `sexton check --repair`. */
+const DAY_FILE = /(?:manifest\.json|\/sexton-repair\.txt)$/;
+/** Every version of Parseable writes its data files below such a folder. Dots in the value of a custom partition add further folders. */
+const IN_MINUTE = /^date=[\d+-]+\/hour=\d+\/minute=[\d-]+\//;
 /** Not, for example, `date=2026-08-08.bak/` or `date=2026-08-08/export/`. */
 const IN_DAY = /^date=[\d-]+\/(?:hour=\d+\/|[^/]*$)/;
 /** Such as `.DS_Store`. */
@@ -129,6 +131,7 @@ function isInWritersPlace(relative: string): boolean {
   if (!relative.startsWith(PARSEABLE_KEYS.dataFolderStart)) return partOf(relative).kind !== 'other';
   return (
     (IN_DAY.test(relative) && DAY_FILE.test(relative)) ||
+    (IN_MINUTE.test(relative) && DATA_FILE_END.test(relative)) ||
     DOT_FILE.test(relative) ||
     partOf(relative).kind === 'data'
   );

@@ -9,7 +9,7 @@ import { dotSegmentViolations } from '../../catalog/names.js';
 import { compareKeys, sortByKey } from '../../objectstore/key-order.js';
 import { retryCommand, shownKey, undeleteCommand } from '../command-text.js';
 import { PossibleSuccessor, PurgeFailure } from '../failure.js';
-import { counts, isFolderMarker, LATE_OBJECTS_MAX, type Rules } from './rules.js';
+import { counts, isFolderMarker, type Rules } from './rules.js';
 
 /** Follows each sign of use that rests on a time which a node has put into a key or into metadata. */
 export const OR_CLOCK = "(or a node's clock was ahead)";
@@ -62,7 +62,7 @@ export class Occupants {
     const writtenMs = storeTimeMs - this.#storeOffsetMs;
     const relative = key.slice(rules.stream.prefix.length);
     // The time 0 stands for one that the store does not know.
-    if (storeTimeMs > 0 && rules.isInOlderNumberedFolder(relative, writtenMs))
+    if (storeTimeMs > 0 && rules.isInOlderNumberedFolder(relative, writtenMs, isCurrent))
       this.#sawOlder('numbered', key);
     if (isCurrent && rules.isInOlderDotFolder(relative, writtenMs)) this.#sawOlder('dot', key);
     const sign = rules.foreignNameOf(relative);
@@ -134,19 +134,25 @@ export class SignsOfUse {
   /** Whether the metadata must be read, to find out which incarnation it belongs to. */
   hasNewMetadata = false;
   readonly #rules: Rules;
-  readonly #first: { restored?: string; newEvents?: string; late?: string; upload?: string; older?: string } =
-    {};
-  #lateObjects = 0;
+  readonly #keepsVersions: boolean;
+  readonly #first: Partial<
+    Record<'restored' | 'newEvents' | 'late' | 'upload' | 'older' | 'olderVersion', string>
+  > = {};
   #olderObjects = 0;
   #hasMetadata = false;
+  /** A writer's own delete leaves only old versions of its metadata. */
+  #hadMetadata = false;
   #strayCount = 0;
   /** An example from each of the first folders that have stray objects. */
   #strayKeys: readonly string[] = [];
 
-  constructor(rules: Rules) {
+  /** `keepsVersions`: an object that is moved away leaves an old version. */
+  constructor(rules: Rules, keepsVersions: boolean) {
     this.#rules = rules;
+    this.#keepsVersions = keepsVersions;
   }
 
+  /** For a current object. */
   saw(key: string, writtenMs: number, storeTimeMs: number): void {
     const rules = this.#rules;
     const first = this.#first;
@@ -156,7 +162,7 @@ export class SignsOfUse {
       // The writer's clock may agree with ours or with the store's.
       this.hasNewMetadata ||= rules.mayBeNewMetadata(Math.max(writtenMs, storeTimeMs));
     }
-    if (rules.isOlderObject(relative, writtenMs, storeTimeMs)) {
+    if (rules.isOlderObject(relative, writtenMs, storeTimeMs, true)) {
       this.#olderObjects++;
       first.older = firstOf(first.older, key);
     }
@@ -166,10 +172,16 @@ export class SignsOfUse {
     }
     if (rules.showsLostUndelete(writtenMs)) first.restored = firstOf(first.restored, key);
     if (rules.hasNewEvents(relative, writtenMs)) first.newEvents = firstOf(first.newEvents, key);
-    if (rules.isLateObject(relative, writtenMs)) {
-      this.#lateObjects++;
-      first.late = firstOf(first.late, key);
-    }
+    if (rules.isLateObject(relative, writtenMs)) first.late = firstOf(first.late, key);
+  }
+
+  /** Its owner can still restore it. */
+  sawOldVersion(key: string, writtenMs: number, storeTimeMs: number): void {
+    const rules = this.#rules;
+    const relative = key.slice(rules.stream.prefix.length);
+    this.#hadMetadata ||= rules.layout.keys.makesStream(relative);
+    if (rules.isOlderObject(relative, writtenMs, storeTimeMs, false))
+      this.#first.olderVersion = firstOf(this.#first.olderVersion, key);
   }
 
   sawUpload(key: string, initiatedMs: number): void {
@@ -181,8 +193,7 @@ export class SignsOfUse {
     const { restored, newEvents, late, upload } = this.#first;
     if (restored !== undefined) return lostUndeleteText(restored);
     if (newEvents !== undefined) return newEventsText(newEvents);
-    if (late !== undefined && this.#rules.areManyLateObjects(this.#lateObjects))
-      return `at least ${LATE_OBJECTS_MAX + 1} objects, such as ${shownKey(late)}, were written over an hour after the delete`;
+    if (late !== undefined) return `${shownKey(late)} was written over an hour after the delete`;
     return upload === undefined ? undefined : lostUndeleteText(upload);
   }
 
@@ -190,13 +201,24 @@ export class SignsOfUse {
   get older(): string | undefined {
     const { older } = this.#first;
     // Beside the writer's metadata, the objects of others are strays.
-    if (older === undefined || (this.#hasMetadata && this.#rules.ownsWritersObjects)) return undefined;
+    if (this.#hasMetadata && this.#rules.ownsWritersObjects) return undefined;
+    if (older === undefined) return this.#olderVersions;
     const seen =
       this.#olderObjects === 1
         ? `${shownKey(older)} is`
         : `${this.#olderObjects} objects, such as ${shownKey(older)}, are`;
-    const unless = this.#rules.stream.origin === undefined ? 'unless the stream was adopted, ' : '';
-    return `${seen} older than the stream, so ${unless}another program may use this folder. If so, move all its files away, and the purge begins by itself`;
+    const then = this.#keepsVersions ? 'the old versions that it needs' : 'the purge begins by itself';
+    return `${seen} older than the stream, so ${this.#unlessAdopted}another program may use this folder. If so, move all its files away, and ${then}`;
+  }
+
+  get #olderVersions(): string | undefined {
+    const { olderVersion } = this.#first;
+    if (olderVersion === undefined || (this.#hadMetadata && this.#rules.ownsWritersObjects)) return undefined;
+    return `${shownKey(olderVersion)} has a restorable version that is older than the stream, so ${this.#unlessAdopted}another program may have used this folder. Copy the versions that it needs to another folder`;
+  }
+
+  get #unlessAdopted(): string {
+    return this.#rules.stream.origin === undefined ? 'unless the stream was adopted, ' : '';
   }
 
   /** What shows that another program uses the writer's folder. */

@@ -64,7 +64,7 @@ const EVIDENCE = {
   lostSuccessor:        ['chosen', '-',       'asks',  'asks',  'stops'],
   // The stream is still in use (P14, P10).
   lostUndelete:         ['all',    'asks',    '-',     '-',     '-'],
-  manyLateObjects:      ['all',    'asks',    '-',     '-',     '-'],
+  lateObject:           ['all',    'asks',    '-',     '-',     '-'],
   newEvents:            ['all',    'asks',    '-',     'asks',  'asks'],
   // The stream was put back (P8). Until the prefix has been empty, its own objects look the same.
   writtenBeforeDelete:  ['all',    '-',       '-',     'asks',  'stops'],
@@ -160,21 +160,21 @@ export class Rules {
   }
 
   /** In a bucket that has `web/2025/`, the stream `web` can get the incarnation 2025. In a writer's layout it gets all of `web/`. */
-  isInOlderNumberedFolder(relative: string, writtenMs: number): boolean {
+  isInOlderNumberedFolder(relative: string, writtenMs: number, isCurrent: boolean): boolean {
     const { stream, layout } = this;
     const isOlder = writtenMs < stream.createTimeMs - this.#committedAheadMs - UPLOAD_MARGIN_MS;
     if (!isOlder || !counts('olderNumberedFolder', stream)) return false;
-    if (!stream.prefixReusable) return true;
+    if (!stream.prefixReusable) return !this.#ownsOlderObject(relative, isCurrent);
     // An adoption as deleted has judged the contents.
     const wasAlive = tombstoneOf(stream).deleteTimeMs > stream.createTimeMs;
     return wasAlive && layout.writer !== undefined && NUMBERED_FOLDER.test(relative);
   }
 
   /**
-   * The object was there before the stream, and no rule above says so. The store's clock may have drifted ahead since the write, so
+   * The object or old version was there before the stream, and no rule above says so. The store's clock may have drifted ahead since the write, so
    * its own time must show that too. The time 0 stands for one that the store does not know.
    */
-  isOlderObject(relative: string, writtenMs: number, storeTimeMs: number): boolean {
+  isOlderObject(relative: string, writtenMs: number, storeTimeMs: number, isCurrent: boolean): boolean {
     const { stream } = this;
     const limitMs = stream.createTimeMs - this.#committedAheadMs - CREATE_MARGIN_MS;
     return (
@@ -182,20 +182,22 @@ export class Rules {
       Math.max(writtenMs, storeTimeMs) < limitMs &&
       !isFolderMarker(relative) &&
       counts('olderObject', stream) &&
-      !this.#ownsOlderObject(relative) &&
-      !this.isInOlderDotFolder(relative, writtenMs) &&
-      !this.isInOlderNumberedFolder(relative, writtenMs)
+      !this.#ownsOlderObject(relative, isCurrent) &&
+      !(isCurrent && this.isInOlderDotFolder(relative, writtenMs)) &&
+      !this.isInOlderNumberedFolder(relative, writtenMs, isCurrent)
     );
   }
 
-  #ownsOlderObject(relative: string): boolean {
+  #ownsOlderObject(relative: string, isCurrent: boolean): boolean {
     const { origin, incarnation, tombstoneRevision } = this.stream;
     const firstRevision: number = incarnation;
     switch (origin) {
       case 'CREATED':
         return false;
       // Below a prefix that was empty, an old time shows only a copy that has kept its time, or a wrong clock.
+      // The listing of the create did not show old versions and uploads.
       case 'CREATED_EMPTY':
+        return isCurrent;
       case 'ADOPTED':
         return true;
       // Only an adoption gives a stream its tombstone with its first entry.
@@ -245,19 +247,17 @@ export class Rules {
     );
   }
 
-  /** Only the time of its upload is known. Recurring keys prove nothing, because a node rewrites them at every start. */
+  /** Only the time of its upload is known. The files of a node prove nothing here, because it uploads and rewrites them at every start. */
   isLateObject(relative: string, writtenMs: number): boolean {
     const { keys } = this.layout;
     return (
       writtenMs > this.#deletedMs + UPLOAD_MARGIN_MS &&
       keys.eventTimeMs(relative) === undefined &&
       !keys.recurs(relative) &&
-      !isFolderMarker(relative)
+      !keys.isOwnName(relative) &&
+      !isFolderMarker(relative) &&
+      counts('lateObject', this.stream)
     );
-  }
-
-  areManyLateObjects(lateObjects: number): boolean {
-    return lateObjects > LATE_OBJECTS_MAX && counts('manyLateObjects', this.stream);
   }
 
   /**

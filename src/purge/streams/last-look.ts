@@ -110,12 +110,13 @@ async function readSigns(
   const { env, stream, occupants } = deletion;
   const rules = rulesOf(env, stream);
   const offsetMs = storeOffsetMs(env);
-  const signs = new SignsOfUse(rules);
+  const signs = new SignsOfUse(rules, env.capabilities().versioning !== 'never');
   for await (const objects of pages) {
     for (const { key, lastModifiedMs, isLink, isLatest = true } of objects) {
       if (isLink) occupants.sawLink(key);
       occupants.saw(key, lastModifiedMs, isLatest);
       if (isLatest) signs.saw(key, lastModifiedMs - offsetMs, lastModifiedMs);
+      else signs.sawOldVersion(key, lastModifiedMs - offsetMs, lastModifiedMs);
     }
   }
   if (!rules.mayHaveLostUndelete || !env.capabilities().multipartUploads) return signs;

@@ -91,7 +91,11 @@ async function createInEmptyFolder(
   const { tenant, name } = create.command;
   const { numbers, note } = await contents.numberedFolders(folderOfName(tenant, name), caller);
   const mustAvoid = numbers.length > 0 && !create.validateOnly;
-  const command = { ...create.command, ...(mustAvoid && { occupiedIncarnations: numbers }) };
+  const command = {
+    ...create.command,
+    ...(mustAvoid && { occupiedIncarnations: numbers }),
+    ...(note === undefined && { isPrefixEmpty: true as const }),
+  };
   for (let skipsLeft = numbers.length; ; skipsLeft--) {
     try {
       const record = await write(streams, { ...create, command }, caller);

@@ -93,7 +93,7 @@ export class GuardedParseable {
     if (this.presentSinceMs(folder) < Infinity) return;
     const createdAt = new Date(bucket.wallMs()).toISOString();
     this.#put(streamJsonKey(folder, undefined), encodeStreamJson({ createdAt, manifests: [] }));
-    this.#put(parquetKey(folder, `date=${DAY}/hour=00/minute=00/1.parquet`), encodeParquet([]));
+    this.#put(parquetKey(folder, `date=${DAY}/hour=00/minute=00/1.data.parquet`), encodeParquet([]));
     for (const since of [this.#memory, this.#stored]) since.set(folder, clock.monotonicMs());
   }
 

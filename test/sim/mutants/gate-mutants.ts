@@ -51,7 +51,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'A stream gets the number of a folder of another program, and its purge deletes that folder.',
     {
       file: 'src/purge/evidence/findings.ts',
-      find: 'rules.isInOlderNumberedFolder(relative, writtenMs)',
+      find: 'rules.isInOlderNumberedFolder(relative, writtenMs, isCurrent)',
       replace: 'false',
     },
   ),

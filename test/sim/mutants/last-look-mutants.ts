@@ -23,7 +23,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   mutant(
     'use-noticed-only-after-a-restore',
     'The only member is rolled back to before an undelete, and purges the stream of a writer other than Parseable.',
-    { file: RULES, find: 'lateObjects > LATE_OBJECTS_MAX', replace: 'this.mayHaveLostUndelete' },
+    { file: RULES, find: "counts('lateObject', this.stream)", replace: 'this.mayHaveLostUndelete' },
   ),
   mutant(
     'later-incarnation-noticed-too-late',

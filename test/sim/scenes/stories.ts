@@ -66,14 +66,14 @@ async function rolledBackBesideParseable(stage: Stage): Promise<void> {
   await decide(stage, oracle, site);
 }
 
-/** The names of this writer's objects say nothing about their events. Only their number and their times show the use. */
+/** The names of this writer's objects say nothing about their events. Only their times show the use. */
 async function rolledBackBesideAnotherWriter(stage: Stage): Promise<void> {
   const { prefix, oracle } = await withAnotherWriter(stage);
   const rollBack = await undeleteAfterSnapshot(stage, oracle, HOUR_MS);
   // A member that is down costs no events.
   stage.member.crash('process');
   await stage.wait(HOUR_MS + MINUTE_MS);
-  const count = stage.random.between(10, 15);
+  const count = stage.random.between(1, 15);
   for (let at = 0; at < count; at++) stage.bucket.seed(`${prefix}later-${at}.log`, BODY);
   rollBack();
   await oracle.demandBlocked();

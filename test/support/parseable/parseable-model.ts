@@ -100,7 +100,10 @@ export abstract class ParseableModel {
     const events = this.staged.get(stream) ?? 0;
     if (events === 0) return;
     this.staged.delete(stream);
-    this.bucket.set(`${stream}/date=2026-01-01/${this.id}.${this.bucket.size}.parquet`, String(events));
+    this.bucket.set(
+      `${stream}/date=2026-01-01/hour=00/minute=00/${this.id}.data.${this.bucket.size}.parquet`,
+      String(events),
+    );
     const before = this.bucket.get(this.#metadataKey(stream));
     if (before !== undefined) this.bucket.set(this.#metadataKey(stream), String(Number(before) + events));
   }

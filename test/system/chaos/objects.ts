@@ -14,7 +14,11 @@ export const GRACE_MIN_MS = 1_500;
 /** How old a stream may be when uploads to it begin, and when they have ended. */
 const BEGIN_WITHIN_MS = 400;
 const END_WITHIN_MS = 1_200;
-const OBJECTS = ['date=2026-01-01/a.parquet', 'date=2026-01-01/b.parquet', '.stream/.stream.json'];
+const OBJECTS = [
+  'date=2026-01-01/hour=00/minute=00/a.data.parquet',
+  'date=2026-01-01/hour=00/minute=00/b.data.parquet',
+  '.stream/.stream.json',
+];
 
 export class Objects {
   readonly #bucket: string;

@@ -60,7 +60,7 @@ it('a leader stopped before a send wakes up to a new incarnation of the prefix, 
   const bucket = s3.createBucket('logs');
   const keys = Array.from(
     { length: OBJECTS },
-    (_, at) => `app/date=2026-01-01/${String(at).padStart(5, '0')}.parquet`,
+    (_, at) => `app/date=2026-01-01/hour=00/minute=00/${String(at).padStart(5, '0')}.data.parquet`,
   );
   keys.push('app/.stream/.stream.json', 'app/.stream/.schema');
   const metadata = (note: string): string =>

@@ -53,7 +53,7 @@ describe('the last look', () => {
       ({ put, world }) => put(`${folderOfMinute(world.clock.wallMs())}/host.data.Ab3dEf7hIj1lM10.parquet`),
     ],
     ['unreadable new metadata', 'web/', ({ put }) => put('.stream/.stream.json', '{')],
-    ['many new objects of another writer', undefined, ({ put }) => range(10).map((at) => put(`${at}.log`))],
+    ['one late object of another writer', undefined, ({ put }) => put('batch.log')],
     ['a copy of a day', 'web/', ({ put }) => put('date=2026-01-01.bak/hour=01/minute=01/host.data.parquet')],
     ['an export in a day', 'web/', ({ put }) => put('date=2026-01-01/export/all.parquet')],
     ["another program's folder", 'web/', ({ put }) => put('exports/a.csv')],
@@ -92,13 +92,35 @@ describe('the last look', () => {
       'web/',
       ({ put }) => put('.stream/.stream.json', streamJson(0)),
     ],
-    ['a few late objects of another writer', undefined, ({ put }) => range(9).map((at) => put(`${at}.log`))],
+    [
+      'all else that a late node uploads',
+      'web/',
+      ({ put }) =>
+        [
+          '.stream/.ingestor.n.schema',
+          'date=2026-01-01/ingestor.h.n.manifest.json',
+          `date=+12026-01-01/hour=00/minute=00/h.data.${'0'.repeat(26)}.parquet`,
+        ].map((key) => put(key)),
+    ],
+    [
+      'uploads of another writer in the first hour',
+      undefined,
+      ({ world, stream, deletedMs }) =>
+        range(20).map((at) => world.store.put(`${stream.prefix}${at}.log`, 'x', deletedMs + HOUR_MS)),
+    ],
   ])('needs no operator for %s', async (_, prefix, write) => {
     const scene = deleted(prefix);
     await scene.world.clock.advance(GRACE_MS);
     write(scene);
     scene.world.lead();
     await scene.world.until(scene.stream, 'PURGED', MINUTE_MS);
+  });
+
+  it("keeps another program's table beside Parseable's files", async () => {
+    const { world, put, untilBlocked } = deleted('web/', {}, 0);
+    put('date=2026-03-10/data_0.parquet');
+    world.lead();
+    expect(await untilBlocked()).toContain('data_0.parquet" was not written by Parseable');
   });
 
   it('is taken without a grace period too', async () => {

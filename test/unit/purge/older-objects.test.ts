@@ -3,11 +3,13 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/catalog/types.js';
 import type { ObjectStore } from '../../../src/objectstore/object-store.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/shared/time-units.js';
-import { PurgeWorld, stagedKey, streamJson, type WorldOptions } from './purge-world.js';
+import { PurgeWorld, stagedKey, streamJson } from './purge-world.js';
 
 const APP = { tenant: '', name: 'app', prefix: 'app/', labels: [] } as const;
 const CREATE: Command = { kind: 'createStream', ...APP };
 const ADOPT: Command = { kind: 'adoptStream', ...APP, state: 'ACTIVE', gracePeriodMs: 0 };
+const SEEN_EMPTY: Command = { ...CREATE, isPrefixEmpty: true };
+const DEFAULT_SEEN_EMPTY: Command = { ...SEEN_EMPTY, prefix: undefined };
 const CONTRACTS = ['app/contract-1.pdf', 'app/contract-2.pdf'];
 const OF_PARSEABLE = ['app/.stream/.stream.json', 'app/date=2026-01-01/hour=00/minute=00/a.data.parquet'];
 
@@ -18,17 +20,21 @@ interface Story {
   /** The time of the objects by the store's clock, before the start of the stream. */
   readonly ageMs?: number;
   readonly storeLeadMs?: number;
-  readonly store?: WorldOptions;
+  /** The bucket has versioning, and the objects are deleted. */
+  readonly isRestorable?: boolean;
 }
 
 /** Returns when the purge has ended, or the last look has stopped it. */
 async function deleted(story: Story) {
   const { begin = CREATE, level = 45, keys = CONTRACTS, ageMs = DAY_MS, storeLeadMs = 0 } = story;
-  const world = new PurgeWorld(story.store);
+  const world = new PurgeWorld(story.isRestorable ? { versioning: 'enabled' } : {});
   const { catalog, clock } = world;
   catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
-  for (const key of keys) world.store.put(key, streamJson(clock.wallMs() - ageMs), clock.wallMs() - ageMs);
   const stream = catalog.must(begin);
+  for (const key of keys.map((each) => each.replace('app/', stream.prefix))) {
+    world.store.put(key, streamJson(clock.wallMs() - ageMs), clock.wallMs() - ageMs);
+    if (story.isRestorable) world.store.remove(key);
+  }
   world.owners.push(stream);
   await clock.advance(2 * HOUR_MS);
   if (stream.state === 'ACTIVE') catalog.markDeleted('app');
@@ -49,6 +55,14 @@ describe('objects that are older than their stream', () => {
     ['they are only minutes older', { ageMs: 2 * MINUTE_MS }],
     ['they are a stream of Parseable', { keys: OF_PARSEABLE }],
     ["the store's clock is behind", { storeLeadMs: -HOUR_MS, ageMs: HOUR_MS + 2 * MINUTE_MS }],
+    ['they are deleted, but restorable', { isRestorable: true }],
+    ['the folder seemed empty, because they are deleted', { begin: SEEN_EMPTY, isRestorable: true }],
+    ['they are restorable in a dot folder', { keys: ['app/.hoodie/a'], isRestorable: true }],
+    [
+      'they are restorable below a default prefix',
+      { begin: DEFAULT_SEEN_EMPTY, level: 46, isRestorable: true },
+    ],
+    ['nobody has listed its default prefix', { begin: { ...CREATE, prefix: undefined }, level: 46 }],
     ['its record has no origin', { level: 44 }],
     [
       'its record has no origin, and they only look like log data',
@@ -63,8 +77,8 @@ describe('objects that are older than their stream', () => {
     await world.assertClean();
   });
 
-  it('no longer stop it when they are moved away, although their versions remain', async () => {
-    const { world, stream, alarm } = await deleted({ store: { versioning: 'enabled' } });
+  it('no longer stop it when they are moved away', async () => {
+    const { world, stream, alarm } = await deleted({});
     expect(alarm).toContain('2 objects, such as "app/contract-1.pdf", are older');
     for (const key of CONTRACTS) world.store.remove(key);
     await world.until(stream, 'PURGED', 11 * MINUTE_MS);
@@ -72,7 +86,19 @@ describe('objects that are older than their stream', () => {
 
   it.each<[string, Story]>([
     ['it was adopted', { begin: ADOPT }],
-    ['they are copies in a folder that was empty', { begin: { ...CREATE, isPrefixEmpty: true } }],
+    ['they are copies in a folder that was empty', { begin: SEEN_EMPTY }],
+    ['they are copies in a default prefix that was empty', { begin: DEFAULT_SEEN_EMPTY, level: 46 }],
+    ['they are old versions of an adopted stream', { begin: ADOPT, isRestorable: true }],
+    ['they are old versions from the moment of the create', { ageMs: 30_000, isRestorable: true }],
+    [
+      "its record has no origin, and Parseable's own delete has left them",
+      {
+        begin: ADOPT,
+        level: 44,
+        keys: [...OF_PARSEABLE, 'app/date=2026-01-01/manifest.json'],
+        isRestorable: true,
+      },
+    ],
     ['they are from the moment of the create', { ageMs: 30_000 }],
     ["only the store's slow clock makes them older", { storeLeadMs: -HOUR_MS, ageMs: HOUR_MS }],
     ["the store's clock has run ahead since", { storeLeadMs: HOUR_MS, ageMs: 0 }],

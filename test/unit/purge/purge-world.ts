@@ -126,7 +126,10 @@ export class PurgeWorld {
     this.store.put(`${record.prefix}.stream/.stream.json`, streamJson(this.clock.wallMs() - DAY_MS));
     this.store.put(`${record.prefix}.stream/.schema`);
     for (let at = 0; at < objects; at++) {
-      this.store.put(`${record.prefix}date=2026-01-01/${String(at).padStart(7, '0')}.parquet`);
+      const number = String(at).padStart(7, '0');
+      // In a folder of Parseable, any other name is a stray file.
+      const file = prefix === undefined ? number : `hour=00/minute=00/${number}.data`;
+      this.store.put(`${record.prefix}date=2026-01-01/${file}.parquet`);
     }
     return record;
   }

@@ -21,11 +21,11 @@ async function run(stage: Stage): Promise<void> {
   });
   const keys = Array.from(
     { length: OBJECTS },
-    (_, nth) => `date=2026-01-01/hour=00/minute=00/${nth}.parquet`,
+    (_, nth) => `date=2026-01-01/hour=00/minute=00/${nth}.data.parquet`,
   );
   const { uploaded } = await node.ask({ kind: 'upload', stream: 'web', keys });
   stage.must(uploaded === OBJECTS, `guard lets all uploads through; it let ${uploaded}`);
-  await node.ask({ kind: 'hold', stream: 'web', key: 'date=2026-01-01/hour=00/minute=00/held.parquet' });
+  await node.ask({ kind: 'hold', stream: 'web', key: 'date=2026-01-01/hour=00/minute=00/held.data.parquet' });
 
   const askedMs = Date.now();
   const { leaseRemainingMs } = await node.ask({ kind: 'status' });

@@ -15,7 +15,7 @@ const OBJECTS = 60;
 /** Objects, on a versioned bucket an older version and a delete marker too, and an upload. Returns what is there. */
 async function straggle(stage: Stage, prefix: string, wave: number): Promise<number> {
   const keys = [1, 2, 3].map(
-    (nth) => `${prefix}date=2026-01-02/hour=00/minute=00/late-${wave}-${nth}.parquet`,
+    (nth) => `${prefix}date=2026-01-02/hour=00/minute=00/late-${wave}-${nth}.data.parquet`,
   );
   for (const key of keys) await stage.bucket.put(key, 'late');
   if (stage.isVersioned) {

@@ -12,7 +12,7 @@ const GRACE_MS = 500;
 const HELD_MS = 3_000;
 
 function keyOf(nth: number): string {
-  return `date=2026-01-01/hour=00/minute=00/${NODE_ID}-${nth}.parquet`;
+  return `date=2026-01-01/hour=00/minute=00/${NODE_ID}-${nth}.data.parquet`;
 }
 
 async function run(stage: Stage): Promise<void> {

@@ -12,6 +12,15 @@ it.each([
   expect(TestCatalog.guarded().stream(command).origin).toBe(origin);
 });
 
+it.each([
+  [45, undefined],
+  [46, 'CREATED_EMPTY'],
+])('at level %i, a default prefix that was seen empty has the origin %s', (level, origin) => {
+  const catalog = new TestCatalog();
+  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+  expect(catalog.stream(create('app', { isPrefixEmpty: true })).origin).toBe(origin);
+});
+
 it('an undelete keeps the origin', () => {
   const catalog = TestCatalog.guarded();
   catalog.stream(adopt('app', { state: 'DELETED' }));

@@ -183,7 +183,8 @@ function help(
 /** A stream in Parseable's own layout, with objects. */
 async function createWeb(): Promise<void> {
   const { prefix } = await client.createStream({ name: 'web', prefix: 'web/' });
-  for (let at = 0; at < OBJECTS; at++) store.put(`${prefix}date=2026-01-01/${at}.parquet`);
+  for (let at = 0; at < OBJECTS; at++)
+    store.put(`${prefix}date=2026-01-01/hour=00/minute=00/${at}.data.parquet`);
   store.put(`${prefix}.stream/.stream.json`, OLD_STREAM_JSON);
 }
 
@@ -378,8 +379,8 @@ describe('sexton parseable sync', () => {
     link = 'web/';
     await client.deleteStream({ name: 'web', gracePeriodMs: 0 });
     await untilError(/cannot be listed.*symbolic link/);
-    link = 'web/date=2026-01-01/7.parquet';
-    await untilError(/7\.parquet" is a symbolic link/);
+    link = 'web/date=2026-01-01/hour=00/minute=00/7.data.parquet';
+    await untilError(/7\.data\.parquet" is a symbolic link/);
     expect([...logs.streams]).toEqual(['web']);
     link = undefined;
     await until(() => (logs.streams.size === 0 ? true : undefined));

@@ -167,6 +167,21 @@ describe('CreateStream with check_prefix', () => {
     expect(await originOf('unchecked', false)).toBe('CREATED');
   });
 
+  it('records that a default prefix was empty only after a complete listing', async () => {
+    const { bucket, node } = await serve();
+    node.apply({ kind: 'raiseFeatureLevel', level: 46, programVersion: '0.0.0' });
+    for (let at = 0; at <= 1_000; at++) bucket.put(`crowded/${at}.log`);
+    const originOf = async (name: string, checkPrefix: boolean) => {
+      const { stream } = await create({ name, checkPrefix });
+      return (await node.streams.lookUpPrefix(stream!.prefix, caller)).owner?.origin;
+    };
+    expect(await originOf('empty', true)).toBe('CREATED_EMPTY');
+    expect([await originOf('crowded', true), await originOf('unchecked', false)]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
   /** The next two default prefixes of `web` have objects. */
   async function withLostFolders(isRecovering: boolean) {
     const { bucket, node } = await serve();
