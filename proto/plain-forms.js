@@ -53,7 +53,7 @@ export const PLAIN_FORMS = {
       storeLoad: ALWAYS,
     },
   },
-  PauseAnswer: { message: 'PausePurgesResponse', fields: { summary: ALWAYS } },
+  PauseAnswer: { message: 'PausePurgesResponse', fields: { summary: ALWAYS, note: OMITTED } },
   RecoveryAnswer: { message: 'FinishRecoveryResponse' },
   RecoveryObjection: {},
 

@@ -208,7 +208,7 @@ export async function listBackups(
       break;
     }
   const names: string[] = [];
-  // A backup is saved before its generation file. This order therefore finds the backup of each listed generation file.
+  // The generation files come first, so that the backups are at least as current as the evidence of a rollback.
   for (const start of clusterId === undefined ? [''] : namePrefixesOf(clusterId))
     for await (const page of pagesOf(start)) names.push(...namesOf(page));
   return names;

@@ -1,8 +1,7 @@
 /** Parses and formats durations. */
 import { InvalidArgumentError } from 'commander';
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../shared/time-units.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS, UNIT_MS } from '../shared/time-units.js';
 
-const UNIT_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS, d: DAY_MS } as const;
 const SPELLINGS: readonly (readonly [spelling: RegExp, unitMs: number])[] = [
   [/^(ms|msecs?|millis(econds?)?)$/i, 1],
   [/^(s|secs?|seconds?)$/i, SECOND_MS],
@@ -65,11 +64,4 @@ export function formatDuration(durationMs: number): string {
     else if (parts.length > 0) break;
   }
   return parts.join(' ');
-}
-
-/** As a flag takes it, in the largest unit that loses nothing: `90s`, `7d`. */
-export function exactDuration(durationMs: number): string {
-  if (durationMs === 0) return '0s';
-  const unit = (['d', 'h', 'm', 's'] as const).find((each) => durationMs % UNIT_MS[each] === 0) ?? 'ms';
-  return `${durationMs / UNIT_MS[unit]}${unit}`;
 }

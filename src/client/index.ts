@@ -5,7 +5,13 @@
  * @module
  */
 export { SextonClient } from './sexton-client.js';
-export type { CreateOptions, ReadOptions, ValidatedWriteOptions, WriteOptions } from './calls/options.js';
+export type {
+  CreateOptions,
+  ProtectOptions,
+  ReadOptions,
+  ValidatedWriteOptions,
+  WriteOptions,
+} from './calls/options.js';
 export type {
   AmendReceiptInput,
   RecordLateEventsInput,

@@ -94,6 +94,8 @@ export interface EngineDeps {
   /** Shows whether the members have the same backup location; absent unless `--backup-to` names one. */
   readonly backupLocation?: BackupLocation | undefined;
   readonly processAlarms?: () => readonly ProcessAlarm[];
+  /** Gets the commands of each applied batch, before their callers do. */
+  readonly commandsApplied?: (commands: AppliedBatch['commands']) => void;
   readonly startService: LeadershipDeps['startService'];
   readonly leaderChanged: (change: RoleChange) => void;
   readonly removed: MemberServicesDeps['removed'];
@@ -614,7 +616,12 @@ function roleChanged(
  * 11. compaction       Last: it drops log entries, which the core must know to be applied (step 9).
  */
 export function deliverAppliedBatch(
-  { options, storage, metrics }: Pick<EngineDeps, 'options' | 'storage' | 'metrics'>,
+  {
+    options,
+    storage,
+    metrics,
+    commandsApplied,
+  }: Pick<EngineDeps, 'options' | 'storage' | 'metrics' | 'commandsApplied'>,
   parts: EngineParts,
   batch: AppliedBatch,
 ): void {
@@ -628,6 +635,7 @@ export function deliverAppliedBatch(
   parts.clusterClock.committed(
     commands.reduce((latestMs, { envelope }) => Math.max(latestMs, envelope.stampMs), 0),
   );
+  commandsApplied?.(commands);
   parts.proposals.applied(commands);
   watches.applied();
   parts.reads.applied(index);

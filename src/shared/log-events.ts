@@ -52,8 +52,8 @@ export const LOG_EVENTS = {
   'backup.kept':
     "an old backup is not removed: it is another cluster's, is damaged, or cannot be read or removed",
   'backup.newer':
-    'a backup of this cluster is newer than its catalog: the backup is kept, and purges are paused',
-  'backup.failed': 'a scheduled backup failed and is repeated',
+    'the backup location shows changes that the catalog lacks, and purges are paused; or it has a backup with them',
+  'backup.failed': 'a scheduled backup or a generation file failed and is repeated',
   'scan.begun': 'the leader scans the bucket; `isResumed` says whether it continues an interrupted scan',
   'scan.finished': 'a scan is complete',
   'scan.failed': 'a scan failed or is incomplete, and is repeated; `cause` says why',

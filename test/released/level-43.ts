@@ -1,7 +1,7 @@
 /** Makes a release store what feature level 43 adds: a generation, its witnesses, and a delete that a recovery has paused. */
 import { cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RECENT_SUFFIX, SUFFIX, witnessesOf } from '../../src/backup/backup-names.js';
+import { witnessesOf } from '../../src/backup/backup-names.js';
 import { fillLevel44, hasLevel44 } from './level-44.js';
 import { memberRunner, type Run, until } from './program.js';
 import { listStreams, pack, type Stored } from './recording.js';
@@ -31,9 +31,7 @@ export async function recordWitnesses(
     const { revision } = JSON.parse(await run(`${line} --output=json`)) as { revision: number };
     await until(`'${line}' has a witness`, async () => {
       const names = await readdir(backups);
-      return [SUFFIX, RECENT_SUFFIX]
-        .flatMap((suffix) => witnessesOf('released', names, suffix))
-        .some((witness) => witness.revision >= revision);
+      return witnessesOf('released', names).some(({ follows }) => (follows?.revision ?? 0) >= revision);
     });
   }
 

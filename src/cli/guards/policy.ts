@@ -10,7 +10,7 @@ import { flag, switchFlag } from '../flags/flag.js';
 import { duration, wholeNumber } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { by, count, counted, time } from '../terminal/format.js';
-import { printAnswer } from '../terminal/print.js';
+import { printAnswer, warningOfNotes } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
@@ -77,7 +77,7 @@ const removeCommand = clientCommand({
   flags: [PREVIEW_ONLY],
   run: async (io, flags, client) => {
     if (flags.validateOnly) io.stderr('Nothing was changed. This would be removed:\n');
-    else await client.guards.removePolicy();
+    else await client.guards.removePolicy(warningOfNotes(io));
     await show(io, flags, client);
   },
 });
@@ -118,7 +118,7 @@ async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<vo
     printAnswer(io, flags, { policy: rules }, () => renderFields(ruleFields(rules)));
     return;
   }
-  await client.guards.setPolicy(rules, policy === undefined ? {} : { etag: policy.etag });
+  await client.guards.setPolicy(rules, { ...warningOfNotes(io), ...(policy && { etag: policy.etag }) });
   await show(io, flags, client);
 }
 

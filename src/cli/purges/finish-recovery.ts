@@ -10,8 +10,8 @@ import { printAnswer } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 
 const HELP = `
-After a restore or a rollback, earlier deletes stay paused until this command. First repeat the undeletes, holds, pauses and
-changes of the policy that the catalog has lost: Sexton cannot find those. To keep a doubtful stream, hold it.
+After a restore or a rollback, earlier deletes stay paused until this command. It lists each lost undelete, hold, pause and
+change of the policy as a blocker, with the command that repeats it. To keep a doubtful stream, hold it.
 The command audits the bucket, for up to an hour. It exits with 4 if it finds a blocker. Without --yes, it changes nothing.
 
 Examples:
@@ -92,10 +92,14 @@ function outcomeText({ finished, objections, objectionCount }: RecoveryAnswer): 
   if (finished) return 'The recovery is finished.\n';
   if (objectionCount === 0)
     return (
-      'Nothing was changed. Sexton cannot find a lost undelete or hold: repeat those first.\n' +
+      'Nothing was changed, and there is no blocker.\n' +
       'With --yes, earlier purges and sweeps continue, and writers discard the data of every stream that is not ACTIVE.\n'
     );
-  const lines = objections.map(({ name, message }) => `  ${printable(`${quoted(name)}: ${message}`)}\n`);
+  const lines = objections.map(
+    ({ name, message, command }) =>
+      `  ${printable(`${quoted(name)}: ${message}`)}\n` +
+      (command === '' ? '' : `    ${printable(command)}\n`),
+  );
   const more = objectionCount - objections.length;
   return (
     `Nothing was changed, because of ${counted(objectionCount, 'blocker', 'blockers')}:\n${lines.join('')}` +

@@ -23,7 +23,14 @@ import {
 } from '../streams/selection.js';
 import { pauseText, phaseName, qualifiedName, stateText } from '../terminal/format.js';
 import { LiveView } from '../terminal/live.js';
-import { jsonLine, pagesUpTo, printAnswer, printPages, tableLook } from '../terminal/print.js';
+import {
+  jsonLine,
+  pagesUpTo,
+  printAnswer,
+  printPages,
+  tableLook,
+  warningOfNotes,
+} from '../terminal/print.js';
 import { finishRecoveryCommand } from './finish-recovery.js';
 import { historyCommand } from './history.js';
 import { hasPurge, purgesOf } from './named-purges.js';
@@ -124,7 +131,11 @@ const pauseCommand = clientCommand({
   run: async (io, flags, client, name) => {
     if (flags.validateOnly) return preview(io, flags, client, name, 'pause');
     const { reason } = flags;
-    const answer = await client.pausePurges(targetOf(name, flags), { ...writeOptions(flags), reason });
+    const answer = await client.pausePurges(targetOf(name, flags), {
+      ...writeOptions(flags),
+      ...warningOfNotes(io),
+      reason,
+    });
     await printPause(io, flags, client, answer);
     if (reason) warnOfLostReason(io, reason, answer);
   },

@@ -3,7 +3,7 @@
  * not compile. Members must agree if the result would otherwise depend on which of them leads or answers.
  */
 import { resolve } from 'node:path';
-import { exactDuration } from '../duration.js';
+import { exactDuration } from '../../shared/time-units.js';
 import { SERVE_FLAGS, type ServeFlags } from './flags.js';
 
 type Name = Exclude<keyof ServeFlags, 'unset'>;

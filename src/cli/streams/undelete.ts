@@ -1,5 +1,5 @@
 /** `sexton stream undelete`: restores one stream, or all that one principal has deleted. */
-import type { SextonClient, Stream } from '../../client/index.js';
+import type { ProtectOptions, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
@@ -20,6 +20,7 @@ import {
   selectedStream,
   TENANT,
 } from './selection.js';
+import { warningOfNotes } from '../terminal/print.js';
 
 const HELP = `
 With --deleted-by, a stream whose name is in use again cannot be restored. It gets a hold instead, so that its data stays.
@@ -54,7 +55,7 @@ export const undeleteCommand = clientCommand({
     requireOneOrMany(command, name, ['deletedBy'], ['since', 'tenant', 'namePrefix']),
   run: async (io, flags, client, name) => {
     if (name === undefined) return undeleteMany(io, flags, client);
-    const restored = await undeleteOne(name, flags, client);
+    const restored = await undeleteOne(io, name, flags, client);
     await printChange(io, flags, client, restored);
     if (flags.validateOnly) return EXIT_STATUS.OK;
     io.stderr(WRITERS_NOTE);
@@ -63,10 +64,15 @@ export const undeleteCommand = clientCommand({
   },
 });
 
-async function undeleteOne(name: string, flags: UndeleteFlags, client: SextonClient): Promise<Stream> {
+async function undeleteOne(
+  io: CliIo,
+  name: string,
+  flags: UndeleteFlags,
+  client: SextonClient,
+): Promise<Stream> {
   const target = selectedStream(name, flags);
   try {
-    return await client.undeleteStream(target, writeOptions(flags));
+    return await client.undeleteStream(target, { ...writeOptions(flags), ...warningOfNotes(io) });
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
     const all = await othersWithData(client, parseStreamName(name));
@@ -114,12 +120,13 @@ async function undeleteMany(io: CliIo, flags: UndeleteFlags, client: SextonClien
     ...onlyGiven({ deletedSinceMs: since, tenant }),
   };
   const { streams, hasMore } = await selectStreams(client, { ...filter, states: ['DELETED'] }, 'truncate');
+  const options = warningOfNotes(io);
   const status = await changeEach(
     io,
     flags,
     streams,
     'undeleted',
-    validateOnly ? rehearsal(client) : (stream) => undeleteOrHold(client, stream),
+    validateOnly ? rehearsal(client) : (stream) => undeleteOrHold(client, stream, options),
   );
   if (streams.length === 0)
     io.stderr(
@@ -162,15 +169,22 @@ function rehearsal(client: SextonClient): (stream: Stream) => Promise<Stream> {
 }
 
 /** Otherwise whoever deletes a stream could defeat the undelete by creating the name again. */
-async function undeleteOrHold(client: SextonClient, stream: Stream): Promise<Stream> {
+async function undeleteOrHold(
+  client: SextonClient,
+  stream: Stream,
+  options: ProtectOptions,
+): Promise<Stream> {
   try {
-    return await client.undeleteStream(asListed(stream));
+    return await client.undeleteStream(asListed(stream), options);
   } catch (error) {
     if (!(error instanceof SextonError) || error.reason !== 'STREAM_EXISTS') throw error;
-    await client.guards.hold({
-      ...asListed(stream),
-      reason: 'could not be undeleted: its name is in use again',
-    });
+    await client.guards.hold(
+      {
+        ...asListed(stream),
+        reason: 'could not be undeleted: its name is in use again',
+      },
+      options,
+    );
     throw new SextonError(
       'STREAM_EXISTS',
       "its name is in use again; it now has a hold, so that its data stays. Beside Parseable, 'sexton status' has an alarm until its retention is suspended",

@@ -1,4 +1,5 @@
 /** Prints answers and lists, as text or as JSON. */
+import { printable } from '../../shared/text.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { paintFor } from './style.js';
 import { type Column, type TableLook, TableWriter } from './table.js';
@@ -68,4 +69,15 @@ export async function* pagesUpTo<Page extends { readonly nextPageToken: string }
     left -= items.length;
     pageToken = page.nextPageToken;
   } while (pageToken !== '' && left > 0);
+}
+
+/** The options of a call that protects data. A command that makes many such calls shows each note once. */
+export function warningOfNotes(io: CliIo): { readonly onNote: (note: string) => void } {
+  const shown = new Set<string>();
+  return {
+    onNote(note) {
+      if (!shown.has(note)) io.stderr(`warning: ${printable(note)}\n`);
+      shown.add(note);
+    },
+  };
 }

@@ -29,6 +29,15 @@ export interface CreateOptions extends ValidatedWriteOptions {
   readonly onNote?: (note: string) => void;
 }
 
+/** The options of a hold, an undelete, a pause or a change of the policy. */
+export interface ProtectOptions extends WriteOptions {
+  /**
+   * Called with a text for people if the change is not recorded in the backup location yet. It is in force all the same, but a
+   * rollback of all disks could lose it unnoticed.
+   */
+  readonly onNote?: (note: string) => void;
+}
+
 /** The options of a read. */
 export interface ReadOptions extends CallOptions {
   /** Default 'linearizable'. */

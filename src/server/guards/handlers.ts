@@ -37,7 +37,10 @@ export function guardHandlers({
   | 'ListReceipts'
 > {
   return {
-    HoldStream: async (request, call) => answerWith(await write(streams, fromHoldStream(request), call)),
+    HoldStream: async (request, call) => ({
+      ...answerWith(await write(streams, fromHoldStream(request), call)),
+      note: '',
+    }),
     ReleaseHold: async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
     ApprovePurge: async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
     EndGracePeriod: async (request, call) =>
@@ -46,7 +49,7 @@ export function guardHandlers({
     SetPolicy: async (request, call) => {
       await write(purges, fromSetPolicy(request), call);
       // A write returns when this node has applied it.
-      return { policy: toPolicy((await purges.getGuards('local', call)).policy) };
+      return { policy: toPolicy((await purges.getGuards('local', call)).policy), note: '' };
     },
     AmendReceipt: async (request, call) => {
       await write(purges, fromAmendReceipt(request), call);

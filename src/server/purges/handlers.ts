@@ -60,6 +60,7 @@ export function purgeHandlers(
       stream: request.target && stream ? toStream(stream) : null,
       // Undefined: the change is committed, and this node has lost its leadership since.
       summary: view === undefined ? null : visiblePurgeSummary(call.principal.streams, toPurgeSummary(view)),
+      note: '',
     };
   };
   return {

@@ -44,8 +44,10 @@ export function streamHandlers(
       return { stream: answerWith(record).stream, note };
     },
     DeleteStream: async (request, call) => answerWith(await deleteStream(deps, request, call)),
-    UndeleteStream: async (request, call) =>
-      answerWith(await write(streams, fromUndeleteStream(request), call)),
+    UndeleteStream: async (request, call) => ({
+      ...answerWith(await write(streams, fromUndeleteStream(request), call)),
+      note: '',
+    }),
     GetStream: async (request, call) => {
       const { selector, consistency } = fromGetStream(request);
       const { stream, revision } = await streams.getStream(selector, consistency, call);

@@ -11,6 +11,7 @@ import type { Mutant } from './mutant.js';
 import { NODE_MUTANTS } from './node-mutants.js';
 import { OUTDATED_MUTANTS } from './outdated-mutants.js';
 import { PARSEABLE_MUTANTS } from './parseable-mutants.js';
+import { PROTECTION_MUTANTS } from './protection-mutants.js';
 import { PURGE_MUTANTS } from './purge-mutants.js';
 import { RAFT_MUTANTS } from './raft-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
@@ -29,6 +30,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GATE_MUTANTS,
   ...RECOVERY_MUTANTS,
   ...OUTDATED_MUTANTS,
+  ...PROTECTION_MUTANTS,
   ...LAST_LOOK_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,

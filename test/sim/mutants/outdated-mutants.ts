@@ -18,19 +18,15 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     find: '      markOutdated(',
     replace: '      ((reason) => ({ ...markOutdated(reason), isOutdated: undefined }))(',
   }),
-  mutant(
-    'overtaken-backup-ignored',
-    'A rollback stays hidden once the catalog has passed the revision of the backup.',
-    {
-      file: WITNESSES,
-      find: 'lead > 0 || ',
-      replace: '',
-    },
-  ),
-  mutant('second-rollback-ignored', 'The witness of a backup that was reported once no longer counts.', {
+  mutant('overtaken-backup-ignored', 'A rollback stays hidden once the catalog has made enough changes.', {
     file: WITNESSES,
-    find: '(each) => isAhead(',
-    replace: '(each) => !names.includes(each.backup + KEEP_SUFFIX) && isAhead(',
+    find: 'generation > own || ',
+    replace: 'generation > own + this.#firstRevision || ',
+  }),
+  mutant('second-rollback-ignored', 'A generation file no longer counts once a backup is marked.', {
+    file: WITNESSES,
+    find: 'each.uid === uid && this.#isAhead(',
+    replace: 'each.uid === uid && !names.some((name) => name.endsWith(KEEP_SUFFIX)) && this.#isAhead(',
   }),
   mutant(
     'old-look-serves-for-ever',
@@ -102,11 +98,6 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     file: 'src/server/streams/stream-writes.ts',
     find: 'request.checkPrefix || isRecovering',
     replace: 'request.checkPrefix',
-  }),
-  mutant('finish-saves-no-backup', 'The latest backup still shows a finished recovery as open.', {
-    file: 'src/backup/leader-backups.ts',
-    find: 'if (!leading.aborted) await saveNow(',
-    replace: 'if (false) await saveNow(',
   }),
   mutant(
     'session-outlives-a-rollback',

@@ -16,6 +16,10 @@ export class BackupShelf {
     this.#latencyMs = latencyMs;
   }
 
+  get names(): readonly string[] {
+    return [...this.#files.keys()];
+  }
+
   /** By name, without the marks beside them. */
   get backups(): ReadonlyMap<string, Buffer> {
     return new Map([...this.#files].filter(([name]) => name.endsWith('.backup')));

@@ -227,7 +227,7 @@ export class RecoveryWorld {
     const ignore = await objectionsToOverride(stage, await this.#doubts());
     this.#oracle.finishing();
     await demandFinish(stage, ignore);
-    await this.#incidents.demandBackupOfFinish();
+    await stage.until(() => this.#incidents.hasBackupOfFinish(), 'a backup of the finished recovery');
   }
 
   async #doubts(): Promise<Doubts> {

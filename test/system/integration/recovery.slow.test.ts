@@ -35,6 +35,11 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await expect.poll(() => client.leaderStatus()).toMatchObject({ purges: { stopReason: 'PAUSED' } });
   const lost = await fill((await client.createStream({ name: 'lost' })).prefix);
   await fill('photos/2024/');
+  const recentBackups = async () =>
+    (await readdir(backups)).filter((name) => name.endsWith('.recent.backup')).sort();
+  const latestBackup = async () =>
+    (await runProgram(['backup', 'verify', join(backups, (await recentBackups()).at(-1) ?? 'none')])).stdout;
+  await expect.poll(latestBackup, { interval: 2_000 }).toContain('2 active');
   await cluster.stop();
   await rm(options.dataDirectory, { recursive: true });
   await rename(join(directory, 'snapshot'), options.dataDirectory);
@@ -81,11 +86,8 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   expect((await client.leaderStatus()).alarms.map(({ kind }) => kind)).toContain('RECOVERY_UNFINISHED');
   expect(existsSync(join(directory, 'bucket', dead))).toBe(true);
   expect((await sexton(...finish, '--yes')).stdout).toContain('The recovery is finished.');
-  const latest = (await readdir(backups))
-    .filter((name) => name.endsWith('.recent.backup'))
-    .sort()
-    .at(-1)!;
-  expect(latest > names[0]!).toBe(true);
+  await expect.poll(latestBackup, { interval: 2_000 }).toMatch(/^(?![^]*OUTDATED)[^]* 1 active/);
+  const latest = (await recentBackups()).at(-1)!;
   const member = [
     '--cluster-id=drill',
     '--member-id=1',
@@ -100,7 +102,7 @@ it('notices the rollback by the backup of the last stop, and destroys nothing be
   await expect.poll(() => existsSync(join(directory, 'bucket', dead))).toBe(false);
 });
 
-it('notices a rollback with default settings, and is quiet after a plain restart', async () => {
+it('names an undelete that a crash and a rollback have lost, with default settings, and is quiet after a plain restart', async () => {
   const running = await testCluster({ members: 1 });
   onTestFinished(() => running.close());
   const { cluster, client, directory } = running;
@@ -118,13 +120,18 @@ it('notices a rollback with default settings, and is quiet after a plain restart
   await client.deleteStream({ name: 'web' });
   await restart(() => cp(dataDirectory, join(directory, 'snapshot'), { recursive: true }));
   await untilHealthy();
-  await client.undeleteStream({ name: 'web' });
+  const { incarnation } = await client.undeleteStream({ name: 'web' });
+  await cluster.kill();
   await restart(async () => {
     await rm(dataDirectory, { recursive: true });
     await rename(join(directory, 'snapshot'), dataDirectory);
   });
   await expect.poll(() => client.leaderStatus()).toMatchObject({ purges: { pauseReason: 'RESTORED' } });
-  expect(await readdir(join(directory, 'bucket/.sexton/backups'))).toContainEqual(
-    expect.stringMatching(/\.keep$/),
-  );
+  await client.resumePurges('cluster');
+  const { stdout } = await runProgram([
+    'purge',
+    'finish-recovery',
+    `--endpoints=${cluster.member(1).endpoint}`,
+  ]);
+  expect(stdout).toContain(`\n    sexton stream undelete web --incarnation ${incarnation}\n`);
 });

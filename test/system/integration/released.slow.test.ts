@@ -213,7 +213,7 @@ it.each(OPENED.filter(hasLevel42))(
 describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
   it('stored a generation and a delete that a recovery has paused, which open whole', async () => {
     const { streams, files } = await unpack(release, directory, 'witnesses.json');
-    // A backup would raise the generation.
+    // The leader would raise the generation.
     member = await startMember(REPOSITORY, directory, 'released', ['--backup-to=off']);
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
 
@@ -226,7 +226,6 @@ describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
   it('left witnesses that show a second rollback', async () => {
     await unpack(release, directory, 'witnesses.json');
     await rollBack(directory);
-    // Without witnesses, the leader would find the rollback in the latest backup.
     const backups = join(directory, 'backups');
     for (const name of await readdir(backups)) if (!name.endsWith('.witness')) await rm(join(backups, name));
     member = await startMember(REPOSITORY, directory, 'released', [`--backup-to=${backups}`]);

@@ -8,7 +8,10 @@ import { openBackupPlace } from '../../../src/backup/backup-place.js';
 import { temporaryDirectory } from '../storage/temporary-directory.js';
 
 const backup = backupName('logs', 0);
-const generationFile = witnessName({ backup, uid: 'a'.repeat(32), generation: 1, revision: 1 });
+const generationFile = witnessName(
+  { clusterId: 'logs', uid: 'a'.repeat(32), generation: 1, hasProtections: true },
+  0,
+);
 const SCHEDULED = [backup, `${backup}.keep`, backupName('logs', 0, RECENT_SUFFIX), generationFile].map(
   (name) => `${name}.partial-7`,
 );

@@ -1,0 +1,179 @@
+/**
+ * What a member remembers of the commands that it applies: how many changes were worth restoring, and the protections that no backup
+ * has yet. A follower remembers them too, because its leader may end before it has recorded them.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { holdsOf, isHeldFor } from '../catalog/guards/holds.js';
+import { readGuards } from '../catalog/guards/state.js';
+import { readMeta } from '../catalog/queries.js';
+import type { CatalogReader, Command, CommandKind, Signature, StreamRecord } from '../catalog/types.js';
+import type { AppliedCommand } from '../node/driver/applier.js';
+import { Condition } from '../shared/condition.js';
+import { MINUTE_MS } from '../shared/time-units.js';
+import { keyOf, policyProtection, protectedStream, type Protection } from './protections.js';
+
+/** Between two backups. */
+export const PROTECTIONS_MAX = 10_000;
+/** A follower does not learn of backups. */
+const FOLLOWER_KEEPS_MS = 10 * MINUTE_MS;
+
+/** A restored cluster repeats these by itself, or has no use for them. */
+const ROUTINE: ReadonlySet<CommandKind> = new Set([
+  'openSession',
+  'closeSession',
+  'expireSession',
+  'recordAbsences',
+  'raiseGeneration',
+  'recordPurgeProgress',
+  'markEmptied',
+  'beginSweep',
+  'recordSweep',
+  'forgetStream',
+]);
+
+interface Entry {
+  readonly protection: Protection;
+  readonly sequence: number;
+  /** Committed time. */
+  readonly addedMs: number;
+}
+
+export class ChangeRecord {
+  /** Notified when {@link sequence} rises. */
+  readonly changed = new Condition();
+  /** By key, in the order of their sequence. */
+  readonly #entries = new Map<string, Entry>();
+  #changeCount = 0;
+  #sequence = 0;
+
+  /** Of the changes that are worth restoring. */
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
+  /** Rises with each of those, and with each protection. A repeated call changes nothing, but its first try may not be recorded. */
+  get sequence(): number {
+    return this.#sequence;
+  }
+
+  /** `catalog`: after these commands. */
+  add(commands: readonly AppliedCommand[], catalog: CatalogReader): void {
+    const before = this.#sequence;
+    for (const { envelope, result } of commands) {
+      if (!result.ok) continue;
+      const { command } = envelope;
+      if (result.changed && isWorthRestoring(command, result.stream)) {
+        this.#changeCount++;
+        this.#sequence++;
+      }
+      for (const protection of this.#protectionsOf(command, result, catalog)) this.#put(protection, catalog);
+    }
+    if (this.#sequence > before) this.changed.notify();
+  }
+
+  after(sequence: number): readonly Protection[] {
+    return [...this.#entries.values()].flatMap((each) => (each.sequence > sequence ? each.protection : []));
+  }
+
+  /** A backup has everything up to `sequence`. */
+  forgetUpTo(sequence: number): void {
+    this.#forgetWhile((each) => each.sequence <= sequence);
+  }
+
+  /** For a member that does not lead, or has only just begun to. */
+  forgetOld(catalog: CatalogReader): void {
+    if (this.#entries.size === 0) return;
+    const untilMs = readMeta(catalog).committedTimeMs - FOLLOWER_KEEPS_MS;
+    this.#forgetWhile(({ addedMs }) => addedMs < untilMs);
+  }
+
+  #forgetWhile(isOld: (entry: Entry) => boolean): void {
+    for (const [key, entry] of this.#entries) {
+      if (!isOld(entry)) return;
+      this.#entries.delete(key);
+    }
+  }
+
+  #put(wanted: Protection, catalog: CatalogReader): void {
+    const known = this.#entries.get(keyOf(wanted));
+    if (isDeepStrictEqual(known?.protection, wanted)) return;
+    const addedMs = readMeta(catalog).committedTimeMs;
+    const fits = known !== undefined || this.#entries.size < PROTECTIONS_MAX;
+    const protection: Protection = fits ? wanted : { kind: 'unnamed', timeMs: addedMs };
+    const key = keyOf(protection);
+    this.#entries.delete(key);
+    this.#entries.set(key, { protection, sequence: ++this.#sequence, addedMs });
+  }
+
+  /** They are taken from the state, because a repeated request succeeds even if its effect has been taken back since. */
+  #protectionsOf(
+    command: Command,
+    { stream, changed }: { readonly stream: StreamRecord | undefined; readonly changed: boolean },
+    catalog: CatalogReader,
+  ): readonly Protection[] {
+    const now = (): Signature => ({
+      timeMs: readMeta(catalog).committedTimeMs,
+      ...('by' in command && { by: command.by }),
+    });
+    if (command.kind === 'setPolicy') {
+      const { policy } = readGuards(catalog);
+      if (policy !== undefined) return [policyProtection(policy)];
+      return changed ? [{ kind: 'policy', ...now() }] : [];
+    }
+    if (command.kind === 'setPurgePaused' && command.name === undefined) {
+      const { pause } = readMeta(catalog);
+      if (pause !== undefined) return [{ kind: 'pause', ...pause }];
+      // The resume that admits the writers must not count as the end of a pause that the catalog has lost.
+      const wasPaused = !command.paused && this.#entries.has(keyOf({ kind: 'pause' }));
+      return changed && wasPaused ? [{ kind: 'pause', reason: '', isEnded: true, ...now() }] : [];
+    }
+    if (stream === undefined) return [];
+    if (command.kind === 'holdStream' || command.kind === 'adoptStream')
+      return holdsOf(stream)
+        .filter(({ reason }) => command.kind === 'adoptStream' || reason === command.reason)
+        .map((hold) => ({ kind: 'hold', stream: protectedStream(stream), ...hold }));
+    if (command.kind === 'releaseHold' && changed)
+      return this.#releasedReasons(stream, command.reason).map((reason) => ({
+        kind: 'hold',
+        stream: protectedStream(stream),
+        reason,
+        isEnded: true,
+        ...now(),
+      }));
+    if (command.kind === 'setPurgePaused') {
+      const { paused, pause } = stream.purge;
+      if (command.paused && paused)
+        return [{ kind: 'pause', stream: protectedStream(stream), ...(pause ?? { reason: '', ...now() }) }];
+      if (changed)
+        return [{ kind: 'pause', stream: protectedStream(stream), reason: '', isEnded: true, ...now() }];
+    }
+    if (command.kind === 'undelete' && stream.state === 'ACTIVE')
+      return [{ kind: 'undelete', stream: protectedStream(stream), ...now() }];
+    if (command.kind === 'markDeleted') {
+      const undelete = this.#entries.get(keyOf({ kind: 'undelete', stream }))?.protection;
+      const { purgeAfterMs } = stream;
+      if (undelete?.kind === 'undelete' && purgeAfterMs !== undefined) return [{ ...undelete, purgeAfterMs }];
+    }
+    return [];
+  }
+
+  /** A release without a reason ends the only hold, which the catalog no longer shows. */
+  #releasedReasons(stream: StreamRecord, reason: string | undefined): readonly string[] {
+    if (reason !== undefined) return [reason];
+    return [...this.#entries.values()].flatMap(({ protection: each }) =>
+      each.kind === 'hold' &&
+      !each.isEnded &&
+      each.stream.prefix === stream.prefix &&
+      !isHeldFor(stream, each.reason)
+        ? each.reason
+        : [],
+    );
+  }
+}
+
+function isWorthRestoring({ kind }: Command, stream: StreamRecord | undefined): boolean {
+  // The first report keeps the stream. The later ones only move a time.
+  if (kind === 'recordLateEvents')
+    return stream?.lateEvents?.firstTimeMs === stream?.lateEvents?.latestTimeMs;
+  return !ROUTINE.has(kind);
+}

@@ -1,0 +1,85 @@
+/** Words a lost protection as a blocker, with the command that repeats it. Names and reasons are users' text. */
+import { hash } from 'node:crypto';
+import type { MissingProtection } from '../../backup/missing-protections.js';
+import { keyOf, type Protection } from '../../backup/protections.js';
+import { describeName } from '../../catalog/refusals.js';
+import type { Policy, StreamRecord } from '../../catalog/types.js';
+import { shellWord, streamWord } from '../../shared/text.js';
+import { exactDuration } from '../../shared/time-units.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
+
+export interface Objection {
+  readonly name: string;
+  readonly message: string;
+  readonly command?: string;
+}
+
+export function protectionBlocker({ protection, target }: MissingProtection): Objection {
+  // The time is a part of the name, so that an old `--ignore` does not cover a later loss.
+  const name = `${protection.kind}-${hash('sha256', keyOf(protection) + String(protection.timeMs)).slice(0, 8)}`;
+  const lost = (what: string): string => `the catalog lacks ${what}, ${origin(protection)}`;
+  switch (protection.kind) {
+    case 'hold': {
+      const { stream, reason } = protection;
+      const first = target
+        ? ''
+        : `. First adopt or create that stream, whose prefix was ${JSON.stringify(stream.prefix)}`;
+      const command = `sexton stream hold ${target ? selection(target) : shellWord(streamWord(stream))}${reasonFlag(reason)}`;
+      return { name, message: lost(`a hold of ${describeName(stream)}`) + first, command };
+    }
+    case 'pause': {
+      const command = `sexton purge pause ${target ? selection(target) : '--all'}${reasonFlag(protection.reason)}`;
+      return { name, message: lost(`a pause of ${target ? describeName(target) : 'all purges'}`), command };
+    }
+    case 'undelete': {
+      const { stream, purgeAfterMs } = protection;
+      const message = lost(`an undelete of ${describeName(stream)}`);
+      if (target?.state === 'PURGING') {
+        const command = `sexton stream hold ${selection(target)}${reasonFlag('its undelete was lost')}`;
+        return { name, message: `${message}. Its purge has begun since, so only a hold keeps it`, command };
+      }
+      const again =
+        purgeAfterMs === undefined
+          ? ''
+          : `. It was deleted again, with a grace period until ${timeText(purgeAfterMs)}, so repeat that delete too`;
+      return { name, message: message + again, command: undeleteCommand(target ?? stream) };
+    }
+    case 'policy':
+      return { name, message: lost('a change of the policy'), command: policyCommand(protection.rules) };
+    case 'unnamed': {
+      const message = `until ${timeText(protection.timeMs)}, there were more holds, undeletes and pauses than Sexton can name between two backups. Ask those who made them`;
+      return { name, message };
+    }
+  }
+}
+
+function origin(protection: Protection): string {
+  const { timeMs, by } = protection;
+  const when = protection.kind === 'undelete' && protection.isTimeUnknown ? 'before' : 'at';
+  return `made ${when} ${timeText(timeMs)}${by === undefined ? '' : ` by ${JSON.stringify(by)}`}`;
+}
+
+function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+function selection(stream: StreamRecord): string {
+  return `${shellWord(streamWord(stream))} --incarnation ${stream.incarnation}`;
+}
+
+function reasonFlag(reason: string): string {
+  return reason === '' ? '' : ` --reason=${shellWord(reason)}`;
+}
+
+/** It names every rule, because the command keeps those that it leaves out. */
+function policyCommand(rules: Policy | undefined): string {
+  if (rules === undefined) return 'sexton policy remove';
+  const { defaultGracePeriodMs, minGracePeriodMs, purgesPerHourMax, receiptRetentionMs } = rules;
+  return [
+    'sexton policy set',
+    `--default-grace-period ${defaultGracePeriodMs === undefined ? 'off' : exactDuration(defaultGracePeriodMs)}`,
+    `--min-grace-period ${exactDuration(minGracePeriodMs)}`,
+    `--max-purges-per-hour ${purgesPerHourMax ?? 'off'}`,
+    `--receipt-retention ${exactDuration(receiptRetentionMs)}`,
+  ].join(' ');
+}

@@ -1,0 +1,252 @@
+/** After a rollback, the generation files and the backups name what was protected (P10). */
+import { execFileSync } from 'node:child_process';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { PROTECTIONS_MAX } from '../../../src/backup/change-record.js';
+import { findMissingProtections } from '../../../src/backup/missing-protections.js';
+import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
+import { readCurrent } from '../../../src/catalog/queries.js';
+import type { Command } from '../../../src/catalog/types.js';
+import { protectionBlocker } from '../../../src/server/recovery/protection-blocker.js';
+import { fromPrintable, printable } from '../../../src/shared/text.js';
+import {
+  adopt,
+  create,
+  envelope,
+  hold,
+  markDeleted,
+  pause,
+  release,
+  setPolicy,
+  undelete,
+} from '../catalog/support/memory-catalog.js';
+import { BackupLocation, type Leader } from './leaders.js';
+
+const RESUME = pause(undefined, false);
+const HOLD = hold('web', { reason: 'case 1', by: 'legal' });
+const HOLD_AGAIN = "sexton stream hold web --incarnation 4 --reason='case 1'";
+const UNDELETE_AGAIN = 'sexton stream undelete web --incarnation 4';
+const DELETE = markDeleted('web', { gracePeriodMs: 3_600_000 });
+
+let location: BackupLocation;
+/** `web` is DELETED, and the disks have a snapshot. */
+let right: Leader;
+let snapshot: ReturnType<Leader['snapshot']>;
+beforeEach(async () => {
+  location = new BackupLocation();
+  right = location.first();
+  await right.run(create('web'), DELETE);
+  await right.backUp();
+  snapshot = right.snapshot();
+});
+
+async function rolledBack(): Promise<Leader> {
+  const old = location.leader(snapshot);
+  expect(await old.isOutdated()).toBe(true);
+  await old.run(RESUME);
+  return old;
+}
+
+/** `backup`: the one that the comparison names. */
+function search({ catalog }: Leader, backup?: string) {
+  const doubt = backup === undefined ? undefined : { name: backup, message: '' };
+  return findMissingProtections(
+    location.place,
+    { catalog, clock: location.clock },
+    doubt,
+    new AbortController().signal,
+  );
+}
+
+const blockers = async (leader: Leader, backup?: string) =>
+  (await search(leader, backup)).protections.map(protectionBlocker);
+const commands = async (leader: Leader, backup?: string) =>
+  (await blockers(leader, backup)).map(({ command }) => command);
+
+describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
+  async function lose(...lost: readonly Command[]) {
+    await right.run(...lost);
+    let backup: string | undefined;
+    if (source === 'a newer backup') {
+      backup = await right.backUp();
+      await right.run(create('other'));
+      expect(await location.generationFiles()).toEqual([expect.not.stringContaining('protections')]);
+    }
+    return { old: await rolledBack(), backup };
+  }
+
+  it.each<[string, Command, string]>([
+    ['a hold', HOLD, HOLD_AGAIN],
+    ['an undelete', undelete('web'), UNDELETE_AGAIN],
+    ['a pause', pause('web', true), 'sexton purge pause web --incarnation 4'],
+    ['a pause of all purges', pause(undefined, true), 'sexton purge pause --all'],
+    [
+      'a policy',
+      setPolicy({ minGracePeriodMs: 90_000, purgesPerHourMax: 0 }),
+      'sexton policy set --default-grace-period off --min-grace-period 90s --max-purges-per-hour 0 --receipt-retention 400d',
+    ],
+  ])('names %s until it is repeated', async (_, lost, command) => {
+    const { old, backup } = await lose(lost);
+    expect(await commands(old, backup)).toEqual([command]);
+    old.apply(lost);
+    expect(await commands(old, backup)).toEqual([]);
+  });
+
+  it.each<[string, readonly Command[]]>([
+    ['a hold that was released', [HOLD, release('web', { reason: 'case 1' })]],
+    ['a hold that was released without its reason', [HOLD, release('web')]],
+    ['a pause that has ended', [pause('web', true), pause('web', false)]],
+    ['a pause of all purges that has ended', [pause(undefined, true), RESUME]],
+  ])('does not name %s', async (_, lost) => {
+    const { old, backup } = await lose(...lost);
+    expect(await commands(old, backup)).toEqual([]);
+  });
+
+  it('names an undelete before a new delete, whose deadline is later', async () => {
+    const { old, backup } = await lose(undelete('web'), DELETE);
+    expect(await blockers(old, backup)).toMatchObject([
+      { command: UNDELETE_AGAIN, message: expect.stringContaining('deleted again') as string },
+    ]);
+    await old.run(undelete('web'), DELETE);
+    expect(await commands(old, backup)).toEqual([]);
+  });
+
+  it('names the hold of a lost stream, and finds it again after the adoption', async () => {
+    const { old, backup } = await lose(create('api', { prefix: 'api/' }), hold('api', { reason: 'x' }));
+    expect(await blockers(old, backup)).toMatchObject([
+      {
+        command: 'sexton stream hold api --reason=x',
+        message: expect.stringContaining('First adopt') as string,
+      },
+    ]);
+    await old.run(adopt('renamed', { prefix: 'api/' }));
+    const { incarnation } = readCurrent(old.catalog, '', 'renamed')!;
+    expect(await commands(old, backup)).toEqual([
+      `sexton stream hold renamed --incarnation ${incarnation} --reason=x`,
+    ]);
+  });
+});
+
+it('a blocker says who has protected what, and when', async () => {
+  await right.run(HOLD);
+  const [blocker] = await blockers(await rolledBack());
+  expect(blocker?.name).toMatch(/^hold-[0-9a-f]{8}$/);
+  expect(blocker?.message).toMatch(/^the catalog lacks a hold of .*web.*, made at \S+Z by "legal"$/);
+});
+
+it.each([
+  'it\'s; echo $(id) `id` \\ "x" * !!',
+  '--yes',
+  'left\u202eright',
+  String.raw`six \u200b characters`,
+])('the command for the reason %j is safe to paste, and ends its blocker', async (reason) => {
+  await right.run(create('-x'), hold('-x', { reason }));
+  const old = await rolledBack();
+  await old.run(create('-x'));
+  const [command] = await commands(old);
+  const printed = execFileSync('sh', ['-c', `sexton() { printf '%s\\n' "$@"; }; ${printable(command!)}`], {
+    encoding: 'utf8',
+  });
+  const words = printed.trimEnd().split('\n').map(fromPrintable);
+  expect(words).toEqual([
+    'stream',
+    'hold',
+    '/-x',
+    '--incarnation',
+    expect.any(String),
+    `--reason=${fromPrintable(reason)}`,
+  ]);
+  old.apply(hold('-x', { reason: fromPrintable(reason) }));
+  expect(await commands(old)).toEqual([]);
+});
+
+it('a new leader leaves the files of its predecessor until a backup has them', async () => {
+  await right.run(HOLD);
+  const next = location.leader(right.snapshot());
+  await next.run(pause('web', true));
+  await next.run(pause('web', false));
+  expect(await location.generationFiles()).toHaveLength(2);
+  expect(await commands(location.leader(snapshot))).toEqual([HOLD_AGAIN]);
+  await next.backUp();
+  expect(await location.generationFiles()).toHaveLength(1);
+});
+
+it('the record outlasts the backups of a recovery and a second rollback, and ends after the finish', async () => {
+  await right.run(HOLD);
+  const first = await rolledBack();
+  await first.run(undelete('web'));
+  await first.backUp();
+  const second = await rolledBack();
+  expect(await commands(second)).toEqual([HOLD_AGAIN, UNDELETE_AGAIN]);
+  await second.run({ kind: 'finishRecovery', inheritedUpTo: readRecovery(second.catalog).inheritedUpTo });
+  await second.backUp();
+  expect(await location.generationFiles()).toHaveLength(1);
+  expect(await commands(second)).toEqual([]);
+});
+
+it('the files of a replaced cluster count until its successor has a backup outside a recovery', async () => {
+  await right.run(HOLD);
+  const successor = location.first('b'.repeat(32));
+  expect(await commands(successor)).toHaveLength(1);
+  await successor.backUp();
+  expect(await commands(successor)).toEqual([]);
+});
+
+it('the files of another bucket do not count', async () => {
+  await right.run(HOLD);
+  const other = location.leader([envelope({ kind: 'bindBucket', bucketId: 'other', replaces: undefined })]);
+  expect(await commands(other)).toEqual([]);
+});
+
+it.each([
+  '',
+  '{"version":2}',
+  '{"version":1,"protections":[{"kind":"hold","timeMs":1,"reason":"x","stream":{"tenant":"","name":"a","prefix":"a/","incarnation":"1; id"}}]}',
+])('a file with the content %j is a doubt', async (content) => {
+  await right.run(HOLD);
+  const [name = ''] = await location.generationFiles();
+  location.files.set(name, Buffer.from(content));
+  expect(await search(await rolledBack())).toMatchObject({ protections: [], doubts: [{ name }] });
+});
+
+/** Only the record gets these holds, because a catalog would take seconds to apply them. */
+function holdOthers(first: number, count: number): void {
+  const stream = { ...readCurrent(right.catalog, '', 'web')!, hold: { reason: 'case 1', timeMs: 1 } };
+  const applied = Array.from({ length: count }, (_, index) => ({
+    index,
+    envelope: envelope(HOLD),
+    result: { ok: true as const, changed: true, stream: { ...stream, prefix: `${first + index}/` } },
+  }));
+  right.changes.add(applied, right.catalog);
+}
+
+it('many protections in a row make small files, and all are named', async () => {
+  for (let round = 0; round < 5; round++) {
+    holdOthers(round * 50, 50);
+    await right.run();
+  }
+  const files = await location.generationFiles();
+  expect(files.map((name) => location.files.get(name)!.toString().split('"hold"').length - 1)).toEqual([
+    100, 100, 50,
+  ]);
+  expect(await commands(await rolledBack())).toHaveLength(250);
+});
+
+it('beyond its limit, the record says that it is incomplete, until a backup has it all', async () => {
+  holdOthers(0, PROTECTIONS_MAX + 5);
+  expect(right.changes.after(0)).toHaveLength(PROTECTIONS_MAX + 1);
+  await right.run();
+  const { protections } = await search(location.leader(snapshot));
+  expect(protectionBlocker(protections.at(-1)!).name).toMatch(/^unnamed-/);
+  await right.backUp();
+  expect(right.changes.after(0)).toEqual([]);
+});
+
+it('a follower remembers a protection for ten minutes', () => {
+  right.apply(HOLD);
+  for (const remembered of [1, 0]) {
+    location.clock.advanceSync(6 * 60_000);
+    right.apply(create(`later-${remembered}`));
+    right.changes.forgetOld(right.catalog);
+    expect(right.changes.after(0)).toHaveLength(remembered);
+  }
+});
