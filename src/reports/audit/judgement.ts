@@ -258,7 +258,7 @@ export function finding(
   // A young prefix cannot be adopted as DELETED, but as ACTIVE.
   const adoptable = obstacle === undefined && (kind === 'UNKNOWN_STREAM' || !tooYoung);
   const text = joinNotes([note, obstacle]);
-  // Nobody has work to do below a purged prefix. Released helpers rely on that to find a node that still writes there.
+  // Nobody has work to do below a purged prefix. The helper relies on that to find a node that still writes there.
   const isInProgress = stream?.state !== 'PURGED' && (tooYoung || isTooYoung(deletionBeganMs, ages));
   const leftover = RESIDUE_KINDS.has(kind) && !isInProgress;
   return { kind, prefix, tenant, name, stream, ...totals, tooYoung, adoptable, leftover, note: text };
