@@ -110,6 +110,8 @@ function statusFields(
     add('backups', 'none are scheduled, because --backup-to is off');
   if (nodes.some(({ backupsShareDisk }) => backupsShareDisk))
     add('backups', "on a member's own disk, and lost with it; see 'sexton doctor'");
+  if (status.lastBackupTimeMs !== undefined)
+    add('last backup', `${formatDuration(Math.max(0, nowMs - status.lastBackupTimeMs))} ago`, isVerbose);
   add('feature level', featureLevelText(status), status.featureLevel > 0);
   const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;
   add('late objects', late, isVerbose && purges.lateObjectsTotal > 0);

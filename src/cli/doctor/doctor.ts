@@ -115,7 +115,8 @@ async function examine(
   findings.push(
     ...judgeBackups(
       look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status])),
-      look.leader instanceof Error ? undefined : look.leader.alarms,
+      look.leader instanceof Error ? undefined : look.leader,
+      Date.now(),
     ),
   );
   if (tls.usesTls && certificates.length === 0 && look.nodes.every(({ lacksTls }) => lacksTls !== true))

@@ -5,6 +5,7 @@ import type { Clock } from '../../shared/clock.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
 import { livePurgeView } from '../purges/messages.js';
+import type { BackupEvidence } from '../recovery/backup-evidence.js';
 import { BackupRunner } from './backup.js';
 import {
   fromAddMember,
@@ -21,16 +22,18 @@ export interface ClusterHandlersDeps extends Pick<NodeApi, 'cluster' | 'sessions
   /** Where this node saves scheduled backups, or "off". Only for its status. */
   readonly backupTo?: string | undefined;
   readonly backupsShareDisk?: (() => boolean) | undefined;
+  readonly backups?: Pick<BackupEvidence, 'status'> | undefined;
 }
 
 /** Undefined when this node does not lead. The next purge has the same phase as in the list of purges. */
 export async function leaderStatus(
-  { cluster, sessions }: Pick<NodeApi, 'cluster' | 'sessions'>,
+  { cluster, sessions, backups }: Pick<ClusterHandlersDeps, 'cluster' | 'sessions' | 'backups'>,
   clock: Clock,
 ): Promise<ResponseOf<'GetLeaderStatus'> | undefined> {
   const view = await cluster.leaderView();
   if (view === undefined) return undefined;
-  return toLeaderStatus(view, livePurgeView(view.purge, view.summary, clock.wallMs(), sessions.asLeader()));
+  const live = livePurgeView(view.purge, view.summary, clock.wallMs(), sessions.asLeader());
+  return toLeaderStatus(view, live, backups?.status());
 }
 
 export function clusterHandlers({
@@ -40,6 +43,7 @@ export function clusterHandlers({
   clock,
   backupTo,
   backupsShareDisk,
+  backups,
 }: ClusterHandlersDeps): HandlersOf<
   | 'GetLeaderStatus'
   | 'GetNodeStatus'
@@ -49,9 +53,9 @@ export function clusterHandlers({
   | 'RemoveMember'
   | 'Backup'
 > {
-  const backups = new BackupRunner(cluster, clock);
+  const runner = new BackupRunner(cluster, clock);
   return {
-    GetLeaderStatus: () => leaderStatus({ cluster, sessions }, clock),
+    GetLeaderStatus: () => leaderStatus({ cluster, sessions, backups }, clock),
     GetNodeStatus: async () =>
       toNodeStatus(
         await cluster.nodeView(),
@@ -89,6 +93,6 @@ export function clusterHandlers({
       const { configuration } = await cluster.removeMember(id, call);
       return { members: toMembers(configuration) };
     },
-    Backup: (request, scope) => backups.serve(request, scope),
+    Backup: (request, scope) => runner.serve(request, scope),
   };
 }

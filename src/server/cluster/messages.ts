@@ -1,4 +1,5 @@
 /** The cluster: validates changes of membership, and converts the views of the leader and of a node to messages. */
+import type { BackupStatus } from '../../backup/watched-place.js';
 import { STREAM_STATES } from '../../catalog/types.js';
 import type { AddMemberRequest__Output } from '../../generated/sexton/v1/AddMemberRequest.js';
 import type { Alarm__Output } from '../../generated/sexton/v1/Alarm.js';
@@ -118,7 +119,11 @@ const WIRE_ROLE = {
   learner: 'NODE_ROLE_LEARNER',
 } as const satisfies Record<Role, string>;
 
-export function toLeaderStatus(view: LeaderView, live?: LivePurgeView): GetLeaderStatusResponse__Output {
+export function toLeaderStatus(
+  view: LeaderView,
+  live?: LivePurgeView,
+  backups?: BackupStatus,
+): GetLeaderStatusResponse__Output {
   const { summary, nextPurge } = view;
   const leader = view.peers.find((peer) => peer.id === view.leaderId);
   return {
@@ -138,6 +143,8 @@ export function toLeaderStatus(view: LeaderView, live?: LivePurgeView): GetLeade
     alarms: worstFirst(view.alarms).map(toAlarm),
     links: view.links.map(toLink),
     featureLevelWaitsFor: [...view.featureLevelWaitsFor],
+    lastBackupTime: toTimestamp(backups?.lastBackupMs),
+    backupsLocked: backups?.isLocked ?? false,
     nextPurge: nextPurge
       ? { ...nextPurge, stream: nextPurge.stream ? toStream(nextPurge.stream, live) : null }
       : null,

@@ -46,6 +46,13 @@ const LEADER_STATUS = {
 };
 
 describe('status', () => {
+  it('gives the age of the last backup only with --verbose', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, lastBackupTime: seconds(1) }));
+    expect((await ask([node], ['status', '--verbose'])).stdout).toMatch(/^last backup +\d+d.* ago$/m);
+    expect((await ask([node], ['status'])).stdout).not.toContain('last backup');
+  });
+
   it('does not hide purges that have begun behind the next one', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     const nextPurge = { stream: { name: 'web', state: 'STREAM_STATE_DELETED' }, streamCount: 3 };
