@@ -1,5 +1,6 @@
 /** All benchmarks, in the order in which they are listed and run. Each gives a figure in the manual, or runs in the soak. */
 import { ageingBench } from './benches/ageing.js';
+import { BACKUP_BENCHES } from './benches/backups.js';
 import { readBench, writeBench } from './benches/calls.js';
 import { DISTANCE_BENCHES } from './benches/distance.js';
 import { writeDuringPurgeBench } from './benches/disturbed-writes.js';
@@ -26,6 +27,7 @@ export const BENCHES: readonly Bench[] = [
   ageingBench,
   idleBench,
   writeDuringPurgeBench,
+  ...BACKUP_BENCHES,
   ...SESSION_BENCHES,
   gatewayBench,
   gatewayWithDeletesBench,

@@ -3,7 +3,7 @@ import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { SextonClient } from '../../../src/client/index.js';
 import { parseableObjects } from '../../../src/demo/parseable-layout.js';
 import type { Context } from '../suite/bench.js';
-import { SextonSystem } from './sexton-system.js';
+import { type SextonOptions, SextonSystem } from './sexton-system.js';
 import { until } from './waiting.js';
 
 const BUCKET = 'bench';
@@ -15,22 +15,27 @@ export const GRACE_PERIOD_MS = 1;
 
 export class PurgeStage {
   readonly system: SextonSystem;
-  readonly #endpoint: S3Endpoint;
+  readonly endpoint: S3Endpoint;
   #streams = 0;
 
   private constructor(system: SextonSystem, endpoint: S3Endpoint) {
     this.system = system;
-    this.#endpoint = endpoint;
+    this.endpoint = endpoint;
   }
 
   /** `requestLatencyMs`: the time that the store adds to every request. */
-  static async start(context: Context, requestLatencyMs = 0): Promise<PurgeStage> {
+  static async start(
+    context: Context,
+    requestLatencyMs = 0,
+    options: Pick<SextonOptions, 'build' | 'members'> = {},
+  ): Promise<PurgeStage> {
     const endpoint = await S3Endpoint.start(
       requestLatencyMs === 0 ? {} : { onRequest: () => ({ kind: 'delay', delayMs: requestLatencyMs }) },
     );
     context.cleanup.add(() => endpoint.stop());
     endpoint.createBucket(BUCKET);
     const system = await SextonSystem.start(context, {
+      ...options,
       objectStore: `${endpoint.storeUrl(BUCKET)}&region=${REGION}&path-style=true`,
       env: { ...process.env, ...endpoint.environment },
     });
@@ -41,7 +46,7 @@ export class PurgeStage {
   async prepare(objects: number): Promise<string> {
     const name = `purged-${this.#streams++}`;
     await this.system.client.createStream({ name, prefix: `${name}/` });
-    const bucket = this.#endpoint.buckets.get(BUCKET);
+    const bucket = this.endpoint.buckets.get(BUCKET);
     const data = Buffer.from('PAR1');
     for (const { key, body } of parseableObjects(name, objects, FIRST_OBJECT_MS)) {
       // The purge reads the metadata of a stream, which therefore needs its own etag.
@@ -55,7 +60,7 @@ export class PurgeStage {
   async purge(name: string): Promise<void> {
     await purge(this.system.client, name);
     // The endpoint remembers every delete request.
-    this.#endpoint.deletes.length = 0;
+    this.endpoint.deletes.length = 0;
   }
 }
 
