@@ -70,7 +70,7 @@ export class BackupPruner {
       if (read !== undefined && read.uid !== clusterUid()) kept.set(name, read);
     }
     for (const [name, contents] of kept) this.#foreign.set(name, contents);
-    this.#report(names);
+    this.#report();
   }
 
   /** False: the backup location has refused. The new backup is complete all the same. */
@@ -89,15 +89,14 @@ export class BackupPruner {
     }
   }
 
-  #report(names: readonly string[]): void {
+  #report(): void {
     const { place, logger } = this.#deps;
-    const newest = names.findLast((name) => this.#foreign.get(name)?.isDamaged === false);
     logger.warn(
-      { event: 'backup.kept', place: place.description, count: this.#foreign.size, newest },
-      newest === undefined
+      { event: 'backup.kept', place: place.description, count: this.#foreign.size },
+      this.#foreign.values().every(({ isDamaged }) => isDamaged)
         ? 'found damaged backups; they are never removed'
         : 'found backups of another cluster with this name; they are never removed. ' +
-            "If this cluster has lost its data, restore the one in the field 'newest', unless another such warning names a later one",
+            "If this cluster has lost its data, 'sexton backup list' shows the backup to restore",
     );
   }
 

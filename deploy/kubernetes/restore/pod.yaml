@@ -1,9 +1,10 @@
 # Steps 1 and 2 of a restore (docs/operating/backup.md#restore) in Kubernetes, with Helm or without. They turn logs-eu-1 into
 # logs-eu-2. The new cluster gets its own folder on each volume, so the old files stay where they are.
 #
-# First set the members' image in the pod below. If a node is dead, declare it out of service: see "A dead node" in
-# docs/operating/kubernetes.md. Then replace each volume that is lost, or cannot leave a dead node, here the second.
-# The pod of such a volume is Pending. The first command checks that, so a pod that runs keeps its volume.
+# First set the members' image in the pod below. It reads the backups with their ConfigMap and Secret. If they also need a
+# ServiceAccount, a label or a volume to reach the store, add those. If a node is dead, declare it out of service: see
+# "A dead node" in docs/operating/kubernetes.md. Then replace each volume that is lost, or cannot leave a dead node, here the
+# second. The pod of such a volume is Pending. The first command checks that, so a pod that runs keeps its volume.
 #
 #   pod=sexton-2
 #   kubectl -n sexton wait --for 'jsonpath={.status.phase}=Pending' pod/$pod --timeout 10s &&
@@ -19,20 +20,23 @@
 #     for id in 1 2 3; do sed "s/ORDINAL/$id/" deploy/kubernetes/restore/pod.yaml | kubectl -n sexton apply -f -; done &&
 #     kubectl -n sexton wait --for condition=Ready pod/restore-1 pod/restore-2 pod/restore-3 --timeout 5m
 #
-# 2. Save a backup from each volume that has survived, here the first. After an earlier restore, give the folder of that one.
-#    Then choose among these and the scheduled backups as the guide says, and put your choice into sexton.backup.
-#    The scheduled ones are at SEXTON_BACKUP_TO, or without that setting below .sexton/backups/ in the members' bucket.
+# 2. Save a backup from each volume that has survived, here the first, and copy it to every pod. After an earlier restore, give
+#    the folder of that one.
 #
 #   kubectl -n sexton exec restore-1 -- sexton backup save --from-data-dir /var/lib/sexton /backups/last.backup &&
-#     kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup
+#     kubectl -n sexton cp restore-1:/backups/last.backup last-1.backup &&
+#     for id in 1 2 3; do kubectl -n sexton cp last-1.backup restore-$id:/backups/last-1.backup; done
 #
-# 3. Restore each member. If you repeat the restore, choose another folder.
+#    Compare all of those with the scheduled backups. The last line names the one to restore.
 #
-#   peers=sexton-peers.sexton.svc:7401
+#   kubectl -n sexton exec restore-1 -- sexton backup list /backups/last-1.backup
+#
+# 3. Restore each member from that backup. If you repeat the restore, choose another folder.
+#
+#   backup=logs-eu-1-20261221T041500Z.recent.backup peers=sexton-peers.sexton.svc:7401
 #   restore() {
-#     kubectl -n sexton cp sexton.backup restore-$1:/backups/sexton.backup &&
-#       kubectl -n sexton exec restore-$1 -- sexton restore /backups/sexton.backup --cluster-id logs-eu-2 --member-id $1 \
-#         --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
+#     kubectl -n sexton exec restore-$1 -- sexton restore $backup --cluster-id logs-eu-2 --member-id $1 \
+#       --members 1=sexton-1.$peers,2=sexton-2.$peers,3=sexton-3.$peers --data-dir /var/lib/sexton/logs-eu-2
 #   }
 #   restore 1 && restore 2 && restore 3 && kubectl -n sexton delete pod restore-1 restore-2 restore-3
 #
@@ -71,6 +75,12 @@ spec:
       image: sexton
       imagePullPolicy: IfNotPresent
       command: [tini, --, sleep, infinity]
+      envFrom:
+        - configMapRef:
+            name: sexton
+        - secretRef:
+            name: sexton-object-store
+            optional: true
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true

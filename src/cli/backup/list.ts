@@ -3,6 +3,7 @@ import { Argument } from 'commander';
 import type { BackupList, DescribedBackup } from '../../backup/backup-list.js';
 import type { FoundBackup } from '../../backup/backup-reading.js';
 import type { MemberStores } from '../../backup/member-location.js';
+import { abortable } from '../../shared/abort.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS, isUnrecoverable } from '../../shared/fatal.js';
@@ -61,7 +62,7 @@ export const listCommand = localCommand({
     try {
       const stores = await memberStores(flags, io);
       const listing = await withStepProgress(io, { name: 'reading the backups' }, () =>
-        read(io, stores, files),
+        abortable(read(io, stores, files), io.interrupt),
       );
       if (listing.backups.length + listing.failed.length > 0)
         printAnswer(io, flags, listing, () => listingText(listing));

@@ -50,10 +50,6 @@ export const SLIPS: readonly Slip[] = [
   { ...slip(withdrawToken, 'copy'), caughtBy: 'check' },
   slip(changeSecret, 'swap@one'),
   slip(changeSecret, 'remove@one'),
-  slip(restoreInPlace, 'distribute@one', [
-    'a member lacks the chosen backup',
-    /^ALARM {2}(NO_LEADER|no node answers)/,
-  ]),
   slip(restoreInPlace, 'restore@one'),
   slip(restoreInPlace, 'adopt', ['a stream is missing', /RECOVERY_UNFINISHED/]),
   slip(restoreInPlace, 'finish', ['earlier deletes stay paused', /RECOVERY_UNFINISHED/]),

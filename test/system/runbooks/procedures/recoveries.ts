@@ -7,15 +7,14 @@ import {
   admitWriters,
   adoptLost,
   backupInAlarm,
-  fetchFromMember,
-  fetchScheduled,
-  field,
+  chooseBackup,
+  expectRescued,
   finish,
   givenUpBackups,
-  newestBackup,
   refusedFinish,
   repeatLost,
   restoreChosen,
+  savedRevision,
   stopAndSave,
   stopEmpty,
 } from './recovery-steps.js';
@@ -49,15 +48,12 @@ async function rescue({ cluster: { desk }, workload }: Stage, { name }: Change):
   return { name, revision };
 }
 
-async function awaitBackupOf(cluster: Cluster, { revision }: Change): Promise<void> {
-  let checked = '';
-  await eventually(async () => {
-    const name = await newestBackup(cluster);
-    assert.notEqual(name, checked, `no backup has revision ${revision}`);
-    const description = await fetchScheduled(cluster, name);
-    checked = name;
-    assert(Number(field(description, 'revision').replaceAll(',', '')) >= revision, description);
-  });
+async function awaitBackupOf({ machines }: Cluster, { revision }: Change): Promise<void> {
+  const [machine] = machines;
+  assert(machine !== undefined);
+  await eventually(async () =>
+    assert((await savedRevision(machine)) >= revision, `no backup has revision ${revision}`),
+  );
 }
 
 async function stepsThreeToSix(stage: Stage, rescued: Change, hasGivenUp = false): Promise<void> {
@@ -67,12 +63,6 @@ async function stepsThreeToSix(stage: Stage, rescued: Change, hasGivenUp = false
   await repeatLost(stage, rescued.name);
   await workload.deleteForGood(await workload.create('idle'));
   await operator.step('finish', async () => finish(stage, hasGivenUp ? await givenUpBackups(cluster) : []));
-}
-
-/** The chosen backup had the changes, so nothing needs to be repeated. */
-async function expectRescued(cluster: Cluster, { name }: Change): Promise<void> {
-  const stream = (await cluster.activeStreams()).find((each) => each.name === name);
-  assert(stream?.hold !== undefined, `the restored catalog lacks the undelete or the hold of ${name}`);
 }
 
 async function loseAllDisks(stage: Stage): Promise<Change> {
@@ -87,8 +77,7 @@ export async function restoreInPlace(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const rescued = await loseAllDisks(stage);
   await Promise.all(cluster.machines.map(stopEmpty));
-  await fetchScheduled(cluster, await newestBackup(cluster));
-  await restoreChosen(stage);
+  await restoreChosen(stage, await chooseBackup(stage, []));
   await stepsThreeToSix(stage, rescued);
 }
 
@@ -96,26 +85,23 @@ export async function restoreOnNewMachines(stage: Stage): Promise<void> {
   const { cluster, workload } = stage;
   const rescued = await loseAllDisks(stage);
   for (const member of cluster.members) member.machine = await cluster.addMachine();
-  await fetchScheduled(cluster, await newestBackup(cluster));
-  await restoreChosen(stage);
+  await restoreChosen(stage, await chooseBackup(stage, []));
   await workload.connect();
   await stepsThreeToSix(stage, rescued);
 }
 
-/** Only the third member keeps its disk. Does step 1, and returns whether that member has the latest `last change`. */
-async function loseTwoDisks({ cluster, cast: [one, two, survivor] }: Stage): Promise<boolean> {
+/** Only the third member keeps its disk. Does step 1, and returns the chosen backup. */
+async function loseTwoDisks(stage: Stage): Promise<string> {
+  const [one, two, survivor] = stage.cast;
   const lost = [one.machine, two.machine];
   await onEach(lost, LOSE_DISK);
-  const [own] = await Promise.all([stopAndSave(survivor.machine), ...lost.map(stopEmpty)]);
-  const scheduled = await fetchScheduled(cluster, await newestBackup(cluster));
-  return field(own, 'last change') >= field(scheduled, 'last change');
+  await Promise.all([stopAndSave(survivor.machine), ...lost.map(stopEmpty)]);
+  return chooseBackup(stage, [survivor.machine]);
 }
 
 export async function lostMajority(stage: Stage): Promise<void> {
-  const { cluster, cast } = stage;
   const rescued = await rescue(stage, await deleteByMistake(stage, SHORT_GRACE));
-  if (await loseTwoDisks(stage)) await fetchFromMember(cluster, cast[2].machine);
-  await restoreChosen(stage);
+  await restoreChosen(stage, await loseTwoDisks(stage));
   await stepsThreeToSix(stage, rescued);
 }
 
@@ -127,9 +113,9 @@ export async function staleSurvivor(stage: Stage): Promise<void> {
   await cast[2].machine.run('systemctl stop sexton');
   const rescued = await rescue(stage, mistake);
   await awaitBackupOf(cluster, rescued);
-  assert(!(await loseTwoDisks(stage)), 'the page would choose the stale survivor');
-  await fetchFromMember(cluster, cast[2].machine);
-  await restoreChosen(stage);
+  const stale = `/root/last-${cast[2].machine.host}.backup`;
+  assert.notEqual(await loseTwoDisks(stage), stale, 'the page would choose the stale survivor');
+  await restoreChosen(stage, stale);
   await admitWriters(cluster);
   await refusedFinish(cluster);
   await restoreNamedBackup(stage, rescued, oldName);
@@ -139,9 +125,9 @@ async function restoreNamedBackup(stage: Stage, rescued: Change, oldName?: strin
   const { cluster } = stage;
   const named = await backupInAlarm(cluster);
   await Promise.all(cluster.machines.map(stopAndSave));
-  await fetchScheduled(cluster, named);
-  await restoreChosen(stage, oldName);
-  await expectRescued(cluster, rescued);
+  assert.equal(await chooseBackup(stage, cluster.machines), named, 'the alarm and the list differ');
+  await restoreChosen(stage, named, oldName);
+  await expectRescued(cluster, rescued.name);
   await stepsThreeToSix(stage, rescued, oldName !== undefined);
 }
 
@@ -169,7 +155,7 @@ export async function rollbackAndRestore(stage: Stage): Promise<void> {
 export async function rollbackAndContinue(stage: Stage): Promise<void> {
   const { cluster, workload } = stage;
   const { name } = await rollBackAllDisks(stage);
-  assert.match(await adoptLost(stage), new RegExp(`Undelete.*"${name}"`));
+  assert.match(await adoptLost(stage), new RegExp(`DeleteStream.*"${name}"`));
   await admitWriters(cluster);
   const later = await workload.create('idle');
   await workload.deleteForGood(later);

@@ -1,36 +1,29 @@
 /** The six steps of "Restore" in docs/operating/backup.md, with the decisions that the page leaves to the operator. */
 import assert from 'node:assert/strict';
+import type { BackupList } from '../../../../src/backup/backup-list.js';
 import { type Cluster, EXAMPLE_HOSTS, EXAMPLE_MEMBERS, listed } from '../cluster.js';
 import { eventually } from '../eventually.js';
 import type { Machine } from '../machine.js';
 import { adapt, blocks, lines, section } from '../page.js';
-import { onEach, type Stage } from './stage.js';
+import type { Stage } from './stage.js';
 
 const step = (number: number): string => section('docs/operating/backup.md', `${number}. `);
-const CHOOSE = blocks(step(1), 'stop', 'fetch', 'distribute');
-const FETCH = lines(CHOOSE.fetch, 'list', 'copy', 'verify');
+const CHOOSE = blocks(step(1), 'stop', 'copy', 'list');
+const COPY = lines(CHOOSE.copy, 'collect', 'distribute');
+const LIST_SCHEDULED = adapt(CHOOSE.list, { ' ~/last-*.backup': '' });
 const { restore: RESTORE } = blocks(step(2), 'restore');
 const { adopt: ADOPT, logs: READ_LOGS } = blocks(step(3), 'adopt', 'logs');
 const { resume: RESUME } = blocks(step(4), 'resume');
-const LOST = blocks(step(5), 'look', 'repeat');
-const REPEAT = lines(LOST.repeat, 'undelete', 'hold', 'pause', 'policy');
-const FINISH = blocks(step(6), 'preview', 'confirm');
+const FINISH = { ...blocks(step(5), 'preview'), ...blocks(step(6), 'confirm') };
 const BACKUP_NAME = /logs-eu-\d+-\d{8}T\d{6}Z[\w.]*\.backup/;
 
-/** The value of a line that `backup save`, `backup verify` or a `stream` command has printed. */
-export function field(output: string, name: string): string {
-  const value = new RegExp(`^${name} +(\\S+)`, 'm').exec(output)?.[1];
-  assert(value !== undefined, `no line "${name}" in:\n${output}`);
-  return value;
-}
-
-function onHosts(script: string, { machines }: Cluster): string {
+function onHosts(script: string, machines: readonly Machine[]): string {
   return adapt(script, { [EXAMPLE_HOSTS]: machines.map(({ host }) => host).join(' ') });
 }
 
-/** Step 1 on a machine that has its data. Returns the description of its backup. */
-export function stopAndSave(machine: Machine): Promise<string> {
-  return machine.run(CHOOSE.stop);
+/** Step 1 on a machine that has its data. */
+export async function stopAndSave(machine: Machine): Promise<void> {
+  await machine.run(CHOOSE.stop);
 }
 
 /** Step 1 on a machine that has lost its data. */
@@ -38,10 +31,22 @@ export async function stopEmpty(machine: Machine): Promise<void> {
   await assert.rejects(machine.run(CHOOSE.stop), /^(error|mv): /m);
 }
 
-export async function newestBackup({ desk }: Cluster): Promise<string> {
-  const timeOf = (name: string): string => name.slice(name.lastIndexOf('-'));
-  const names = (await desk.run(FETCH.list)).split('\n').filter((name) => name.endsWith('.backup'));
-  return names.reduce((newest, name) => (timeOf(name) > timeOf(newest) ? name : newest));
+/** The revision of the scheduled backup that `backup list` chooses. */
+export async function savedRevision(machine: Machine): Promise<number> {
+  const { restore } = JSON.parse(await machine.run(`${LIST_SCHEDULED} -o json`)) as BackupList;
+  return restore[0]?.revision ?? 0;
+}
+
+/** The end of step 1. `survivors` have saved a backup. Returns the name of the one to restore. */
+export async function chooseBackup({ cluster, cast }: Stage, survivors: readonly Machine[]): Promise<string> {
+  if (survivors.length > 0)
+    await cluster.desk.run(
+      `${onHosts(COPY.collect, survivors)}\n${onHosts(COPY.distribute, cluster.machines)}`,
+    );
+  const output = await cast[0].machine.run(survivors.length > 0 ? CHOOSE.list : LIST_SCHEDULED);
+  const name = /\nRestore (\S+) .*\n$/.exec(output)?.[1];
+  assert(name !== undefined, `the last line names no backup:\n${output}`);
+  return name;
 }
 
 export function backupInAlarm({ desk }: Cluster): Promise<string> {
@@ -53,38 +58,24 @@ export function backupInAlarm({ desk }: Cluster): Promise<string> {
   });
 }
 
-/** Makes a scheduled backup the chosen one, and returns its description. */
-export function fetchScheduled({ desk }: Cluster, name: string): Promise<string> {
-  return desk.run(`${FETCH.copy.replace(BACKUP_NAME, name)}\n${FETCH.verify}`);
-}
-
-export async function fetchFromMember({ desk }: Cluster, { host }: Machine): Promise<void> {
-  await desk.run(`scp root@${host}:last.backup sexton.backup`);
-}
-
-/** The end of step 1, and step 2. */
+/** Step 2. */
 export async function restoreChosen(
   stage: Stage,
+  backup: string,
   oldName: string = stage.cluster.setting('SEXTON_CLUSTER_ID'),
 ): Promise<void> {
   const { cluster, cast, operator } = stage;
-  await operator.onEach('distribute', cast, ({ machine }) =>
-    cluster.desk.run(adapt(CHOOSE.distribute, { [EXAMPLE_HOSTS]: machine.host })),
-  );
   for (const [at, member] of cast.entries()) member.id = at + 1;
   const script = adapt(RESTORE, {
     [EXAMPLE_MEMBERS]: listed(...cast),
+    'logs-eu-1-20261221T041500Z.recent.backup': backup,
     'logs-eu-1': oldName,
     'logs-eu-2': oldName.replace(/\d+$/, (number) => String(Number(number) + 1)),
   });
   await operator.onEach('restore', cast, ({ id, machine }) =>
     machine.run(adapt(script, { 'id=1': `id=${id}` })),
   );
-  if ((await operator.review()).includes('distribute@one')) {
-    // That member has restored the file that an earlier recovery left there. The cluster has not begun, so it has nothing to save.
-    await onEach(cluster.machines, 'systemctl stop sexton; rm -r /var/lib/sexton');
-    await restoreChosen(stage, oldName);
-  }
+  await operator.review();
   await cluster.ready(...cluster.machines);
 }
 
@@ -96,7 +87,7 @@ export async function adoptLost({ cluster, workload }: Stage): Promise<string> {
     await desk.run(`${command} --yes`);
   for (const { name } of await cluster.activeStreams())
     if (workload.deleted.has(name)) await workload.deleteForGood(name);
-  return desk.run(onHosts(READ_LOGS, cluster));
+  return desk.run(onHosts(READ_LOGS, cluster.machines));
 }
 
 /** Step 4. */
@@ -105,14 +96,16 @@ export async function admitWriters({ desk }: Cluster): Promise<void> {
   assert.match(await eventually(() => desk.run('sexton status')), /RECOVERY_UNFINISHED/);
 }
 
-/** Step 5. `rescued` was undeleted and held before the accident. */
+/** Step 5. `rescued` was undeleted and held before the accident, and only the printed commands may bring that back. */
 export async function repeatLost({ cluster }: Stage, rescued: string): Promise<void> {
-  const { desk } = cluster;
-  await desk.run(LOST.look);
-  const active = await cluster.activeStreams();
-  const stream = active.find(({ name }) => name === rescued);
-  if (stream === undefined) await desk.run(adapt(REPEAT.undelete, { web: rescued }));
-  if (stream?.hold === undefined) await desk.run(adapt(REPEAT.hold, { api: rescued }));
+  const output = await cluster.desk.run(`${FINISH.preview} || test $? = 4`);
+  for (const command of output.match(/(?<=^ {4})sexton .*/gm) ?? []) await cluster.desk.run(command);
+  await expectRescued(cluster, rescued);
+}
+
+export async function expectRescued(cluster: Cluster, rescued: string): Promise<void> {
+  const stream = (await cluster.activeStreams()).find(({ name }) => name === rescued);
+  assert(stream?.hold !== undefined, `the catalog lacks the undelete or the hold of ${rescued}`);
 }
 
 /** Step 6. The operator then confirms the deletes that were repeated. */
