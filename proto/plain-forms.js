@@ -82,6 +82,8 @@ export const PLAIN_FORMS = {
   CheckLeftOut: {},
   RepairStep: {},
   RepairAnswer: { message: 'RepairStreamResponse' },
+  RetentionWork: {},
+  RetentionWorkList: { message: 'ListRetentionWorkResponse' },
 
   // Usage
   Amount: {},

@@ -732,8 +732,7 @@ groups:
 
       - alert: SextonRetentionNotSuspended
         expr: max by (job, namespace) (sexton_alarms{kind="retention_not_suspended"}) > 0
-        # Each new hold raises the alarm for about a minute.
-        for: 3m
+        for: 1m
         labels:
           severity: critical
         annotations:
@@ -741,6 +740,17 @@ groups:
           description: >-
             `sexton status` names the node and the cause. Start the helper if it is down. A node that is down runs its
             retention as soon as it starts: first read docs/parseable/alarms.md.
+
+      - alert: SextonRetentionNotRestored
+        expr: max by (job, namespace) (sexton_alarms{kind="retention_not_restored"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Parseable's retention of a released stream of {{ $labels.job }} may still be suspended"
+          description: >-
+            No day of that stream expires meanwhile. `sexton status` names the node and the cause: see
+            docs/parseable/alarms.md.
 
       - alert: SextonClientsStillSending
         expr: max by (job, namespace) (sexton_alarms{kind="clients_still_sending"}) > 0

@@ -60,10 +60,10 @@ import {
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
  * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true. 13: `origin`.
- * 14: `deleteNote` and `lateEvents`.
+ * 14: `deleteNote` and `lateEvents`. 15: `wasHeld`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 14;
+const RECORD_VERSION = 15;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -94,6 +94,7 @@ const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }
 const LATE_EVENTS = optional(object<LateEvents>({ firstTimeMs: varint, latestTimeMs: varint, sender: text }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if (stream.wasHeld) return 15;
   if ((stream.deleteNote ?? stream.lateEvents) !== undefined) return 14;
   if (stream.origin !== undefined) return 13;
   if (stream.purge.wasEmptied) return 12;
@@ -176,6 +177,7 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     writer.string(stream.deleteNote ?? '');
     LATE_EVENTS.write(writer, stream.lateEvents);
   }
+  if (version >= 15) writer.bool(stream.wasHeld ?? false);
   return writer.finish();
 }
 
@@ -254,6 +256,7 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream, 'deleteNote', unlessEmpty(reader.string()));
     setIfPresent(stream, 'lateEvents', LATE_EVENTS.read(reader));
   }
+  if (version >= 15 && reader.bool()) stream.wasHeld = true;
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

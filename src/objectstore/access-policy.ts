@@ -90,6 +90,7 @@ function s3AccessPolicy({ bucket, region, kmsKeyId }: S3Config, setup: AccessSet
       below(setup.isMetadataOnly ? [...METADATA_KEYS, `${BACKUP_PREFIX}*`] : ['*']),
     ),
     allow('WriteOwnObjects', ['s3:PutObject'], below(['.sexton/*'])),
+    allow('SuspendRetentions', ['s3:PutObject'], below(['*/.stream/.stream.json'])),
   ];
   if (setup.allowsRepair) statements.push(allow('Repair', ['s3:PutObject'], below(REPAIR_KEYS)));
   const backups = backupPath(setup.backupTo);

@@ -18,6 +18,11 @@ export interface ObjectInfo {
   readonly isLink?: true;
 }
 
+export interface ListedObject {
+  readonly key: string;
+  readonly etag: string;
+}
+
 export interface VersionInfo extends ObjectInfo {
   /** 'null' on a bucket that was never versioned. */
   readonly versionId: string;
@@ -199,6 +204,11 @@ export interface ObjectStore {
     options: { readonly ifNoneMatch?: boolean },
     call: CallOptions,
   ): Promise<void>;
+  /**
+   * Like {@link putObject}, for a file of another program. Throws PRECONDITION_FAILED unless the object still has the etag of its
+   * listing, and UNSUPPORTED if the server would ignore that condition. Absent: the store has no such write.
+   */
+  replaceObject?(listed: ListedObject, body: Uint8Array, call: CallOptions): Promise<void>;
   /** Undefined: no such object. Throws INVALID with the code `EntityTooLarge` above `maxBytes`, without reading the rest. */
   getObject(key: string, call: ReadOptions): Promise<Uint8Array | undefined>;
   deleteObject(key: string, call: CallOptions): Promise<void>;

@@ -130,7 +130,7 @@ export const ALARMS = {
   },
   RETENTION_NOT_SUSPENDED: {
     severity: 'critical',
-    waitMs: 3 * MINUTE_MS,
+    waitMs: MINUTE_MS,
     title: "Parseable's retention may still delete days of a held stream.",
     next: 'sexton stream list --held',
     mayNameStreams: true,
@@ -338,6 +338,13 @@ export const ALARMS = {
     waitMs: 15 * MINUTE_MS,
     title: 'Deleted streams still receive events.',
     next: 'sexton purge list --phase DRAINING',
+    mayNameStreams: true,
+  },
+  RETENTION_NOT_RESTORED: {
+    severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
+    title: "Parseable's retention of a stream that is no longer held may still be suspended.",
+    next: 'sexton doctor',
     mayNameStreams: true,
   },
   SCAN_FAILING: {

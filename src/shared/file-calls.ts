@@ -4,6 +4,8 @@ import * as frequent from './frequent-file-calls.js';
 import type { ThreadShare } from './thread-share.js';
 
 const PATH_CALLS = [
+  'chmod',
+  'chown',
   'link',
   'lstat',
   'mkdir',

@@ -3,5 +3,29 @@
 /** The longest retention that Parseable accepts, about 100 years. It deletes nothing, and a suspended retention has this duration. */
 export const RETENTION_DAYS_MAX = 36_500;
 
-/** Held streams in one report of the helper. */
+/** Begins the description of a suspended retention. Stored in Parseable, and therefore permanent. */
+export const SUSPENDED_MARK = 'Suspended by Sexton while the stream is held. Afterwards: ';
+
+/** From this feature level on, the catalog records which streams were held. */
+export const WAS_HELD_LEVEL = 46;
+
+/** Streams in each list of a report of the helper. */
 export const SUSPENSIONS_MAX = 10_000;
+
+interface Rule {
+  readonly description: string;
+  readonly action: string;
+  readonly duration: string;
+}
+
+/** The rules that delete nothing, and from which `rules` can be restored. */
+export function suspensionOf(rules: readonly unknown[]): readonly Rule[] {
+  const description = SUSPENDED_MARK + JSON.stringify(rules);
+  return [{ description, action: 'delete', duration: `${RETENTION_DAYS_MAX}d` }];
+}
+
+/** Whoever changes the duration in the console keeps the description, and has set a new rule. */
+export function isSuspension({ description, duration }: Partial<Record<keyof Rule, unknown>>): boolean {
+  const isMarked = typeof description === 'string' && description.startsWith(SUSPENDED_MARK);
+  return isMarked && duration === `${RETENTION_DAYS_MAX}d`;
+}

@@ -44,6 +44,8 @@ export const BESIDE_PARSEABLE: Reasons = {
   HOT_TIER_REMAINS: () => true,
   // The simulated nodes have no retention, and their helper therefore confirms no hold.
   RETENTION_NOT_SUSPENDED: () => true,
+  // Their helper may be silent at a release.
+  RETENTION_NOT_RESTORED: () => true,
 };
 
 /** For worlds whose people may leave a deleted stream undecided, or all purges paused. */

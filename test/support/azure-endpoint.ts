@@ -124,6 +124,8 @@ export class AzureEndpoint {
     if (method === 'PUT') {
       if (!this.ignoresConditions && current !== undefined && header('if-none-match') === '*')
         return refusal(409, 'BlobAlreadyExists');
+      if (![undefined, `"${current?.etag}"`].includes(header('if-match')))
+        return refusal(412, 'ConditionNotMet');
       const { version } = this.put(name, body);
       return { status: 201, headers: version === undefined ? {} : { 'x-ms-version-id': version } };
     }

@@ -71,7 +71,11 @@ function holdStream(context: ExecutionContext, stream: StreamRecord, command: Ho
   );
 }
 
-function releaseHold({ nowMs }: ExecutionContext, stream: StreamRecord, { reason }: ReleaseHold): Outcome {
+function releaseHold(
+  { nowMs, reader }: ExecutionContext,
+  stream: StreamRecord,
+  { reason }: ReleaseHold,
+): Outcome {
   if (stream.hold === undefined) return unchanged(stream);
   const holds = holdsOf(stream);
   const kept = reason === undefined ? [] : holds.filter((hold) => hold.reason !== reason);
@@ -79,8 +83,9 @@ function releaseHold({ nowMs }: ExecutionContext, stream: StreamRecord, { reason
   // The grace period stands still from the time of the oldest hold. When that time moves, the deadline moves with it.
   const heldMs = (kept[0]?.timeMs ?? nowMs) - stream.hold.timeMs;
   const hadGraceLeft = stream.state === 'DELETED' && tombstoneOf(stream).purgeAfterMs > stream.hold.timeMs;
-  if (!hadGraceLeft || heldMs === 0) return annotated(stream, holdFields(kept));
-  return annotated(stream, { ...holdFields(kept), ...postponedBy(stream, heldMs) });
+  const fields = { ...holdFields(kept), ...(hasFeature(reader, 'wasHeld') && { wasHeld: true as const }) };
+  if (!hadGraceLeft || heldMs === 0) return annotated(stream, fields);
+  return annotated(stream, { ...fields, ...postponedBy(stream, heldMs) });
 }
 
 function approvePurge(context: ExecutionContext, stream: StreamRecord, command: ApprovePurge): Outcome {

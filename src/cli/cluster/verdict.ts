@@ -1,7 +1,7 @@
 /** What `sexton status` prints first: that all is well, or what is not. */
 import type { LeaderStatus, NodeStatus, PurgeSummary } from '../../client/index.js';
 import type { SextonError } from '../../shared/errors.js';
-import { printable } from '../../shared/text.js';
+import { counted, printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { alarmLines } from './alarms.js';
@@ -58,6 +58,19 @@ function unfinishedText(
   return `the members run different versions (${list}): finish the upgrade`;
 }
 
+/** That is no alarm until it is overdue. Undefined: the helper has confirmed every hold and release. */
+function pendingRetentionsText({
+  retentionsSuspending,
+  retentionsRestoring,
+}: LeaderStatus): string | undefined {
+  const parts = [
+    retentionsSuspending > 0 && `suspended for ${counted(retentionsSuspending, 'held stream')}`,
+    retentionsRestoring > 0 && `restored for ${counted(retentionsRestoring, 'released stream')}`,
+  ].filter(Boolean);
+  if (parts.length === 0) return undefined;
+  return `no alarm, but the helper has yet to confirm that Parseable's retention is ${parts.join(', and ')}`;
+}
+
 /** One line, or the alarms. */
 export function verdictText(
   status: LeaderStatus,
@@ -71,6 +84,8 @@ export function verdictText(
   const retrying = retryingText(purges);
   if (retrying !== undefined)
     return line('WARNING', `${retrying}${purges.retrying === 0 ? '' : "; see 'sexton purge list'"}`);
+  const retentions = pendingRetentionsText(status);
+  if (retentions !== undefined) return line('PENDING', retentions);
   const unreported = unreportedText(status);
   if (unreported !== undefined) return line('OK', `no alarm so far, but ${unreported}; see 'sexton doctor'`);
   const unfinished = unfinishedText(status, nodes);

@@ -15,7 +15,7 @@ export function warnAfterHold(io: CliIo, client: SextonClient, stream: Stream): 
   return warnOfFindings(io, client, [stream], (cause) =>
     warn(
       io,
-      `could not check whether ${qualifiedName(stream)} has a retention or is being deleted by Parseable (${cause}); beside Parseable, run 'sexton check'. 'sexton status' has an alarm until the helper has suspended a retention`,
+      `could not check whether ${qualifiedName(stream)} has a retention or is being deleted by Parseable (${cause}); beside Parseable, run 'sexton check'. 'sexton status' shows whether the helper has suspended a retention`,
     ),
   );
 }

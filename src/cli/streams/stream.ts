@@ -19,6 +19,7 @@ import { jsonLine, type ListFormat, printPages } from '../terminal/print.js';
 import { paintFor } from '../terminal/style.js';
 import { deleteCommand } from './delete.js';
 import { HiddenIncarnations, othersWithData, printChange, printWithOthers } from './other-incarnations.js';
+import { notePendingRetention } from './pending-retentions.js';
 import { DELETED_TABLE, HELD_TABLE, PAUSED_TABLE, STREAM_COLUMNS, streamRow } from './render.js';
 import {
   DELETED_BY,
@@ -157,6 +158,7 @@ async function get(io: CliIo, flags: GetFlags, client: SextonClient, name: strin
   }
   if (!flags.local) stream = await withLivePhase(io, client, stream);
   printWithOthers(io, { ...flags, showsEtag: true }, stream, await othersWithData(client, stream, options));
+  if (!flags.local) await notePendingRetention(io, client, stream);
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {

@@ -26,6 +26,7 @@ const COLOR_OF_WORD: Readonly<Record<string, Color>> = {
   DAMAGE: 'red',
   INCOMPLETE: 'red',
   NOTICE: 'yellow',
+  PENDING: 'yellow',
   WARNING: 'yellow',
   OK: 'green',
   UP: 'green',

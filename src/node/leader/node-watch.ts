@@ -15,12 +15,15 @@ import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { AlarmView } from '../api/alarm.js';
+import type { LeaderRetentions } from '../api/retentions-api.js';
 import type { NodeReleases, SessionReport } from '../api/session-api.js';
 import type { SessionLeases } from './session-leases.js';
 
 /** The events that the session service passes on. */
 export interface NodeWatch extends NodeAnswers {
   readonly releases: NodeReleases;
+  readonly retentions: LeaderRetentions;
+  streamChanged(stream: StreamRecord): void;
   /** The applied state of a session. `record` undefined: the session is gone. */
   learn(id: SessionId, record: SessionRecord | undefined): void;
   /** Called once, when all sessions are known and before the first report. */
@@ -70,7 +73,7 @@ export interface SessionCondition {
 }
 
 export interface NodeWatchDeps {
-  readonly storage: Pick<NodeStorage, 'catalog'>;
+  readonly storage: Pick<NodeStorage, 'catalog' | 'iterateCatalog'>;
   readonly leases: SessionLeases;
   readonly clock: Clock;
   readonly logger: Logger;

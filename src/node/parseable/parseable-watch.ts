@@ -24,7 +24,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
   const { clock, storage, logger, isAwaited } = deps;
   const health = new SessionHealth();
   const confirmations = new Confirmations();
-  const holds = new HoldConfirmations();
+  const holds = new HoldConfirmations(storage, clock);
   const events = new ReportedEvents(deps);
   const hotTiers = new HotTierSettings((nodeId) => health.helperSessionsOf(nodeId).length > 0);
   const roster = new NodeRoster({ ...deps, health, hotTiers });
@@ -36,11 +36,13 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
   };
   return {
     releases: roster,
+    retentions: holds,
+    streamChanged: (stream) => holds.streamChanged(stream),
     learn: (id, record) => {
       changeHealth(id, () => health.learn(id, record, nowMs()));
       confirmations.learn(id, record);
       events.learn(id, record);
-      holds.learn(id, record, nowMs());
+      holds.learn(id, record);
     },
     loaded: () => {
       const absences = readAbsences(storage.catalog);
@@ -59,6 +61,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
     },
     replaceOthers: (record, { by }) => roster.replaceOthers(record, by),
     tick: async () => {
+      await holds.loadIfNeeded();
       if (readSummary(storage.catalog).pausedByRestore) health.excuseGateways(nowMs());
       try {
         await roster.recordAbsences();
@@ -79,7 +82,7 @@ function watchForOneTerm(deps: NodeWatchDeps, hotTier: HotTierAlarm): NodeWatch 
       ...hotTier.alarms(storage.catalog, clock.wallMs()),
       ...sessionAlarms(health.troubles(nowMs(), isAwaited)),
       ...events.alarms(),
-      ...holds.alarms(storage.catalog, nowMs()),
+      ...holds.alarms(),
     ],
     servesParseable: () => health.knowsHelperOrGateway(),
     explainsWaits: () => {

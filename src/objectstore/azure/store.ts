@@ -14,6 +14,7 @@ import {
   type CallOptions,
   type Capabilities,
   type DeleteTarget,
+  type ListedObject,
   type ListOptions,
   type ObjectPage,
   type ObjectReader,
@@ -150,15 +151,28 @@ export class AzureStore implements ObjectStore {
     return this.#inTurn(this.#preparations, call, () => prepareDelete(targets, plan));
   }
 
-  async putObject(
+  putObject(
     key: string,
     body: Uint8Array,
     options: { readonly ifNoneMatch?: boolean },
     call: CallOptions,
   ): Promise<void> {
+    return this.#upload(key, body, options.ifNoneMatch === true ? { ifNoneMatch: '*' } : {}, call);
+  }
+
+  replaceObject({ key, etag }: ListedObject, body: Uint8Array, call: CallOptions): Promise<void> {
+    // A listing has etags without the quotes that HTTP needs.
+    return this.#upload(key, body, { ifMatch: `"${etag.replaceAll('"', '')}"` }, call);
+  }
+
+  async #upload(
+    key: string,
+    body: Uint8Array,
+    conditions: { readonly ifNoneMatch?: string; readonly ifMatch?: string },
+    call: CallOptions,
+  ): Promise<void> {
     const blob = blobOf(this.#account.container, key);
     checkObjectSize(body.length, key);
-    const conditions = options.ifNoneMatch === true ? { ifNoneMatch: '*' } : {};
     await this.#account.request(`writing ${JSON.stringify(key)}`, call, (abort) =>
       blob.upload(Buffer.from(body), body.length, { conditions, ...abort }),
     );

@@ -5,6 +5,8 @@ import { makeDirectories as makeAll } from '../../shared/volume.js';
 import { ignoreAbsent } from './errors.js';
 
 export const {
+  chmod,
+  chown,
   link,
   lstat,
   mkdir,

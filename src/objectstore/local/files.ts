@@ -15,9 +15,11 @@ import { HOUR_MS } from '../../shared/time-units.js';
 import { checkObjectSize } from '../limits.js';
 import { ObjectStoreError } from '../object-store.js';
 import { OWNERSHIP_MARKER_KEY } from '../reserved-keys.js';
-import { ConditionalDeletes } from './conditional-delete.js';
+import { ConditionalDeletes, etagOf } from './conditional-delete.js';
 import { errnoOf, ignoreAbsent, isAbsent, MOUNT_REMEDY } from './errors.js';
 import {
+  chmod,
+  chown,
   link,
   lstat,
   makeDirectories,
@@ -198,7 +200,7 @@ export class LocalFiles {
 
   /** Replaces the file of that name. With `createOnly`, throws PRECONDITION_FAILED if there is one. */
   async write(path: string, body: Uint8Array, createOnly: boolean): Promise<void> {
-    const temporary = join(await this.home(), TEMPORARY_NAME, `${this.#instance}-${this.#temporaryCount++}`);
+    const temporary = await this.#temporaryPath();
     try {
       await writeFile(temporary, body, { flag: 'wx', flush: this.#durable });
       await this.#place(temporary, path, createOnly);
@@ -209,6 +211,36 @@ export class LocalFiles {
     if (createOnly) await unlink(temporary);
     // A delete of another process may have removed the directory already. Then there is no name left to sync.
     if (this.#durable) await syncDirectory(dirname(path)).catch(ignoreAbsent);
+  }
+
+  /**
+   * The new file gets the owner and the mode of the old one, because its program must still be able to write it. A file system has
+   * no conditional rename, so the etag is compared directly before.
+   */
+  async replace(path: string, body: Uint8Array, etag: string): Promise<void> {
+    const unchanged = async (): Promise<Stats> => {
+      const stats = await lstat(path).catch(ignoreAbsent);
+      if (stats?.isFile() === true && etagOf(stats) === etag) return stats;
+      throw new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', `${path} has changed`);
+    };
+    await this.checkDirectory(dirname(path));
+    const { uid, gid, mode } = await unchanged();
+    const temporary = await this.#temporaryPath();
+    try {
+      await writeFile(temporary, body, { flag: 'wx', mode: 0o600, flush: this.#durable });
+      await chown(temporary, uid, gid);
+      await chmod(temporary, mode);
+      await unchanged();
+      await rename(temporary, path);
+    } catch (error) {
+      await unlink(temporary).catch(ignoreAbsent);
+      throw error;
+    }
+    if (this.#durable) await syncDirectory(dirname(path));
+  }
+
+  async #temporaryPath(): Promise<string> {
+    return join(await this.home(), TEMPORARY_NAME, `${this.#instance}-${this.#temporaryCount++}`);
   }
 
   async #place(temporary: string, path: string, createOnly: boolean): Promise<void> {

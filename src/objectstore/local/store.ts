@@ -27,6 +27,7 @@ import {
   type Capabilities,
   type DeleteOutcome,
   type DeleteTarget,
+  type ListedObject,
   type ListOptions,
   type ObjectPage,
   type ObjectStore,
@@ -307,6 +308,14 @@ export class LocalStore implements ObjectStore {
       checkKey(key);
       checkObjectSize(body.length, key);
       return files.write(await files.pathOf(key), body, options.ifNoneMatch ?? false);
+    });
+  }
+
+  replaceObject({ key, etag }: ListedObject, body: Uint8Array, call: CallOptions): Promise<void> {
+    return this.#run(`replacing ${JSON.stringify(key)}`, call, async (files) => {
+      checkKey(key);
+      checkObjectSize(body.length, key);
+      return files.replace(await files.pathOf(key), body, etag);
     });
   }
 

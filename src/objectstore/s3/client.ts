@@ -87,10 +87,14 @@ export class S3Calls {
   async put(
     key: string,
     body: Uint8Array,
-    options: { readonly createOnly: boolean; readonly sse?: Encryption | undefined },
+    options: {
+      readonly createOnly: boolean;
+      readonly ifMatch?: string;
+      readonly sse?: Encryption | undefined;
+    },
     exchange: Exchange,
   ): Promise<void> {
-    const condition = options.createOnly ? { IfNoneMatch: '*' } : {};
+    const condition = options.createOnly ? { IfNoneMatch: '*' } : { IfMatch: options.ifMatch };
     const input = {
       Bucket: this.#bucket,
       Key: key,

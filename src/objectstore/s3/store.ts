@@ -15,6 +15,7 @@ import {
   type Capabilities,
   type DeleteTarget,
   type ExpiryRule,
+  type ListedObject,
   type ListOptions,
   type ObjectPage,
   type ObjectStore,
@@ -28,6 +29,7 @@ import {
   type RetainedCopies,
 } from '../object-store.js';
 import { probeEitherWay } from '../probe.js';
+import { honoursWriteCondition } from './conditional-write.js';
 import { S3Calls } from './client.js';
 import { describe, type S3Config } from './config.js';
 import { prepareDelete, type DeleteDialect } from './delete.js';
@@ -76,6 +78,7 @@ export class S3Store implements ObjectStore {
   readonly #uploads: UploadDialect = { byPrefix: true, isComplete: true };
   /** The purger computes its fences from one probe, and an audit runs another one. Requests must not lose their expiry in between (P11). */
   #isSigningDecided = false;
+  #honoursWriteCondition: boolean | undefined;
 
   constructor(config: S3Config, deps: S3StoreDeps) {
     this.#config = config;
@@ -116,6 +119,7 @@ export class S3Store implements ObjectStore {
   #forgetServer(error: ObjectStoreError): void {
     this.#transport.failed(error);
     this.#createOnly.clear();
+    this.#honoursWriteCondition = undefined;
     this.#hiddenPrefixes = new HiddenPrefixes(this.#transport, () => this.#newScratch());
   }
 
@@ -200,6 +204,18 @@ export class S3Store implements ObjectStore {
       throw new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', message);
     }
     await this.#calls.put(key, body, { createOnly }, { doing, call });
+  }
+
+  async replaceObject({ key, etag }: ListedObject, body: Uint8Array, call: CallOptions): Promise<void> {
+    checkKey(key);
+    checkObjectSize(body.length, key);
+    const doing = `replacing ${JSON.stringify(key)}`;
+    this.#honoursWriteCondition ??= await honoursWriteCondition(this.#calls, this.#newScratch(), call);
+    if (!this.#honoursWriteCondition) {
+      const message = `${doing} at ${this.#transport.where}: the store is not known to honour If-Match on writes`;
+      throw new ObjectStoreError('UNSUPPORTED', undefined, message);
+    }
+    await this.#calls.put(key, body, { createOnly: false, ifMatch: etag }, { doing, call });
   }
 
   async getObject(key: string, call: ReadOptions): Promise<Uint8Array | undefined> {

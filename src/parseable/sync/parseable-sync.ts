@@ -241,7 +241,9 @@ export class ParseableSync {
     return [...this.#members].flatMap(([url, { worker }]) => {
       const session = this.#sessionOf(url);
       if (worker.node.kind === 'ingest' || session === 'RELEASED') return [];
-      return { node: worker.node, isUsable: worker.state === 'UP' && session === 'OPEN' };
+      const isOurs = session === 'OPEN';
+      const isAway = isOurs && worker.problems.nodeFault === 'AWAY';
+      return { node: worker.node, isUsable: isOurs && worker.state === 'UP', isAway };
     });
   }
 

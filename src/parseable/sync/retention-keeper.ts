@@ -2,7 +2,6 @@
  * The only settings of Parseable that the helper changes: the retention of held streams (held-retentions.ts), and that of `pstats`,
  * which would otherwise keep the values of deleted streams for ever. This file decides when that work is done.
  */
-import type { NodeProblems } from '../../client/index.js';
 import { type Clock, delay } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
@@ -10,6 +9,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { CatalogStep } from '../catalog-step.js';
 import { readFieldStatistics, STATISTICS_STREAM, type StatisticsReader } from '../field-statistics.js';
 import { StreamProblem } from '../parseable-node.js';
+import { BATCH_STREAMS, HeldEntries, type RetentionReport } from './held-entries.js';
 import { HeldRetentions, type HoldsClient } from './held-retentions.js';
 import { type RetentionNode, RetentionNodes } from './retention-nodes.js';
 import { changesOfStatistics } from './retention-rules.js';
@@ -47,6 +47,7 @@ interface Chore {
 export class RetentionKeeper {
   readonly #deps: RetentionKeeperDeps;
   readonly #nodes: RetentionNodes;
+  readonly #entries: HeldEntries;
   readonly #holds: HeldRetentions;
   readonly #listing: Chore = { failure: 'cannot list the holds', retryMs: RETRY_MS, dueMs: 0 };
   readonly #search: Chore = {
@@ -65,12 +66,13 @@ export class RetentionKeeper {
   constructor(deps: RetentionKeeperDeps) {
     this.#deps = deps;
     this.#nodes = new RetentionNodes(deps.nodes, deps.clock);
-    this.#holds = new HeldRetentions({ ...deps, nodes: this.#nodes });
+    this.#entries = new HeldEntries(deps.client, deps.logger);
+    this.#holds = new HeldRetentions({ ...deps, entries: this.#entries, nodes: this.#nodes });
   }
 
   /** For the session of a query or standalone node. */
-  reportFor(url: string): Pick<NodeProblems, 'safeHolds' | 'retentionProblem'> {
-    return this.#holds.reportFor(url);
+  reportFor(url: string): RetentionReport {
+    return this.#entries.reportFor(url);
   }
 
   /** Parseable may create `pstats` only after a delete, so each step of a purge is a reason to look. */
@@ -99,26 +101,39 @@ export class RetentionKeeper {
   }
 
   async #change(signal: AbortSignal): Promise<void> {
+    let hasMore = true;
+    while (hasMore) hasMore = await this.#changeBatch(signal);
+    if (this.#nodes.hasUsable)
+      await this.#doIfDue(this.#statistics, signal, () => this.#limitStatistics(signal));
+  }
+
+  /** Each batch begins with the latest holds. True: more streams may be due. */
+  async #changeBatch(signal: AbortSignal): Promise<boolean> {
+    if (this.#nodes.refresh()) {
+      this.#entries.hurry();
+      if (this.#statistics.dueMs < Infinity) this.#statistics.dueMs = 0;
+    }
+    if (!this.#canWork) return false;
     const revision = this.#deps.revision();
     if (revision !== this.#listedRevision)
       await this.#doIfDue(this.#listing, signal, async () => {
-        await this.#holds.listHolds(signal);
+        await this.#entries.follow(signal);
         this.#listedRevision = revision;
         return 0;
       });
-    if (this.#nodes.refresh()) {
-      this.#holds.hurry();
-      if (this.#statistics.dueMs < Infinity) this.#statistics.dueMs = 0;
-    }
-    if (!this.#nodes.hasUsable) return;
-    await this.#holds.work(signal);
-    await this.#doIfDue(this.#statistics, signal, () => this.#limitStatistics(signal));
+    const due = this.#entries.due(this.#deps.clock.monotonicMs());
+    await this.#holds.work(due, signal);
+    return due.length === BATCH_STREAMS;
+  }
+
+  get #canWork(): boolean {
+    return this.#nodes.hasUsable || this.#nodes.areAllAway;
   }
 
   async #searchIfDue(signal: AbortSignal): Promise<void> {
-    if (!this.#nodes.hasUsable) return;
+    if (!this.#canWork) return;
     await this.#doIfDue(this.#search, signal, async () => {
-      await this.#holds.search(signal);
+      await this.#entries.search(signal);
       return SEARCH_EVERY_MS;
     });
   }

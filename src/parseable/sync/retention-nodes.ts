@@ -20,6 +20,8 @@ export interface RetentionNode {
   readonly node: ParseableNode;
   /** It answers, uses Sexton's store, and this helper holds its session. */
   readonly isUsable: boolean;
+  /** It does not answer, and this helper holds its session. */
+  readonly isAway: boolean;
 }
 
 export interface Reading {
@@ -50,6 +52,25 @@ export class RetentionNodes {
     return this.#usableSinceMs.size > 0;
   }
 
+  get areAllAway(): boolean {
+    const nodes = this.#list();
+    return nodes.length > 0 && nodes.every(({ isAway }) => isAway);
+  }
+
+  /** A question to such a node can change the bucket: see {@link read}. */
+  get hasQueryNode(): boolean {
+    return this.#usableSinceMs.keys().some(({ kind }) => kind === 'query');
+  }
+
+  areUsableAmong(urls: ReadonlySet<string>): boolean {
+    return this.#usableSinceMs.keys().every(({ url }) => urls.has(url));
+  }
+
+  /** The time until these nodes may get a change. */
+  untilQuietMs(nodes: Reading['nodes']): number {
+    return Math.max(0, ...nodes.map(({ node }) => this.#untilQuietMs(node)));
+  }
+
   /** Notes which nodes are usable now. True: one has come or returned, and may have any retention. */
   refresh(): boolean {
     const before = this.#usableSinceMs;
@@ -60,7 +81,7 @@ export class RetentionNodes {
     return usable.some((node) => !before.has(node));
   }
 
-  /** A query node that does not have the stream loads it, and thereby overwrites the stored retention. Read that one first. */
+  /** A query node that does not have the stream loads it, and thereby overwrites the stored retention. Read that one before and after. */
   async read(stream: StreamKey, signal: AbortSignal): Promise<Reading> {
     const nodes: NodeRules<ParseableNode>[] = [];
     const answeredUrls: string[] = [];
@@ -87,7 +108,7 @@ export class RetentionNodes {
     changes: readonly NodeRules<ParseableNode>[],
     signal: AbortSignal,
   ): Promise<{ readonly isSent: boolean; readonly waitMs: number }> {
-    const waitMs = Math.max(0, ...changes.map(({ node }) => this.#untilQuietMs(node)));
+    const waitMs = this.untilQuietMs(changes);
     if (waitMs > 0) return { isSent: false, waitMs };
     for (const { node, rules } of changes)
       await this.#ask(node, signal, (limited) => node.setRetention(stream, rules, limited));

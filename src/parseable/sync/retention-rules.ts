@@ -8,12 +8,15 @@
  * A suspended retention has the longest duration, and its description contains the rules that it replaces. Parseable thus keeps the
  * only state, and any helper can restore it.
  */
-import { RETENTION_DAYS_MAX } from '../../shared/held-retentions.js';
+import {
+  isSuspension,
+  RETENTION_DAYS_MAX,
+  SUSPENDED_MARK,
+  suspensionOf,
+} from '../../shared/held-retentions.js';
 import { parseRetention, type RetentionRules } from '../node-answers.js';
 import type { NodeKind } from '../parseable-node.js';
 
-/** Stored in Parseable, and therefore permanent. */
-const SUSPENDED_MARK = 'Suspended by Sexton while the stream is held. Afterwards: ';
 /** The bucket's file gives only the duration. */
 const STORED_DESCRIPTION = 'restored by Sexton after a hold';
 const STATISTICS_DESCRIPTION = 'set by Sexton, so that the values of deleted streams expire';
@@ -33,6 +36,8 @@ export interface Retentions<Node extends Kinded> {
   readonly storedDays: number;
   /** The nodes that answer and have the stream. */
   readonly nodes: readonly NodeRules<Node>[];
+  /** Every node has answered. */
+  readonly isComplete?: boolean;
 }
 
 export function rulesOf(description: string, days: number): RetentionRules {
@@ -69,10 +74,38 @@ export function changesAfterHold<Node extends Kinded>(found: Retentions<Node>): 
   const changes = longestLast(nodes.filter(({ rules }) => originalOf(rules) !== undefined)).map(
     ({ node, rules }) => ({ node, rules: restored(rules) }),
   );
+  // The suspension was written into the bucket while the nodes seemed to be down, and none of them has loaded it.
+  const isOnlyStored = storedDays === RETENTION_DAYS_MAX && !isRemembered(found);
+  if (isOnlyStored && found.isComplete === true)
+    return longestLast(nodes.filter(({ rules }) => deletes(rules))).slice(-1);
   if (changes.length === 0 || storedDays === RETENTION_DAYS_MAX) return changes;
   // Another node has written the file since, and these changes must not undo that.
   const writer = nodes.find(({ rules }) => daysOf(rules) === storedDays);
   return writer === undefined ? changes : [...changes, writer];
+}
+
+/**
+ * A query node that loads a stream overwrites the stored retention with the copy of an ingest node, and remembers neither. Whoever sets
+ * a retention also changes the memory of a node. `beforeDays`: what was stored before the nodes were asked. Empty: nothing to undo.
+ */
+export function changesAfterLoad<Node extends Kinded>(
+  beforeDays: number,
+  found: Retentions<Node>,
+): readonly NodeRules<Node>[] {
+  const { storedDays, nodes } = found;
+  const [first] = nodes;
+  // The node that has loaded the stream has no retention either, so only the file shows that one was lost.
+  const wasSet = storedDays !== Infinity && isRemembered(found);
+  if (first === undefined || storedDays === beforeDays || wasSet) return [];
+  const writer = nodes.find(({ rules }) => daysOf(rules) === beforeDays);
+  if (writer !== undefined) return [writer];
+  // A suspension cannot be rebuilt from its duration.
+  if (beforeDays >= RETENTION_DAYS_MAX) return [];
+  return [{ node: first.node, rules: rulesOf(STORED_DESCRIPTION, beforeDays) }];
+}
+
+function isRemembered<Node extends Kinded>({ storedDays, nodes }: Retentions<Node>): boolean {
+  return nodes.some(({ rules }) => daysOf(rules) === storedDays);
 }
 
 /** For `pstats`, while its file has no retention. A retention that only a node remembers is stored again. */
@@ -96,18 +129,17 @@ function standaloneChanges<Node extends Kinded>(
 }
 
 function suspended(rules: RetentionRules): RetentionRules {
-  return deletes(rules) ? rulesOf(SUSPENDED_MARK + JSON.stringify(rules), RETENTION_DAYS_MAX) : rules;
+  return deletes(rules) ? suspensionOf(rules) : rules;
 }
 
 function restored(rules: RetentionRules): RetentionRules {
   return originalOf(rules) ?? rules;
 }
 
-/** Undefined: the rules are not suspended. Whoever changes the duration in the console keeps the description, and has set a new rule. */
-function originalOf(rules: RetentionRules): RetentionRules | undefined {
-  const description = rules[0]?.description ?? '';
-  if (daysOf(rules) !== RETENTION_DAYS_MAX || !description.startsWith(SUSPENDED_MARK)) return undefined;
-  return parseRetention(description.slice(SUSPENDED_MARK.length));
+/** Undefined: the rules are not suspended. */
+function originalOf([rule]: RetentionRules): RetentionRules | undefined {
+  if (rule === undefined || !isSuspension(rule)) return undefined;
+  return parseRetention(rule.description.slice(SUSPENDED_MARK.length));
 }
 
 /** Infinity: there is no rule. */

@@ -42,6 +42,8 @@ export interface CheckRequest {
   readonly listFiles: boolean;
   /** Reads only the retention policy of each stream. */
   readonly retentionOnly?: boolean;
+  /** Without names: only the streams that were held and no longer are. */
+  readonly releasedOnly?: boolean;
   /** Undefined: the default of {@link CHECK_LIMITS}. */
   readonly settleMs: number | undefined;
 }
@@ -107,7 +109,10 @@ class CheckRun {
 
   async *#streams(): AsyncGenerator<readonly CheckedStream[], void, undefined> {
     const { catalog } = this.#deps;
-    const pages = this.#named.length > 0 ? [this.#named] : allTargets(catalog, this.#checkDeps.signal);
+    const pages =
+      this.#named.length > 0
+        ? [this.#named]
+        : allTargets(catalog, this.#checkDeps.signal, this.#request.releasedOnly);
     for await (const page of pages)
       yield page.filter(
         ({ state, tenant, name }) => state !== 'PURGED' && this.#request.mayRead(tenant, name),

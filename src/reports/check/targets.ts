@@ -25,9 +25,14 @@ export function isWorthChecking(stream: Pick<StreamRecord, 'state' | 'hold' | 'p
 export async function* allTargets(
   catalog: AuditCatalog,
   signal: AbortSignal,
+  isReleasedOnly = false,
 ): AsyncGenerator<readonly CheckedStream[], void, undefined> {
   for await (const page of catalog.activeStreams(signal, { states: STATES_WITH_DATA }))
-    yield page.filter(isWorthChecking);
+    yield page.filter((stream) => isWorthChecking(stream) && (!isReleasedOnly || isReleased(stream)));
+}
+
+function isReleased({ wasHeld, hold }: StreamRecord): boolean {
+  return wasHeld === true && hold === undefined;
 }
 
 /** Every incarnation of the name that still has data, or else its current one. Throws STREAM_NOT_FOUND. */

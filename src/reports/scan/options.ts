@@ -91,6 +91,8 @@ export interface BucketScanDeps {
   readonly readAhead?: ReadAhead;
   readonly settings: Pick<ScanSettings, 'requestsPerSecondMax'>;
   readonly limits: ScanLimits;
+  /** The leader follows each suspension of a retention, and has an alarm for it that ends in time. Absent: it does not. */
+  readonly watchesRetentions?: () => boolean;
   /** Awaited between pieces of work of a few milliseconds, so that writes come first. */
   readonly takeTurn: () => Promise<void>;
   readonly clock: Clock;

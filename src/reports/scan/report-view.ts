@@ -1,6 +1,6 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
 import type { StreamRecord } from '../../catalog/types.js';
-import { isKept, type Verdict } from '../../shared/verdict.js';
+import { isDamage, isKept, type Verdict } from '../../shared/verdict.js';
 import { NOTHING, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
 import { judgeEntry, type ScannedStream, type ScanReport, type StreamId } from './report.js';
@@ -20,10 +20,21 @@ export function purgedOf({ purge }: StreamRecord): Amount {
   return { objects: purge.objectsDeleted, bytes: purge.bytesDeleted };
 }
 
+/** A suspension takes a minute, and the next scan comes a day later. */
+export function scannedFindings(
+  findings: ScannedStream['findings'],
+  { watchesRetentions }: Pick<ScanDeps, 'watchesRetentions'>,
+): ScannedStream['findings'] {
+  return watchesRetentions?.() === true
+    ? findings.filter(({ kind }) => kind !== 'RETENTION_ON_HOLD')
+    : findings;
+}
+
 export class ReportView {
   readonly report: ScanReport | undefined;
   readonly #streams = new Map<string, Followed>();
   #isOutdated = false;
+  #deps: Pick<ScanDeps, 'watchesRetentions'> = {};
   #unsubscribe = (): void => undefined;
 
   constructor(report?: ScanReport) {
@@ -53,6 +64,7 @@ export class ReportView {
       this.#update(record);
     });
     for (const prefix of unowned) sawOwner(cluster.ownerOf(prefix));
+    this.#deps = deps;
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
       const { verdict } = judgeEntry(entry);
       this.#streams.set(keyOf(entry), { entry, verdict, state: 'PURGED', isKept: false, purged: NOTHING });
@@ -73,13 +85,23 @@ export class ReportView {
   }
 
   keptStreams(verdicts: readonly Verdict[]): readonly ScannedStream[] {
-    const kept = [...this.#streams.values()].filter((one) => one.isKept && verdicts.includes(one.verdict));
+    const kept = [...this.#streams.values()].filter(
+      (one) => one.isKept && verdicts.includes(this.#verdictOf(one)),
+    );
     return kept.map(({ entry }) => entry);
   }
 
   willFree(id: StreamId): Amount | undefined {
     const followed = this.#streams.get(keyOf(id));
     return followed && leftOf(followed);
+  }
+
+  /** The helper may have started after the scan. */
+  #verdictOf({ entry, verdict }: Followed): Verdict {
+    if (verdict !== 'DAMAGE') return verdict;
+    const findings = scannedFindings(entry.findings, this.#deps);
+    if (findings.length === entry.findings.length) return verdict;
+    return judgeEntry({ ...entry, findings, isDamaged: findings.some(isDamage) }).verdict;
   }
 
   #update(record: StreamRecord | undefined): void {

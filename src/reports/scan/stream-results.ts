@@ -12,7 +12,7 @@ import { isDamage, notCompared } from '../../shared/verdict.js';
 import type { Amount } from './history.js';
 import type { BucketScanDeps } from './options.js';
 import type { PreviousScan } from './previous-scan.js';
-import { purgedOf } from './report-view.js';
+import { purgedOf, scannedFindings } from './report-view.js';
 import type { ScannedStream } from './report.js';
 
 export const NOT_LISTED = 'the stream could not be listed';
@@ -76,7 +76,7 @@ export class StreamResults implements StreamHook {
     const { scope, leftOut, incompleteReasons, complete } = check;
     const earlier = (before?.findings ?? []).filter((one) => isDamage(one) && stillStands(one, check));
     const fresh = check.findings.filter(({ kind }) => !earlier.some((one) => one.kind === kind));
-    const findings = [...earlier, ...fresh];
+    const findings = scannedFindings([...earlier, ...fresh], this.#deps);
     // Beyond the limit of findings, an entry says only that the stream is damaged.
     const wasDamaged = before?.isDamaged === true && !before.findings.some(isDamage);
     const { objects, bytes, oldVersions, oldVersionBytes } = check.usage;

@@ -61,17 +61,21 @@ export function nodeCatalog(
         return (await answer.catch(ignoreReasons('STREAM_NOT_FOUND')))?.stream;
       }),
     async *activeStreams(signal, { states, tenant, name } = { states: ['ACTIVE'] }) {
-      const query = { tenant, namePrefix: name ?? '', states, pageSize: PAGE_STREAMS };
+      const query = {
+        tenant,
+        namePrefix: name ?? '',
+        ...(name !== undefined && { isWholeName: true }),
+        states,
+        pageSize: PAGE_STREAMS,
+      };
       let after: ListStreamsQuery['after'];
       do {
         const from = after;
         const page = await read(signal, (context) =>
           streams.listStreams({ ...query, after: from }, 'linearizable', context),
         );
-        const found = page.streams.filter((stream) => name === undefined || stream.name === name);
-        yield found;
-        // Longer names come after all incarnations of this one.
-        after = found.length < page.streams.length ? undefined : page.next;
+        yield page.streams;
+        after = page.next;
       } while (after !== undefined);
     },
   };

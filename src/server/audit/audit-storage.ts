@@ -3,7 +3,7 @@
  * and an audit runs no faster than the caller reads. It ends when the caller is gone or the node stops.
  */
 import type { Principal } from '../../access/roles.js';
-import { audit, type AuditDeps } from '../../reports/audit/audit.js';
+import { audit } from '../../reports/audit/audit.js';
 import type { AuditItem } from '../../reports/audit/findings.js';
 import type { AuditMetrics } from '../../reports/audit/metrics.js';
 import { RecentProbe } from '../../reports/audit/recent-probe.js';
@@ -39,8 +39,8 @@ const RETRY_AFTER_MS = 10_000;
 export class AuditRunner {
   readonly #cluster: ClusterApi;
   readonly #deps: RequestDeps;
-  /** Each adoption still reads the bucket's marker and Parseable's deletions, because they decide whether it is safe. */
-  readonly adoptionDeps: AuditDeps;
+  /** For calls in quick succession. Each still reads the bucket's marker and Parseable's deletions, which decide whether it is safe. */
+  readonly recentlyProbedDeps: RequestDeps;
   /** The grace period for an AdoptStream without one. */
   readonly defaultGracePeriodMs: number;
   readonly #clock: Clock;
@@ -64,7 +64,7 @@ export class AuditRunner {
       clusterId: cluster.clusterId,
       takeOverFrom,
     };
-    this.adoptionDeps = { ...this.#deps, recentProbe: new RecentProbe(clock) };
+    this.recentlyProbedDeps = { ...this.#deps, recentProbe: new RecentProbe(clock) };
     this.#clock = clock;
     this.#metrics = metrics;
   }

@@ -1,6 +1,8 @@
 /** Audits and adoptions. They run on the node that receives the call. */
 import { inspectForAdoption } from '../../reports/audit/adoption.js';
 import type { Totals } from '../../reports/audit/findings.js';
+import { hasSuspension } from '../../reports/check/suspension.js';
+import type { StreamRecord } from '../../catalog/types.js';
 import type { StreamsApi } from '../../node/api/streams-api.js';
 import type { RequestOf, ResponseOf } from '../../rpc/methods.js';
 import type { CallScope } from '../grpc/call-scope.js';
@@ -8,6 +10,8 @@ import type { HandlersOf } from '../grpc/handlers.js';
 import { write } from '../streams/write.js';
 import type { AuditRunner } from './audit-storage.js';
 import { fromAdoptStream, toAdoptAnswer } from './messages.js';
+
+const EARLIER_HOLD = 'its retention was suspended for a hold of an earlier catalog';
 
 const NOTHING: Totals = {
   objects: 0,
@@ -45,14 +49,28 @@ async function adoptStream(
   return audits.limited('adoptions', async () => {
     const { owner } = await streams.lookUpPrefix(prefix, call);
     const isRepetition = owner?.tenant === command.tenant && owner.name === command.name;
+    const adopted = async (): Promise<StreamRecord | undefined> => {
+      const wasHeld = !adopt.validateOnly && (await hasSuspension(audits.deps.store, command, call.signal));
+      const stream = await write(streams, adopt, call);
+      return wasHeld && stream !== undefined ? holdAgain(streams, stream, call) : stream;
+    };
     if (!adopt.validateOnly && isRepetition && owner.state !== 'PURGED') {
       // Already adopted, perhaps by this very request. The request id decides, so there is nothing to list.
-      return toAdoptAnswer(await write(streams, adopt, call), true, NOTHING);
+      return toAdoptAnswer(await adopted(), true, NOTHING);
     }
     await streams.validate(command, call);
     const inspection = { prefix, as: state, minimumAgeMs, force };
-    const totals = await inspectForAdoption(audits.adoptionDeps, inspection, call.signal);
-    const stream = await write(streams, adopt, call);
-    return toAdoptAnswer(stream, !adopt.validateOnly, totals);
+    const totals = await inspectForAdoption(audits.recentlyProbedDeps, inspection, call.signal);
+    return toAdoptAnswer(await adopted(), !adopt.validateOnly, totals);
   });
+}
+
+/** Until this entry is applied, the stream is still safe from its retention: the helper restores none for a stream that was never held. */
+async function holdAgain(
+  streams: StreamsApi,
+  { tenant, name, incarnation }: StreamRecord,
+  call: CallScope,
+): Promise<StreamRecord | undefined> {
+  const command = { kind: 'holdStream', tenant, name, incarnation, reason: EARLIER_HOLD } as const;
+  return write(streams, { command, requestId: undefined, validateOnly: false }, call);
 }

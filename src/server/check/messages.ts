@@ -37,13 +37,19 @@ const SETTLE_TIME: DurationBounds = { minMs: 0, maxMs: 7 * DAY_MS, text: '0 to 7
 
 export function fromCheckStreams(request: CheckStreamsRequest__Output): Omit<CheckRequest, 'mayRead'> {
   const violations = new Violations();
-  const { streams, listHiddenFiles, retentionOnly } = request;
+  const { streams, listHiddenFiles, retentionOnly, releasedOnly } = request;
   if (streams.length > STREAMS_MAX) violations.add('streams', `must have at most ${STREAMS_MAX} entries`);
   else for (const [at, stream] of streams.entries()) validateName(stream, `streams[${at}].`, violations);
   const settleMs = durationMs(request.settleTime, 'settle_time', SETTLE_TIME, violations);
   violations.throwIfAny();
   const distinct = new Map(streams.map((stream) => [`${stream.tenant}/${stream.name}`, stream]));
-  return { streams: [...distinct.values()], listFiles: listHiddenFiles, retentionOnly, settleMs };
+  return {
+    streams: [...distinct.values()],
+    listFiles: listHiddenFiles,
+    retentionOnly,
+    releasedOnly,
+    settleMs,
+  };
 }
 
 export function fromRepairStream(request: RepairStreamRequest__Output): RepairRequest {
@@ -67,6 +73,13 @@ export function fromAcknowledgeDamage(
     violations.add('damage_ids', `must have at most ${DAMAGE_IDS_MAX} entries`);
   const wrongAt = damageIds.findIndex((id) => !/^[0-9a-z]{1,32}$/.test(id));
   if (wrongAt >= 0) violations.add(`damage_ids[${wrongAt}]`, 'must come from the result of a check');
+  violations.throwIfAny();
+  return request;
+}
+
+export function fromSuspendRetention(request: StreamName): StreamName {
+  const violations = new Violations();
+  validateName(request, '', violations);
   violations.throwIfAny();
   return request;
 }

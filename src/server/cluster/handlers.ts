@@ -32,8 +32,9 @@ export async function leaderStatus(
 ): Promise<ResponseOf<'GetLeaderStatus'> | undefined> {
   const view = await cluster.leaderView();
   if (view === undefined) return undefined;
-  const live = livePurgeView(view.purge, view.summary, clock.wallMs(), sessions.asLeader());
-  return toLeaderStatus(view, live, backups?.status());
+  const leading = sessions.asLeader();
+  const live = livePurgeView(view.purge, view.summary, clock.wallMs(), leading);
+  return toLeaderStatus(view, live, backups?.status(), leading?.retentions.pending());
 }
 
 export function clusterHandlers({

@@ -19,6 +19,7 @@ import type {
   NodeView,
   PeerView,
 } from '../../node/api/cluster-api.js';
+import type { PendingRetentions } from '../../node/api/retentions-api.js';
 import type { Configuration, Member, MemberId, Role } from '../../raft/types.js';
 import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { worstFirst } from '../../shared/alarm-table.js';
@@ -123,6 +124,7 @@ export function toLeaderStatus(
   view: LeaderView,
   live?: LivePurgeView,
   backups?: BackupStatus,
+  retentions?: PendingRetentions,
 ): GetLeaderStatusResponse__Output {
   const { summary, nextPurge } = view;
   const leader = view.peers.find((peer) => peer.id === view.leaderId);
@@ -137,6 +139,8 @@ export function toLeaderStatus(
       count: summary.streams[state],
     })),
     purges: toPurgeSummary(view),
+    retentionsSuspending: retentions?.suspending ?? 0,
+    retentionsRestoring: retentions?.restoring ?? 0,
     openSessions: summary.sessions.OPEN,
     objectStore: toObjectStore(view),
     appliedDigest: Buffer.from(summary.digest, 'hex'),

@@ -41,6 +41,7 @@ export class LeaderScans {
       cluster,
       clusterUid: () => node.cluster.clusterUid(),
       catalog: nodeCatalog(node, deps.clock),
+      watchesRetentions: () => node.sessions.asLeader()?.retentions.isWatching === true,
       takeTurn: () => turns.take(),
       random: systemRandom,
       logger: logger.child({ component: 'scan' }),

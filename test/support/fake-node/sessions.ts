@@ -54,8 +54,9 @@ export class FakeSessions implements SessionsApi {
       signal,
     });
     this.#sessions = sessions;
-    this.#node.appliedListeners.add((index, { session }) => {
+    this.#node.appliedListeners.add((index, { session, stream }) => {
       sessions.applied(index, session === undefined ? [] : [session.id]);
+      if (stream !== undefined) sessions.streamsChanged([stream]);
     });
     await sessions.load(() => this.#node.index);
     void sessions.run();

@@ -13,7 +13,7 @@ export function putObject({ bucket, request, quirks }: Context): Answer {
   const current = bucket.current(request.key);
   const createOnly = request.headers['if-none-match'] === '*' && quirks.ignoreCreateOnly !== true;
   if (createOnly && current !== undefined) throw preconditionFailed();
-  const ifMatch = request.headers['if-match'];
+  const ifMatch = quirks.ignoreConditions === true ? undefined : request.headers['if-match'];
   if (ifMatch !== undefined && current === undefined)
     throw new S3Error(404, 'NoSuchKey', 'The specified key does not exist.');
   if (ifMatch !== undefined && ifMatch !== '*' && ifMatch !== current?.etag) throw preconditionFailed();

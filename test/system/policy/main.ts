@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { SextonClient } from '../../../src/client/index.js';
 import { runProcess, startProcess } from '../../support/run-process.js';
 import { ScratchBucket } from '../s3/bucket.js';
 import { freePort, identityWith, ROOT, startMinio, until } from './minio.js';
@@ -151,6 +152,10 @@ async function check(name: string, flags: readonly string[]): Promise<void> {
     assert.match(checked.stdout, /complete +yes/);
     await run(['check', 'other', '--repair', '--yes'], identity);
     assert.equal((await logs.count('other/date=2025-01-01/')).versions, 1, 'the repair writes one object');
+    await sexton('stream', 'hold', 'other', '--reason', 'policy');
+    const client = new SextonClient({ endpoints: [address] });
+    await client.storage.suspendRetention({ name: 'other' }).finally(() => client.close());
+    assert.doesNotMatch((await run(['check', 'other'], identity)).stdout, /RETENTION_ON_HOLD/);
     for (let scans = 0; scans < 2; scans++) assert.match(await sexton('usage', '--scan'), /^other /m);
     assert.ok((await logs.count('.sexton/scan/')).versions > 0, 'the scan stores its results');
     const backup = url(`${backups.name}/sexton/by-hand`);

@@ -1087,11 +1087,11 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 8m
         exp_samples: []
-  - name: a hold is confirmed within a minute, and a later one is not
+  - name: a hold meets a passing problem, and a later one is not confirmed
     interval: 1m
     input_series:
       - series: sexton_alarms{job="logs", instance="a", kind="retention_not_suspended", member="0"}
-        values: 0 1 1 0 1x5
+        values: 0 0 1 0 1x5
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 2m
@@ -1100,6 +1100,17 @@ tests:
         eval_time: 8m
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonRetentionNotSuspended", severity="critical", job="logs"}
+            value: 1
+  - name: the retention of a released stream stays suspended
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="retention_not_restored", member="0"}
+        values: 0 1x8
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonRetentionNotRestored", severity="warning", job="logs"}
             value: 1
   - name: a sweep removes objects that were written after the purge
     interval: 1m

@@ -28,18 +28,12 @@ it("with --metadata-only, allows reading Sexton's own objects, except those of t
   );
 });
 
+const WRITTEN = ['arn:aws:s3:::logs/.sexton/*', 'arn:aws:s3:::logs/*/.stream/.stream.json'];
+
 it.each<[string, Partial<AccessSetup>, string[]]>([
-  ['s3:PutObject', { backupTo: '/var/backups' }, ['arn:aws:s3:::logs/.sexton/*']],
-  [
-    's3:PutObject',
-    { backupTo: 's3://safe/a?region=r' },
-    ['arn:aws:s3:::logs/.sexton/*', 'arn:aws:s3:::safe/a/*'],
-  ],
-  [
-    's3:PutObject',
-    { allowsRepair: true },
-    ['arn:aws:s3:::logs/.sexton/*', 'arn:aws:s3:::logs/*/date=*/sexton-repair.txt'],
-  ],
+  ['s3:PutObject', { backupTo: '/var/backups' }, WRITTEN],
+  ['s3:PutObject', { backupTo: 's3://safe/a?region=r' }, [...WRITTEN, 'arn:aws:s3:::safe/a/*']],
+  ['s3:PutObject', { allowsRepair: true }, [...WRITTEN, 'arn:aws:s3:::logs/*/date=*/sexton-repair.txt']],
   ['s3:ListBucket', { backupTo: 's3://safe' }, ['arn:aws:s3:::logs', 'arn:aws:s3:::safe']],
   ['s3:GetObject', { objectStore: 's3://logs?region=cn-north-1' }, ['arn:aws-cn:s3:::logs/*']],
   ['s3:GetObject', { objectStore: 's3://logs?region=eusc-de-east-1' }, ['arn:aws-eusc:s3:::logs/*']],

@@ -416,6 +416,24 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
       expect(await store.getObject('large/absent', { ...call, maxBytes: 1 })).toBeUndefined();
     });
 
+    it('replaces an object only as it was listed, or not at all', async () => {
+      await put(['replaced/a'], 'first');
+      const [listed] = (await store.listObjects({ prefix: 'replaced/' }, call)).items;
+      const replace = (text: string) =>
+        store.replaceObject!({ key: 'replaced/a', etag: listed!.etag! }, Buffer.from(text), call).then(
+          () => 'done',
+          (error: { kind: string }) => error.kind,
+        );
+      const outcomes = [await replace('second'), await replace('third')];
+      outcomes.push(Buffer.from((await store.getObject('replaced/a', call))!).toString());
+      // Not every real server honours the condition.
+      const isRefused =
+        outcomes[0] === 'UNSUPPORTED' && subject.beginUpload !== undefined && subject.fill === undefined;
+      expect(outcomes).toEqual(
+        isRefused ? ['UNSUPPORTED', 'UNSUPPORTED', 'first'] : ['done', 'PRECONDITION_FAILED', 'second'],
+      );
+    });
+
     it('refuses arguments out of bounds', async () => {
       const invalid = { kind: 'INVALID' };
       await expect(store.putObject('', new Uint8Array(), {}, call)).rejects.toMatchObject(invalid);

@@ -33,15 +33,16 @@ const NAMING: Record<string, readonly [unknown, ...unknown[]]> = {
 /** Fields that only narrow a list, which the handler filters by the limits anyway. */
 const FILTERS = `allTenants namePrefix pageSize pageToken showDeleted states phases consistency deletedBy deletedSince held
   awaitsApproval startRevision progressInterval includePurgeProgress principal since until waitingOnly resumeToken ListReceipts.name
-  ListUsage.name incarnations order includeDetails`;
+  ListUsage.name changedAfter incarnations order includeDetails`;
 /** Fields that cannot reach another stream. The catalog accepts an incarnation only together with its own name. */
 const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife checkPrefix gracePeriod allowMissing reason
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
-  listHiddenFiles retentionOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter note
+  listHiddenFiles retentionOnly releasedOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter note
   tombstoneRevision age sender`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
-  nodeKind nodeFault forgotten occupied unsettled keepsNoData nodeVersion safeHolds retentionProblem`;
+  nodeKind nodeFault forgotten occupied unsettled keepsNoData nodeVersion safeHolds retentionProblem holdsRevision
+  unrestored restoreProblem`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));

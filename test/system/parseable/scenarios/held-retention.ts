@@ -34,14 +34,14 @@ async function expiredStream(stage: Stage): Promise<{ stream: TestStream; keys: 
   return { stream, keys: await stream.dataKeys() };
 }
 
-async function hasAlarm({ world }: Stage): Promise<boolean> {
-  return (await world.client.leaderStatus()).alarms.some(({ kind }) => kind === ALARM);
+async function isPending({ world }: Stage): Promise<boolean> {
+  return (await world.client.leaderStatus()).retentionsSuspending > 0;
 }
 
 async function untilSuspended(stage: Stage, { name }: TestStream): Promise<void> {
   const isSuspended = async () => JSON.stringify(await stage.world.query.retention(name)).includes('36500d');
   await untilTrue('the retention is suspended', CHANGED_WITHIN_MS, isSuspended);
-  await untilTrue('the suspension is confirmed', CHANGED_WITHIN_MS, async () => !(await hasAlarm(stage)));
+  await untilTrue('the suspension is confirmed', CHANGED_WITHIN_MS, async () => !(await isPending(stage)));
 }
 
 function untilRetention({ world }: Stage, { name }: TestStream, rules: readonly object[]): Promise<void> {
@@ -71,7 +71,7 @@ async function heldAcrossRuns(stage: Stage): Promise<void> {
   machine.freeze();
   helper.start();
   await throughout(Date.now() + 20_000, 2_000, async () =>
-    stage.must(await hasAlarm(stage), 'the alarm must last while the node is away'),
+    stage.must(await isPending(stage), 'the hold must stay pending while the node is away'),
   );
   await machine.thaw();
   await untilSuspended(stage, stream);
@@ -83,9 +83,19 @@ async function heldAcrossRuns(stage: Stage): Promise<void> {
   helper.start();
   await untilRetention(stage, stream, RETENTION);
 
-  // Somebody sets a retention past the gateway, and the second hold ends while the node is down.
-  await client.guards.hold({ name, reason: 'second' });
+  // The second hold begins while the node is down.
+  const isRestored = async () => (await client.leaderStatus()).retentionsRestoring === 0;
+  await untilTrue('the restoring is confirmed', CHANGED_WITHIN_MS, isRestored);
+  await stage.whileDown('query', async () => {
+    await client.guards.hold({ name, reason: 'second' });
+    const isSafe = async () =>
+      !(await stage.world.program('check', name)).stdout.includes('RETENTION_ON_HOLD');
+    await untilTrue('the stored retention is suspended', CHANGED_WITHIN_MS, isSafe);
+  });
   await untilSuspended(stage, stream);
+  await stream.mustStillHold(keys, 'after a start under a hold that the node has not seen');
+
+  // Somebody sets a retention past the gateway, and the hold ends while the node is down.
   await query.setRetention(name, LATER_RETENTION);
   await untilSuspended(stage, stream);
   await stage.whileDown('query', async () => {
@@ -101,7 +111,7 @@ async function heldAcrossRuns(stage: Stage): Promise<void> {
     async () => (await stream.dataKeys()).length === 0,
   );
   stage.note(
-    `${keys.length} expired files survived two runs under holds, and went with the restored retention`,
+    `${keys.length} expired files survived three runs under holds, and went with the restored retention`,
   );
 }
 

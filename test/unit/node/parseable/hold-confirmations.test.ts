@@ -1,6 +1,7 @@
-/** RETENTION_NOT_SUSPENDED, from the reports of the helper to the text of the alarm. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+/** Pending suspensions and restorings, from the reports of the helper to the texts of the alarms. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { NodeKind } from '../../../../src/catalog/types.js';
+import type { SessionReport } from '../../../../src/node/api/session-api.js';
 import { create, hold, RAISE_LEVEL, release } from '../../catalog/support/memory-catalog.js';
 import { World } from '../leader/session-world.js';
 
@@ -17,41 +18,128 @@ beforeEach(async () => {
 });
 afterEach(() => world.depose());
 
-const open = (nodeKind: NodeKind, host = 'node') =>
-  world.open({ coversEarlier: true, nodeKind }, `http://${host}:8000`);
-const alarm = () =>
-  world.service.nodes.alarms().find(({ kind }) => kind === 'RETENTION_NOT_SUSPENDED')?.message;
+async function open(nodeKind: NodeKind, host = 'node'): Promise<number> {
+  const id = world.open({ coversEarlier: true, nodeKind, ttlMs: 600_000 }, `http://${host}:8000`);
+  await world.clock.advance(1_000);
+  await report(id);
+  return id;
+}
 
-it('lasts from a hold until every node that runs a retention is confirmed', async () => {
-  const [one, other] = [open('QUERY', 'one'), open('QUERY', 'other')];
-  for (const id of [one, other, open('INGEST')]) await world.keepAlive(id, 0);
-  expect(alarm()).toBeUndefined();
-  world.apply(hold('web'));
-  expect(alarm()).toContain('1 held stream on http://one:8000; 1 held stream on http://other:8000.');
-  await world.keepAlive(one, 0, { safeHolds: [web] });
-  await world.keepAlive(other, 0, { retentionProblem: 'web: answered 500' });
-  expect(alarm()).toContain('spares 1 held stream on http://other:8000 (web: answered 500).');
-  await world.keepAlive(other, 0, { safeHolds: [web] });
-  expect(alarm()).toBeUndefined();
+const report = (id: number, fields: Partial<SessionReport> = {}) =>
+  world.keepAlive(id, 0, { holdsRevision: world.catalog.index, ...fields });
+const alarms = () =>
+  world.service.nodes
+    .alarms()
+    .flatMap(({ kind, message }) => (kind.startsWith('RETENTION_') ? `${kind}: ${message}` : []))
+    .join('\n');
+const pending = () => Object.values(world.service.retentions.pending());
+
+async function reportFor(seconds: number, id: number, fields: Partial<SessionReport> = {}): Promise<void> {
+  for (let second = 0; second < seconds; second += 10) {
+    await world.clock.advance(10_000);
+    await report(id, fields);
+  }
+}
+
+describe('a hold', () => {
+  it('is pending without an alarm until every node that runs a retention is confirmed', async () => {
+    const [one, other] = [await open('QUERY', 'one'), await open('QUERY', 'other')];
+    await open('INGEST');
+    world.apply(hold('web'));
+    await report(one, { safeHolds: [web] });
+    expect([pending(), alarms()]).toEqual([[1, 0], '']);
+    await report(other, { retentionProblem: 'web: answered 500' });
+    expect(alarms()).toMatch(
+      /^RETENTION_NOT_SUSPENDED.* 1 held stream on http:..other:8000 \(web: answered 500\)\./,
+    );
+    await report(other, { safeHolds: [web] });
+    expect([pending(), alarms()]).toEqual([[0, 0], '']);
+  });
+
+  it('raises the alarm when it is overdue, but not for a younger one', async () => {
+    const id = await open('STANDALONE');
+    world.apply(hold('web'));
+    await reportFor(170, id, { nodeFault: 'AWAY' });
+    world.apply(hold('api'));
+    expect(alarms()).toBe('');
+    await reportFor(20, id, { nodeFault: 'AWAY' });
+    expect(alarms()).toContain('spares 1 held stream on');
+  });
+
+  it('raises it at once if the helper is silent, whatever that has confirmed before', async () => {
+    const id = await open('STANDALONE');
+    world.apply(hold('web'));
+    await report(id, { safeHolds: [web] });
+    await world.clock.advance(30_000);
+    expect(alarms()).toBe('');
+    world.apply(hold('api'));
+    expect(alarms()).toContain('1 held stream on http://node:8000 (the helper is silent)');
+  });
+
+  it('is not confirmed by a report about an earlier hold', async () => {
+    const id = await open('STANDALONE');
+    world.apply(hold('web'));
+    const holdsRevision = world.catalog.index;
+    world.apply(release('web'));
+    world.apply(hold('web'));
+    await report(id, { safeHolds: [web], holdsRevision });
+    expect(pending()).toEqual([1, 0]);
+  });
+
+  it('gives the helper time to report to a new leader', async () => {
+    const id = await open('STANDALONE');
+    world.apply(hold('web'));
+    await report(id, { safeHolds: [web] });
+    await world.lead();
+    await world.clock.advance(1_000);
+    expect([alarms(), world.service.retentions.of([web]).isComplete]).toEqual(['', false]);
+    await world.clock.advance(30_000);
+    expect(alarms()).toContain('1 held stream');
+  });
+
+  it('leaves nothing pending without such a node, and neither does its release', () => {
+    world.apply(hold('web'));
+    expect(world.service.retentions.of([web])).toMatchObject({ streams: [], isComplete: true });
+    world.apply(release('web'));
+    expect(pending()).toEqual([0, 0]);
+  });
 });
 
-it('is raised for a new hold while the helper is silent, whatever it has confirmed before', async () => {
-  world.apply(hold('web'));
-  await world.keepAlive(open('STANDALONE'), 0, { safeHolds: [web, web] });
-  world.apply(hold('api'));
-  expect(alarm()).toContain('1 held stream');
-  world.apply(release('web'));
-  expect(alarm()).toContain('1 held stream');
-  world.apply(release('api'));
-  expect(alarm()).toBeUndefined();
-});
+describe('a release', () => {
+  async function released(): Promise<number> {
+    const id = await open('STANDALONE');
+    world.apply(hold('web'));
+    await report(id, { safeHolds: [web] });
+    world.apply(release('web'));
+    return id;
+  }
 
-it('gives the helper time to report to a new leader', async () => {
-  world.apply(hold('web'));
-  expect(alarm()).toBeUndefined();
-  await world.keepAlive(open('STANDALONE'), 0, { safeHolds: [web] });
-  await world.lead();
-  expect(alarm()).toBeUndefined();
-  await world.clock.advance(30_000);
-  expect(alarm()).toContain('1 held stream');
+  it('is pending from its first moment until the helper has restored the retention', async () => {
+    const id = await released();
+    expect(pending()).toEqual([0, 1]);
+    await reportFor(60, id, { unrestored: [web] });
+    expect([pending(), alarms()]).toEqual([[0, 1], '']);
+    await report(id);
+    expect(pending()).toEqual([0, 0]);
+  });
+
+  it('raises its own alarm if it is overdue or cannot proceed, also under a new leader', async () => {
+    const id = await released();
+    await world.lead();
+    await reportFor(10, id, { unrestored: [web], restoreProblem: 'web: all purges are paused' });
+    expect(alarms()).toMatch(/^RETENTION_NOT_RESTORED.* 1 released stream .*all purges are paused/);
+    await reportFor(180, id, { unrestored: [web] });
+    expect(alarms()).toMatch(/^RETENTION_NOT_RESTORED/);
+  });
+
+  it('is named to a helper that has just started, and to one that follows', async () => {
+    await released();
+    const { retentions } = world.service;
+    const streams = [{ stream: { name: 'web' }, isPending: true }];
+    expect(retentions.changedAfter(0)).toMatchObject({ streams, isComplete: false });
+    expect(retentions.changedAfter(world.catalog.index - 1)).toMatchObject({ streams, isComplete: true });
+    const { revision } = retentions.changedAfter(0);
+    world.apply(create('other'));
+    expect(retentions.changedAfter(revision)).toMatchObject({ streams: [], isComplete: true });
+  });
 });

@@ -47,6 +47,13 @@ describe('the S3 probe', () => {
     return capabilities;
   };
 
+  it('replaces no object on a server that ignores If-Match, and leaves no scratch object', async () => {
+    await probe({ ignoreConditions: true });
+    const replaced = store.replaceObject({ key: 'a', etag: '"1"' }, Buffer.from('x'), call);
+    await expect(replaced).rejects.toMatchObject({ kind: 'UNSUPPORTED' });
+    expect((await store.listObjects({ prefix: '' }, call)).items).toEqual([]);
+  });
+
   it('finds every feature if each listing begins with an empty page', async () => {
     const body =
       '<ListMultipartUploadsResult><IsTruncated>true</IsTruncated><NextKeyMarker>.</NextKeyMarker></ListMultipartUploadsResult>';

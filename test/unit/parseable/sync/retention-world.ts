@@ -1,10 +1,14 @@
 /** The helper's keeper of retentions between a catalog and nodes that treat a retention as Parseable 2.9.5 does, in virtual time. */
 import { onTestFinished } from 'vitest';
-import type { Stream } from '../../../../src/client/index.js';
+import type { CheckInput, Stream } from '../../../../src/client/index.js';
 import { type HttpAnswer, HttpFailure, type HttpRequest } from '../../../../src/parseable/http-call.js';
 import type { RetentionRules } from '../../../../src/parseable/node-answers.js';
 import { type NodeKind, ParseableNode } from '../../../../src/parseable/parseable-node.js';
 import { type RetentionClient, RetentionKeeper } from '../../../../src/parseable/sync/retention-keeper.js';
+import type { RetentionReport } from '../../../../src/parseable/sync/held-entries.js';
+import { deletes } from '../../../../src/parseable/sync/retention-rules.js';
+import { delay } from '../../../../src/shared/clock.js';
+import { suspensionOf } from '../../../../src/shared/held-retentions.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { DAY_MS } from '../../../../src/shared/time-units.js';
@@ -27,7 +31,20 @@ export class RetentionWorld {
   isPaused = false;
   isRecovering = false;
   isStoreDown = false;
+  /** The store has a conditional write, and the cluster may use it. */
+  canWriteStore = true;
   graceDays = 7;
+  featureLevel = 46;
+  /** The retention in an ingest node's copy of the file, by stream. */
+  readonly ingestCopies = new Map<string, RetentionRules>();
+  /** The streams that the cluster has read for the helper, in the catalog and in the bucket. */
+  readonly cost = { listed: 0, read: 0 };
+  /** How long the cluster takes to read one stream in the bucket. */
+  readMs = 0;
+  /** The revisions of the holds and releases that the leader knows, by stream. */
+  readonly #holdChanges = new Map<string, number>();
+  readonly #released = new Set<string>();
+  #leaderSince = 1;
   #revision = 1;
   #keeper: RetentionKeeper | undefined;
   #stop = new AbortController();
@@ -51,11 +68,18 @@ export class RetentionWorld {
 
   hold(name: string): void {
     this.change(name, { hold: { reason: 'case', heldBy: '', holdTimeMs: 0 } });
+    this.#holdChanges.set(name, this.#revision);
   }
 
   release(name: string): void {
-    this.streams.set(name, { ...this.streams.get(name)!, hold: undefined });
-    this.#revision++;
+    this.change(name, { hold: undefined });
+    this.#released.add(name);
+    this.#holdChanges.set(name, this.#revision);
+  }
+
+  changeLeader(): void {
+    this.#holdChanges.clear();
+    this.#leaderSince = this.#revision;
   }
 
   delete(name: string): void {
@@ -84,7 +108,7 @@ export class RetentionWorld {
     }
     this.#keeper = new RetentionKeeper({
       client: this.#client(),
-      nodes: () => known.map(({ model, node }) => ({ node, isUsable: model.isUp })),
+      nodes: () => known.map(({ model, node }) => ({ node, isUsable: model.isUp, isAway: !model.isUp })),
       revision: () => this.#revision,
       tenant: '',
       clock,
@@ -105,8 +129,12 @@ export class RetentionWorld {
     );
   }
 
+  get report(): RetentionReport | undefined {
+    return this.#keeper?.reportFor(this.nodes[0]!.url);
+  }
+
   get problem(): string | undefined {
-    return this.#keeper?.reportFor(this.nodes[0]!.url).retentionProblem;
+    return this.report?.retentionProblem;
   }
 
   /** That of the bucket, and then that of each node. */
@@ -114,25 +142,47 @@ export class RetentionWorld {
     return [this.stored.get(name), ...this.nodes.map(({ memory }) => memory.get(name))];
   }
 
+  async *#check(named: readonly { name: string }[]): AsyncGenerator<object> {
+    if (this.isStoreDown) throw new SextonError('STORAGE_NOT_READY', 'the store is down');
+    if (this.readMs > 0) await delay(this.clock, this.readMs * named.length, this.#stop.signal);
+    for (const { name } of named) {
+      this.cost.read++;
+      const found = { hasMetadata: this.stored.has(name), retentionDays: daysOf(this.stored.get(name)) };
+      yield { ...this.streams.get(name), kind: 'stream', complete: true, ...found };
+    }
+  }
+
   #client(): RetentionClient {
-    const { streams } = this;
-    const check = ({ streams: named }: { streams?: { name: string }[] }) => {
-      if (this.isStoreDown) throw new SextonError('STORAGE_NOT_READY', 'the store is down');
-      return (named ?? [...streams.values()]).map(({ name }) => ({
-        ...streams.get(name),
-        kind: 'stream',
-        complete: true,
-        hasMetadata: this.stored.has(name),
-        retentionDays: daysOf(this.stored.get(name)),
-      }));
+    const { streams, cost } = this;
+    const check = ({ streams: named, releasedOnly }: CheckInput) =>
+      this.#check(
+        named ?? [...streams.values()].filter(({ name }) => !releasedOnly || this.#released.has(name)),
+      );
+    const listRetentionWork = async ({ changedAfter }: { changedAfter: number }) => ({
+      streams: [...this.#holdChanges].flatMap(([name, revision]) =>
+        revision > changedAfter ? { ...streams.get(name), held: streams.get(name)?.hold !== undefined } : [],
+      ),
+      complete: changedAfter >= this.#leaderSince,
+      revision: this.#revision,
+    });
+    const suspendRetention = async ({ name }: Stream) => {
+      if (!this.canWriteStore) throw new SextonError('STORAGE_NOT_READY', 'access denied');
+      const stored = this.stored.get(name) ?? [];
+      if (deletes(stored)) this.stored.set(name, suspensionOf(stored));
     };
     return {
-      storage: { check },
+      storage: { check, listRetentionWork, suspendRetention },
       guards: { getPolicy: async () => ({ policy: { defaultGracePeriodMs: this.graceDays * DAY_MS } }) },
-      listStreams: () => [...streams.values()].filter(({ hold }) => hold !== undefined),
+      listStreams: ({ held = false }) => {
+        cost.listed += streams.size;
+        return [...streams.values()].filter(({ hold }) => !held || hold !== undefined);
+      },
       getStream: async ({ name }: Stream) => ({ stream: streams.get(name) }),
       listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }),
-      leaderStatus: async () => ({ alarms: this.isRecovering ? [{ kind: 'RECOVERY_UNFINISHED' }] : [] }),
+      leaderStatus: async () => ({
+        featureLevel: this.featureLevel,
+        alarms: this.isRecovering ? [{ kind: 'RECOVERY_UNFINISHED' }] : [],
+      }),
     } as unknown as RetentionClient;
   }
 }
@@ -179,8 +229,11 @@ class ModelNode {
     const mode = this.kind === 'query' ? 'Distributed (Query)' : 'Standalone';
     if (name === undefined) return answer(200, JSON.stringify({ mode, deploymentId: 'one' }));
     this.askedAbout.add(name);
-    // A query node that loads a stream writes its file anew, without the retention.
-    if (!this.memory.has(name) && stored.has(name) && this.kind === 'query') this.set(name, []);
+    // A query node that loads a stream writes its file anew from an ingest node's copy, and remembers no retention.
+    if (!this.memory.has(name) && stored.has(name) && this.kind === 'query') {
+      this.memory.set(name, []);
+      stored.set(name, this.#world.ingestCopies.get(name) ?? []);
+    }
     if (!this.memory.has(name)) return answer(404, `Stream not found: ${name}`);
     if (method === 'GET') return answer(200, JSON.stringify(this.memory.get(name)));
     const before = stored.get(name) ?? [];

@@ -1,5 +1,6 @@
 /** The retentions that the helper changes: those of held streams, and that of `pstats`. */
 import { describe, expect, it } from 'vitest';
+import { suspensionOf } from '../../../../src/shared/held-retentions.js';
 import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { daysOf, RetentionWorld, rules } from './retention-world.js';
 
@@ -37,6 +38,7 @@ describe.each(DEPLOYMENTS)('a hold beside %j', (kinds) => {
     await after(() => world.hold('web'));
     world.stopHelper();
     world.release('web');
+    world.changeLeader();
     for (const node of world.nodes) node.restart();
     await after(() => world.startHelper());
     expect(world.retentions('web')).toEqual(everywhere(rules(7)));
@@ -88,6 +90,120 @@ describe.each(DEPLOYMENTS)('a hold beside %j', (kinds) => {
     expect(world.problem).toMatch(/^web: .*the store is down/);
     await after(() => (world.isStoreDown = false));
     expect(world.confirmations('web')).not.toContain(false);
+  });
+});
+
+describe.each(DEPLOYMENTS)('a hold while all of %j are down', (kinds) => {
+  async function heldWhileDown(canWriteStore = true) {
+    const stage = await started(...kinds);
+    const { world, after } = stage;
+    world.canWriteStore = canWriteStore;
+    for (const node of world.nodes) node.isUp = false;
+    await after(() => world.hold('web'), 3_000);
+    return stage;
+  }
+
+  it('is in force at their start, and is confirmed only then', async () => {
+    const { world, after, days, everywhere } = await heldWhileDown();
+    expect([world.confirmations('web').includes(true), world.problem]).toEqual([false, undefined]);
+    for (const node of world.nodes) node.restart();
+    expect(days()).toEqual(everywhere(FOR_EVER));
+    await after(() => undefined);
+    expect(world.confirmations('web')).not.toContain(false);
+    await after(() => world.release('web'));
+    expect(world.retentions('web')).toEqual(everywhere(rules(7)));
+  });
+
+  it('leaves no suspension behind if they were only cut off until after the release', async () => {
+    const { world, after, everywhere } = await heldWhileDown();
+    await after(() => world.release('web'));
+    expect(world.report?.unrestored).toHaveLength(1);
+    await after(() => world.nodes.forEach((node) => (node.isUp = true)));
+    expect([world.retentions('web'), world.report?.unrestored]).toEqual([everywhere(rules(7)), []]);
+  });
+
+  it('reports that the store cannot be written', async () => {
+    const { world, days, everywhere } = await heldWhileDown(false);
+    expect(days()).toEqual(everywhere(7));
+    expect(world.problem).toMatch(/^web: .*access denied/);
+  });
+
+  it('is not needed while one of them answers', async () => {
+    const { world, after, first } = await started(...kinds);
+    world.canWriteStore = false;
+    for (const node of world.nodes) node.isUp = node === first;
+    await after(() => world.hold('web'));
+    expect([world.confirmations('web')[0], world.problem]).toEqual([true, undefined]);
+  });
+});
+
+describe('a query node that loads the stream when the helper asks', () => {
+  async function withIdleNode(retention: ReturnType<typeof rules>) {
+    const stage = await started('query', 'query');
+    stage.first.set('web', retention);
+    stage.last.memory.delete('web');
+    stage.world.ingestCopies.set('web', rules(3));
+    return stage;
+  }
+
+  it.each([[], rules(30)].map((chosen) => ({ chosen })))(
+    'revives no older retention than $chosen',
+    async ({ chosen }) => {
+      const { world, after } = await withIdleNode(chosen);
+      await after(() => world.hold('web'));
+      expect(daysOf(world.stored.get('web'))).toBe(chosen.length === 0 ? undefined : FOR_EVER);
+      expect(world.confirmations('web')).toEqual([true, true]);
+      await after(() => world.release('web'));
+      expect(world.retentions('web')).toEqual([chosen, chosen, []]);
+    },
+  );
+
+  it('revives none if it first answers after the confirmation of the other node', async () => {
+    const { world, after, last } = await withIdleNode([]);
+    last.isUp = false;
+    await after(() => world.hold('web'));
+    await after(() => (last.isUp = true));
+    expect([world.stored.get('web'), world.confirmations('web')]).toEqual([[], [true, true]]);
+  });
+
+  it('is not taken for a user who sets a retention between the two readings', async () => {
+    const { world, after, first } = await started('query');
+    world.readMs = 10_000;
+    await after(() => world.hold('web'), 15_000);
+    await after(() => first.set('web', rules(90)));
+    await after(() => world.release('web'));
+    expect(world.retentions('web')).toEqual([rules(90), rules(90)]);
+  });
+});
+
+describe('the work of the helper', () => {
+  const names = Array.from({ length: 500 }, (_, at) => `s${at}`);
+
+  it('does not grow with the streams that were never held', async () => {
+    const world = new RetentionWorld('query');
+    for (const name of names) world.create(name, rules(7));
+    await world.startHelper();
+    await world.clock.advance(SOON_MS);
+    expect(world.cost.read).toBe(0);
+    const { listed } = world.cost;
+    world.create('web');
+    world.hold('web');
+    await world.clock.advance(SOON_MS);
+    expect([world.confirmations('web'), world.cost]).toEqual([[true], { listed, read: 2 }]);
+  });
+
+  it('takes a new hold before the rest of a long pass', async () => {
+    const { world, after } = await started('query');
+    world.readMs = 100;
+    for (const name of names) {
+      world.create(name);
+      world.hold(name);
+    }
+    await after(() => undefined, 5_000);
+    await after(() => world.hold('web'), MINUTE_MS);
+    expect([world.confirmations('web'), world.confirmations('s0')]).toEqual([[true], [false]]);
+    await after(() => undefined, 10 * MINUTE_MS);
+    expect(world.report?.safeHolds).toHaveLength(501);
   });
 });
 
@@ -156,6 +272,7 @@ describe('a suspended retention', () => {
       world[doubt] = true;
       await after(() => world.release('web'), 2 * HOUR_MS);
       expect(days()).toEqual([FOR_EVER, FOR_EVER]);
+      expect(world.report?.restoreProblem).toMatch(/^web: .*(paused|recovery)/);
       await after(() => (world[doubt] = false));
       expect(days()).toEqual([7, 7]);
     },
@@ -179,11 +296,20 @@ describe('a suspended retention', () => {
     expect(world.retentions('web')).toEqual([edited, edited]);
   });
 
+  it('stays if this catalog never held the stream', async () => {
+    const world = new RetentionWorld('query');
+    world.create('web', suspensionOf(rules(7)));
+    await world.startHelper();
+    await world.clock.advance(2 * HOUR_MS);
+    expect(world.retentions('web').map(daysOf)).toEqual([FOR_EVER, FOR_EVER]);
+  });
+
   it('of version 2.0.0 is restored', async () => {
     const world = new RetentionWorld('query');
     const description = `Suspended by Sexton while the stream is held. Afterwards: ${JSON.stringify(rules(7))}`;
     world.create('web', rules(FOR_EVER, description));
     world.create('archive', rules(FOR_EVER));
+    world.featureLevel = 45;
     await world.startHelper();
     await world.clock.advance(SOON_MS);
     expect([world.stored.get('web'), world.stored.get('archive')]).toEqual([rules(7), rules(FOR_EVER)]);

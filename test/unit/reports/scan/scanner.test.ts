@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { CheckBudget } from '../../../../src/reports/check/budget.js';
 import { IN_PROCESS_PARSER } from '../../../../src/reports/check/parse-file.js';
 import { growthOf, pointsOf } from '../../../../src/reports/scan/history.js';
+import { Scanner } from '../../../../src/reports/scan/scanner.js';
 import { SCAN_PREFIX } from '../../../../src/objectstore/reserved-keys.js';
 import { AssertionError } from '../../../../src/shared/assert.js';
 import { storeError } from '../../../support/memory-object-store.js';
@@ -395,4 +396,28 @@ describe('after an adoption', () => {
     await world.clock.advance(HOUR_MS);
     expect(leader.scanner.report()?.number).toBe(1);
   });
+});
+
+describe('the retention of a held stream', () => {
+  it.each([
+    { isWatched: true, expected: [] },
+    { isWatched: false, expected: ['STREAMS_DAMAGED'] },
+  ])(
+    'is damage only until the leader watches its suspension: $isWatched',
+    async ({ isWatched, expected }) => {
+      const world = new ScanWorld();
+      world.node.raiseFeatureLevel();
+      const web = world.createParseable('web', false);
+      const retention = [{ action: 'delete', duration: '7d' }];
+      world.bucket.put('web/.stream/.stream.json', JSON.stringify({ retention }));
+      world.apply({ kind: 'holdStream', tenant: '', name: 'web', incarnation: undefined, reason: 'case' });
+      let watches = isWatched;
+      const { deps, stop } = world.nextTerm();
+      const leader = { scanner: new Scanner({ ...deps, watchesRetentions: () => watches }), stop };
+      await world.scan(leader);
+      expect([alarmKinds(leader), leader.scanner.stream(web)?.isDamaged]).toEqual([expected, !isWatched]);
+      watches = true;
+      expect(alarmKinds(leader)).toEqual([]);
+    },
+  );
 });

@@ -25,6 +25,8 @@ function frame(fields: object = {}): KeepAliveRequest__Output {
     safeHolds: [],
     unsettled: [],
     retentionProblem: '',
+    unrestored: [],
+    restoreProblem: '',
   };
   return Object.assign(empty, fields);
 }
@@ -84,6 +86,7 @@ describe('a keep-alive', () => {
       occupied: [],
       refusedEvents: [],
       safeHolds: [],
+      unrestored: [],
       unsettled: [],
     });
   });

@@ -1,0 +1,61 @@
+/** Beside Parseable, a hold and a release are finished only when the helper has confirmed its change of the retention. */
+import { setTimeout } from 'node:timers/promises';
+import type { RetentionWork, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
+import { printable } from '../../shared/text.js';
+import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
+import { formatDuration } from '../duration.js';
+import { flag } from '../flags/flag.js';
+import { duration } from '../flags/parsers.js';
+import type { CliIo } from '../io.js';
+import { qualifiedName } from '../terminal/format.js';
+
+const WAIT_DEFAULT = '5m';
+const POLL_MS = SECOND_MS;
+
+export const WAIT_FOR_RETENTION = flag(
+  '--wait [duration]',
+  `wait until the helper has confirmed its change of Parseable's retention; at most ${WAIT_DEFAULT} if no duration is given`,
+  { parse: duration(SECOND_MS, DAY_MS), preset: WAIT_DEFAULT },
+);
+
+/** Says so on stderr if the helper has work left for this stream. */
+export async function notePendingRetention(io: CliIo, client: SextonClient, stream: Stream): Promise<void> {
+  if (stream.state === 'PURGED') return;
+  try {
+    const { retentionsSuspending, retentionsRestoring } = await client.leaderStatus();
+    if (retentionsSuspending + retentionsRestoring === 0) return;
+    const { streams } = await client.storage.listRetentionWork({ incarnations: [stream.incarnation] });
+    for (const work of streams) if (work.pending) io.stderr(`pending: ${pendingText(work)}\n`);
+  } catch (error) {
+    if (!(error instanceof SextonError)) throw error;
+    io.stderr(`warning: a change of its retention may be pending: ${printable(error.message)}\n`);
+  }
+}
+
+/** Throws DEADLINE_EXCEEDED. */
+export async function waitForRetentions(
+  io: CliIo,
+  client: SextonClient,
+  streams: readonly Stream[],
+  waitMs: number,
+): Promise<void> {
+  const incarnations = streams.map(({ incarnation }) => incarnation);
+  const untilMs = performance.now() + waitMs;
+  for (;;) {
+    const answer = await client.storage.listRetentionWork({ incarnations }, { signal: io.interrupt });
+    const work = answer.streams.find(({ pending }) => pending);
+    if (work === undefined && answer.complete) return;
+    if (performance.now() >= untilMs) {
+      const state = work === undefined ? 'the helper has not reported' : pendingText(work);
+      const text = `the change is made, but ${state}; --wait allows ${formatDuration(waitMs)}. See 'sexton status'`;
+      throw new SextonError('DEADLINE_EXCEEDED', text);
+    }
+    await setTimeout(POLL_MS, undefined, { signal: io.interrupt });
+  }
+}
+
+function pendingText(work: RetentionWork): string {
+  const retention = `Parseable's retention of ${printable(qualifiedName(work))}`;
+  return `the helper has not confirmed that ${retention} is ${work.held ? 'suspended' : 'restored'}`;
+}
