@@ -422,7 +422,7 @@ export function objectStoreContract(name: string, open: () => Promise<Subject>):
       const replace = (text: string) =>
         store.replaceObject!({ key: 'replaced/a', etag: listed!.etag! }, Buffer.from(text), call).then(
           () => 'done',
-          (error: { kind: string }) => error.kind,
+          (error: unknown) => (error as { kind: string }).kind,
         );
       const outcomes = [await replace('second'), await replace('third')];
       outcomes.push(Buffer.from((await store.getObject('replaced/a', call))!).toString());

@@ -32,7 +32,10 @@ const alarms = () =>
     .alarms()
     .flatMap(({ kind, message }) => (kind.startsWith('RETENTION_') ? `${kind}: ${message}` : []))
     .join('\n');
-const pending = () => Object.values(world.service.retentions.pending());
+function pending(): readonly number[] {
+  const { suspending, restoring } = world.service.retentions.pending();
+  return [suspending, restoring];
+}
 
 async function reportFor(seconds: number, id: number, fields: Partial<SessionReport> = {}): Promise<void> {
   for (let second = 0; second < seconds; second += 10) {
