@@ -42,7 +42,7 @@ const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife c
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
   nodeKind nodeFault forgotten occupied unsettled keepsNoData nodeVersion safeHolds retentionProblem holdsRevision
-  unrestored restoreProblem`;
+  unrestored restoreProblem refusedEvents`;
 /** Each entry is authorised as a call of its own. */
 const CARRIED = 'mutations calls';
 const CLASSIFIED = new Set([FILTERS, SETTINGS, OF_SESSION, CARRIED].join(' ').split(/\s+/));
