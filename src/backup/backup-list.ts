@@ -58,8 +58,9 @@ export async function listForRestore(
     const choice = await chooseIntact(ofBucket, reader);
     if (choice !== undefined) chosen.push(choice);
   }
+  // The first backup of a cluster may be saved before the cluster has marked its bucket.
   const describe = (head: BackupHead): DescribedBackup =>
-    described(head, own.length > 0 && !own.includes(head));
+    described(head, own.length > 0 && head.meta.bucketId !== undefined && !own.includes(head));
   const failures = reader.failures();
   const doubts = new Set(chosen.flatMap(({ location }) => reader.failures(location)));
   return {

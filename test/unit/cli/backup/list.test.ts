@@ -140,7 +140,7 @@ it('chooses for the bucket that the marker names, and for each bucket if that is
   );
   expect(await listed(args)).toMatchObject({
     chosen: [nameAt(0)],
-    backups: [{ marks: [] }, { marks: ['OTHER_BUCKET'] }, { marks: ['OTHER_BUCKET'] }],
+    backups: [{ marks: [] }, { marks: ['OTHER_BUCKET'] }, { marks: [] }],
   });
 });
 
