@@ -342,6 +342,17 @@ groups:
             `sexton status` shows the cause. Create the directory of `--access-log`, correct its permissions, or free
             space. The node keeps 16 MiB of lines in memory, and writes them as soon as it can.
 
+      - alert: SextonWebhookFailed
+        expr: max by (job, namespace, member) (sexton_alarms{kind="webhook_failed"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Member {{ $labels.member }} of {{ $labels.job }} cannot post to its webhook'
+          description: >-
+            `sexton status` shows the cause. Correct the URL in `--alarm-webhook`, or the network to the receiver. Then
+            `sexton doctor --test-webhook` ends the alert.
+
   - name: sexton-clocks
     rules:
       - alert: SextonTimeUnknown

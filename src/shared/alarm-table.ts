@@ -227,6 +227,14 @@ export const ALARMS = {
     next: 'sexton doctor',
     mayNameStreams: true,
   },
+  WEBHOOK_FAILED: {
+    severity: 'warning',
+    waitMs: 5 * MINUTE_MS,
+    title: 'Alarms may not reach the webhook.',
+    advice: (member) => `check the URL in --alarm-webhook, and the network from ${member} to the receiver`,
+    next: 'sexton doctor --test-webhook',
+    mayNameStreams: false,
+  },
   RECOVERY_UNFINISHED: {
     severity: 'warning',
     title: 'The catalog has gone back in time, and earlier deletes are paused.',

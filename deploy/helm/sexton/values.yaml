@@ -52,6 +52,10 @@ tls:
 # A changed Secret can take two minutes to reach the pods, and a revoked token works until then.
 accessSecret: ''
 
+# An existing Secret whose key `url` has the URL to which alarms are posted, such as an incoming webhook of Slack or Mattermost.
+# A changed Secret needs no restart. Empty: no webhook.
+alarmWebhookSecret: ''
+
 # The policy of a cluster that has none. A Job sets it after `helm install`, which waits for that. The chart never changes
 # an existing policy: use `sexton policy set`. Write the values as strings.
 initialPolicy:

@@ -1,5 +1,6 @@
 /** What `sexton status` prints first: that all is well, or what is not. */
 import type { LeaderStatus, NodeStatus, PurgeSummary } from '../../client/index.js';
+import { OVERDUE_FOUND_AFTER_MS } from '../../shared/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { counted, printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
@@ -17,9 +18,6 @@ export function retryingText({ retrying, sweepsRetrying }: Failing): string | un
     ? `${failed(sweepsRetrying, 'sweep')} (the log of the leader has the cause)`
     : undefined;
 }
-
-/** A new leader needs this long to find an overdue purge again: five minutes without progress, and two to notice it. */
-const OVERDUE_FOUND_AFTER_MS = 7 * MINUTE_MS;
 
 /** Whether a due purge is older than the leader's term, so that the last leader may have had an alarm that this one has not raised yet. */
 function isEarlyForAlarms({ leaderSinceMs, purges }: LeaderStatus, nowMs: number): boolean {

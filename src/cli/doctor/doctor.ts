@@ -20,6 +20,7 @@ import { type Finding, notice, ok, type Severity, warning, worstFirst } from './
 import { judgePausedPurges } from './paused-purges.js';
 import { examinePolicy } from './policy.js';
 import { examineSessions } from './sessions.js';
+import { testWebhooks } from './webhook.js';
 
 const STATUS_OF: Readonly<Record<Severity, number>> = {
   ok: EXIT_STATUS.OK,
@@ -56,6 +57,7 @@ const ONLY_BUCKET = notice(
 
 const DOCTOR_FLAGS = [
   flag('--object-store <url>', 'also check this bucket; use the same URL as for --object-store of the nodes'),
+  flag('--test-webhook', 'also let every member post a test message to its --alarm-webhook'),
 ];
 type DoctorFlags = ClientFlags<typeof DOCTOR_FLAGS>;
 
@@ -106,13 +108,16 @@ async function examine(
   // Loaded here, so that other commands do not load TLS.
   const { examineCertificates, examineDeployment } = await import('./examine.js');
   const endpoints = await expectedEndpoints(client, command, flags.timeout);
-  const look = await examineDeployment(client, endpoints, flags.timeout, tls, report);
+  const found = await examineDeployment(client, endpoints, flags.timeout, tls, report);
+  const { look, tests } =
+    flags.testWebhook === true ? await testWebhooks(client, found, report) : { look: found, tests: [] };
   const certificates = await examineCertificates(look, tls, report);
   // With TLS, a failed handshake looks like a missing node.
   const isClusterNamed = command.getOptionValueSource('endpoints') !== 'default' || tls.usesTls;
   const isOnlyBucket = objectStore !== undefined && !isClusterNamed && hasNoCluster(look);
   const findings = isOnlyBucket ? [ONLY_BUCKET] : [...judgeDeployment(look), ...certificates];
   findings.push(
+    ...tests,
     ...judgeBackups(
       look.nodes.flatMap(({ status }) => (status instanceof Error ? [] : [status])),
       look.leader instanceof Error ? undefined : look.leader,

@@ -79,6 +79,7 @@ const RUN_FLAGS = [
   CA_FILE,
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
   flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: Parseable's store"),
+  flag('--alarm-webhook <url>', "where alarms are posted, as for 'serve'; use the variable, or file:PATH"),
   flag(
     '--members <list>',
     'all members as ID=host:port, separated by commas; default: this one, at --listen',
@@ -148,7 +149,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     SEXTON_SAME_STORE: flags.sameStore.join(','),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
-    ...onlyGiven({ SEXTON_BACKUP_TO: backupTo }),
+    ...onlyGiven({ SEXTON_BACKUP_TO: backupTo, SEXTON_ALARM_WEBHOOK: flags.alarmWebhook }),
     ...(flags.insecure && { SEXTON_INSECURE: 'true' }),
     // Never those of the environment: they may name another cluster.
     SEXTON_ENDPOINTS: endpoints,
@@ -178,6 +179,14 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
   const aboutTokens =
     `${hasAdminToken ? 'Only this user and root can run these commands.' : 'Run them where you keep admin.token.'} The status page asks for the token in ${pageToken},\n` +
     'which can only read. Give Prometheus a copy of that file as its credentials_file.\n';
+  const aboutAlarms =
+    (flags.alarmWebhook ?? 'off') === 'off'
+      ? 'A purge that is in doubt waits, and raises an alarm. To get alarms in Slack or Mattermost, set SEXTON_ALARM_WEBHOOK.\n'
+      : `Alarms are posted to the webhook. To try it, run: ${sexton('doctor --test-webhook')}\n`;
+  const aboutUptime =
+    page === 'off'
+      ? 'A member that is down cannot report itself. For an uptime check, give it an --http-listen.\n'
+      : `A member that is down cannot report itself, so let an uptime check ask ${page}readyz\n`;
   const summary =
     renderFields([
       ['clients and console', gateway],
@@ -193,7 +202,8 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
       ['backups', backupTo?.replace(/\?.*/s, '') ?? `${homeIn(store)}/${BACKUP_PREFIX}`],
     ]) +
     `\nNext: point Parseable's clients at ${gateway}. Only a delete through that address can be undone.\n` +
-    `  ${sexton('stream list')}\n  ${sexton('audit')}\n${makesAccess ? aboutTokens : ''}`;
+    `  ${sexton('stream list')}\n  ${sexton('audit')}\n${makesAccess ? aboutTokens : ''}` +
+    `\n${aboutAlarms}${members.length === 1 ? aboutUptime : ''}`;
   const lines = (text: string): string => `${text.split('\n').map(printable).join('\n')}\n`;
   const warn = (text: string): void => io.stderr(lines(`warning: ${text}`));
   const aboutOidc = oidcWarning(env, deployment, gateway);

@@ -73,6 +73,10 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
   clusterSecretFile: { agree: 'by access digest', forNewMember: file('clusterSecretFile') },
   accessFile: { agree: 'by access digest', forNewMember: file('accessFile') },
   accessLog: byValue((flags) => (flags.accessLog === undefined ? 'off' : 'on'), file('accessLog')),
+  alarmWebhook: byValue(
+    (flags) => (flags.alarmWebhook === undefined ? 'off' : 'on'),
+    (flags) => flags.alarmWebhook && 'file:FILE',
+  ),
   insecure: OWN,
   // A location that is set is compared by the leader's newest backup (`node/monitoring/backup-comparison.ts`).
   backupTo: {

@@ -274,6 +274,12 @@ export const SERVE_FLAGS = [
     "file for one JSON line about each change and each refusal, with the caller; '-' = stdout",
     path,
   ),
+  // The node validates it, because an error of the parser would quote the secret.
+  offRow(
+    '--alarm-webhook <url>',
+    'URL to which alarms are posted, such as an incoming webhook of Slack or Mattermost; it is a secret, so use the variable, or file:PATH for a file that contains it',
+    String,
+  ),
   row(
     '--insecure',
     'allow listening on addresses other than loopback without TLS, an access file or authentication of members',

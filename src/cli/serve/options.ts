@@ -116,6 +116,7 @@ export function serveSettings(flags: ServeFlags): ServeSettings {
         : { location: flags.backupTo, everyMs: flags.backupEvery, keepCount: flags.backupKeep },
     security: securitySettings(flags),
     accessLog: flags.accessLog,
+    alarmWebhook: flags.alarmWebhook,
     logLevel: flags.logLevel,
     logFormat: flags.logFormat,
   };

@@ -1263,6 +1263,20 @@ tests:
         exp_samples:
           - labels: ALERTS{alertstate="firing", alertname="SextonAccessLogFailed", severity="warning", job="logs", member="2"}
             value: 1
+  - name: the webhook refuses messages
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="webhook_failed", member="2"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonWebhookFailed", severity="warning", job="logs", member="2"}
+            value: 1
   - name: deletes exceed the budget
     interval: 1m
     input_series:

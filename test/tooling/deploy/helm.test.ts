@@ -71,6 +71,7 @@ const ALL_OPTIONS = {
   settings: secureSettings,
   tls: { secret: 'sexton-tls', issuerRef: { name: 'logs-ca', kind: 'ClusterIssuer' } },
   accessSecret: 'sexton-access',
+  alarmWebhookSecret: 'sexton-webhook',
   initialPolicy: { tokenSecret: 'sexton-admin' },
   serviceAccountName: 'sexton',
   ...extras('store-ca'),
@@ -197,6 +198,24 @@ describe('helm', () => {
     expect(pod.spec.volumes).toContainEqual(extras(own).extraVolumes[0]);
     expect(pod.spec.containers[0].volumeMounts).toContainEqual(extras(own).extraVolumeMounts[0]);
     expect(JSON.stringify(pod)).not.toContain(other);
+  });
+
+  it("gives the webhook's URL only to the members, as a file", () => {
+    const manifests = rendered(ALL_OPTIONS);
+    const { volumes, containers } = podOf(manifests['StatefulSet/sexton']).spec;
+    expect(volumes).toContainEqual({ name: 'webhook', secret: { secretName: 'sexton-webhook' } });
+    expect(containers[0].volumeMounts).toContainEqual({
+      name: 'webhook',
+      mountPath: '/etc/sexton/webhook',
+      readOnly: true,
+    });
+    expect(containers[0].env).toContainEqual({
+      name: 'SEXTON_ALARM_WEBHOOK',
+      value: 'file:/etc/sexton/webhook/url',
+    });
+    expect(
+      Object.keys(manifests).filter((key) => JSON.stringify(manifests[key]).includes('sexton-webhook')),
+    ).toEqual(['StatefulSet/sexton']);
   });
 
   it("lets only the helper leave a failed node early, and puts the operator's tolerations first", () => {

@@ -213,6 +213,7 @@ describe('the methods', () => {
         "ClusterService/GetNodeStatus": "reader ingest operator admin",
         "ClusterService/PromoteMember": "admin",
         "ClusterService/RemoveMember": "admin",
+        "ClusterService/TestWebhook": "operator admin",
         "ClusterService/TransferLeadership": "operator admin",
         "IngestService/CloseSession": "ingest operator admin",
         "IngestService/KeepAlive": "ingest operator admin",

@@ -53,6 +53,7 @@ const WHOLE_CLUSTER = [
   'ClusterService/PromoteMember',
   'ClusterService/RemoveMember',
   'ClusterService/Backup',
+  'ClusterService/TestWebhook',
   'StorageService/SetPolicy',
   'StorageService/StartScan',
   'StorageService/FinishRecovery',

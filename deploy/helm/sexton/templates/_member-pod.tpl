@@ -83,6 +83,10 @@ containers:
       - name: SEXTON_ACCESS_FILE
         value: /etc/sexton/access/access.json
       {{- end }}
+      {{- if .Values.alarmWebhookSecret }}
+      - name: SEXTON_ALARM_WEBHOOK
+        value: file:/etc/sexton/webhook/url
+      {{- end }}
     ports:
       - name: grpc
         containerPort: 7401
@@ -142,6 +146,11 @@ containers:
         mountPath: /etc/sexton/access
         readOnly: true
       {{- end }}
+      {{- if .Values.alarmWebhookSecret }}
+      - name: webhook
+        mountPath: /etc/sexton/webhook
+        readOnly: true
+      {{- end }}
       {{- with .Values.extraVolumeMounts }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -156,6 +165,11 @@ volumes:
   {{- end }}
   {{- with .Values.accessSecret }}
   - name: access
+    secret:
+      secretName: {{ . }}
+  {{- end }}
+  {{- with .Values.alarmWebhookSecret }}
+  - name: webhook
     secret:
       secretName: {{ . }}
   {{- end }}
