@@ -11,6 +11,8 @@ import { untilTrue } from '../waiting.js';
 const SECRET = 'hunter2';
 const TRACE_ID = '5b8efff798038103d269b633813fc60c';
 const TOOL_CALL = 'prism/v1/llm/tools/call';
+/** Parseable rounds the end of the window down to a minute, so a shorter one can exclude its own event. */
+const CONTEXT_WINDOW = '1m';
 /** The first version with tools. */
 const TOOLS_SINCE_MAJOR = 3;
 /** Parseable's own counters, which show a name but no content. */
@@ -45,7 +47,11 @@ function routesOf({ name, pTimestamp }: Planted): readonly Call[] {
     ...reads('prism/v1', `home home/search?key=secret logstream/${name}/info otel_generator`),
     queryOf(`select * from "${name}"`),
     ['POST', 'v1/query?streaming=true&fields=true', { query: `select * from "${name}"`, ...range() }],
-    ['POST', 'v1/query/context', { dataset: name, pTimestamp, message: 'anchor', contextWindow: '2s' }],
+    [
+      'POST',
+      'v1/query/context',
+      { dataset: name, pTimestamp, message: 'anchor', contextWindow: CONTEXT_WINDOW },
+    ],
     ['POST', 'v1/counts', { stream: name, ...range(), conditions: { groupBy: ['message'] } }],
     ['POST', 'prism/v1/datasets', {}],
     ['POST', 'prism/v1/datasets', { streams: [name] }],
@@ -65,7 +71,7 @@ function toolCallsOf(stage: Stage, { name: tool, inputSchema }: Tool, planted: P
     telemetryType: [telemetryType],
     pTimestamp: [pTimestamp],
     message: ['anchor'],
-    contextWindow: ['2s'],
+    contextWindow: [CONTEXT_WINDOW],
     traceId: [TRACE_ID],
     selectedDataset: [undefined, name.toUpperCase()],
     contextDataset: [undefined, name],
