@@ -1,4 +1,5 @@
 /** The reasons in docs/operating/troubleshooting.md for which an alarm may outlast the faults of a world. Every other alarm must end. */
+import { readGuards } from '../../src/catalog/guards/state.js';
 import { readSummary } from '../../src/catalog/queries.js';
 import type { StreamRecord } from '../../src/catalog/types.js';
 import type { Stream } from '../../src/client/index.js';
@@ -43,9 +44,7 @@ export const BESIDE_PARSEABLE: Reasons = {
   STREAM_REBORN: () => true,
   HOT_TIER_REMAINS: () => true,
   // The simulated nodes have no retention, and their helper therefore confirms no hold.
-  RETENTION_NOT_SUSPENDED: () => true,
-  // Their helper may be silent at a release.
-  RETENTION_NOT_RESTORED: () => true,
+  RETENTION_NOT_SUSPENDED: ({ leader }) => readGuards(leader.storage!.catalog).heldStreams > 0,
 };
 
 /** For worlds whose people may leave a deleted stream undecided, or all purges paused. */
