@@ -15,6 +15,7 @@ import type {
   Capabilities,
   DeleteOutcome,
   DeleteTarget,
+  ListedObject,
   ListOptions,
   ObjectPage,
   ObjectStore,
@@ -160,6 +161,12 @@ export class BucketClient implements ObjectStore {
     checkObjectSize(body.length, key);
     const { ifNoneMatch = false } = options;
     return this.#bucket.upload(this.#caller, { kind: 'put', key, body, ifNoneMatch, signal });
+  }
+
+  async replaceObject({ key, etag }: ListedObject, body: Uint8Array, { signal }: CallOptions): Promise<void> {
+    checkKey(key);
+    checkObjectSize(body.length, key);
+    return this.#bucket.upload(this.#caller, { kind: 'put', key, body, ifMatch: etag, signal });
   }
 
   async getObject(key: string, call: ReadOptions): Promise<Uint8Array | undefined> {

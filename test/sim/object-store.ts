@@ -18,7 +18,7 @@ import {
 } from '../../src/objectstore/object-store.js';
 import { SCRATCH_PREFIX } from '../../src/objectstore/reserved-keys.js';
 import type { Clock } from '../../src/shared/clock.js';
-import { BucketContents, type StoredUpload } from '../support/bucket-contents.js';
+import { BucketContents, etagOf, type StoredUpload } from '../support/bucket-contents.js';
 import { VIRTUAL_EPOCH_MS } from '../support/clocks.js';
 import { copyOf } from '../support/ordered-map.js';
 import { BucketClient } from './object-store-client.js';
@@ -68,6 +68,7 @@ interface NewUpload {
   readonly body: Uint8Array;
   readonly uploadId?: string;
   readonly ifNoneMatch?: boolean;
+  readonly ifMatch?: string;
   readonly expiresMs?: number;
   readonly takesMs?: number;
   readonly signal?: AbortSignal;
@@ -348,10 +349,13 @@ export class SimulatedBucket {
   }
 
   #store(record: UploadRecord, upload: NewUpload): void {
-    const { key, body, uploadId, ifNoneMatch = false } = upload;
+    const { key, body, uploadId, ifNoneMatch = false, ifMatch } = upload;
     this.#refuseExpired(key, record.expiresMs);
-    if (ifNoneMatch && this.contents.current(key) !== undefined)
+    const current = this.contents.current(key);
+    if (ifNoneMatch && current !== undefined)
       throw failure('PRECONDITION_FAILED', 'PreconditionFailed', `uploading ${key}: it is there already`);
+    if (ifMatch !== undefined && (current === undefined || etagOf(current) !== ifMatch))
+      throw failure('PRECONDITION_FAILED', 'PreconditionFailed', `uploading ${key}: it has changed`);
     if (uploadId !== undefined && this.contents.endUpload({ key, uploadId }) === undefined)
       throw failure('INVALID', 'NoSuchUpload', `uploading ${key}: the upload was aborted`);
     this.contents.put({ key, body, lastModifiedMs: this.shownMs(), upload: record });

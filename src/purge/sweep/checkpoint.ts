@@ -4,7 +4,7 @@
  *
  * The delete needs no fence (P11). If it hits the checkpoint of the next stream, Parseable only reads a few minutes of that stream again.
  */
-import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
+import { layoutOf } from '../../bucket-layout/layouts.js';
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
 import { clearCheckpoint, type Clearance, type Denial } from '../../shared/destruction-gate.js';
 import type { Knowledge } from '../../shared/history-knowledge.js';
@@ -19,9 +19,11 @@ import { retried } from '../pass/request-retry.js';
 export async function removeCheckpoint(deletion: PrefixDeletion): Promise<void> {
   const { env, stream, stopSignal } = deletion;
   if (env.cluster.receiptOf(stream)?.mayRemain.includes('PARSEABLE_FIELD_STATS') !== true) return;
-  const { deployment } = WRITER_LAYOUT;
+  const layout = layoutOf(stream);
+  const { deployment } = layout;
+  const statistics = deployment && layout.defaultPrefix(stream.tenant, deployment.fieldStatsStream);
+  if (deployment === undefined || statistics === undefined) return;
   const key = deployment.checkpointKey(stream);
-  const statistics = WRITER_LAYOUT.defaultPrefix(stream.tenant, deployment.fieldStatsStream);
   const decide = (knowledge: Knowledge): Clearance<'sweep'> | Denial =>
     clearCheckpoint(deletion.clearance(knowledge), key, env.cluster.ownerOf(statistics));
   try {

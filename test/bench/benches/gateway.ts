@@ -110,7 +110,7 @@ async function deleteStreams(endpoints: readonly string[], count: number): Promi
       await client.deleteStream({ name, gracePeriodMs: DAY_MS });
     }
   } finally {
-    await client.close();
+    client.close();
   }
 }
 

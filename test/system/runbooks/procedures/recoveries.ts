@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.js';
 import { eventually } from '../eventually.js';
+import { HOME } from '../machine.js';
 import {
   admitWriters,
   adoptLost,
@@ -113,7 +114,7 @@ export async function staleSurvivor(stage: Stage): Promise<void> {
   await cast[2].machine.run('systemctl stop sexton');
   const rescued = await rescue(stage, mistake);
   await awaitBackupOf(cluster, rescued);
-  const stale = `/root/last-${cast[2].machine.host}.backup`;
+  const stale = `${HOME}/last-${cast[2].machine.host}.backup`;
   assert.notEqual(await loseTwoDisks(stage), stale, 'the page would choose the stale survivor');
   await restoreChosen(stage, stale);
   await admitWriters(cluster);
