@@ -36,6 +36,8 @@ export interface Entry {
   confirmedUrls: ReadonlySet<string>;
   /** The bucket needed no change when it was last read. */
   isStored: boolean;
+  /** A standalone node has taken a change. Its confirmation must not use the few seconds in which that node takes others. */
+  isSent: boolean;
   /** Monotonic. */
   dueMs: number;
   problem: string | undefined;
@@ -81,8 +83,11 @@ export class HeldEntries {
 
   /** The next batch: unconfirmed holds, then restorings, then repeated looks. The newest come first. */
   due(nowMs: number): readonly Entry[] {
-    const rankOf = ({ isHeld, confirmedUrls }: Entry): number =>
-      isHeld ? 2 * Math.sign(confirmedUrls.size) : 1;
+    const rankOf = ({ isHeld, isSent, confirmedUrls }: Entry): number => {
+      if (!isHeld) return 2;
+      if (confirmedUrls.size > 0) return 3;
+      return isSent ? 1 : 0;
+    };
     const due = [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs).reverse();
     // Among repeated looks the oldest comes first, so that each gets its turn.
     const order = (a: Entry, b: Entry): number =>
@@ -132,7 +137,7 @@ export class HeldEntries {
     const stream = { tenant, name, incarnation, prefix };
     const inParseable = keyOf(stream);
     this.forget(incarnation);
-    const unknown = { confirmedUrls: new Set<string>(), isStored: false, problem: undefined };
+    const unknown = { confirmedUrls: new Set<string>(), isStored: false, isSent: false, problem: undefined };
     if (inParseable !== undefined)
       this.#entries.set(incarnation, { stream, inParseable, isHeld, dueMs: 0, ...unknown });
     else if (isHeld) this.#unconcerned.add(incarnation);

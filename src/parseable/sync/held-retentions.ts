@@ -22,6 +22,7 @@ import { changesAfterHold, changesAfterLoad, changesUnderHold, deletes } from '.
 
 const ASK_EVERY_MS = MINUTE_MS;
 const RETRY_MS = 10 * SECOND_MS;
+const SUSPENDED = 'suspended the retention of a held stream';
 
 export type HoldsClient = EntriesClient &
   Pick<SextonClient, 'getStream' | 'listPurgesPage'> & {
@@ -66,7 +67,7 @@ export class HeldRetentions {
       if (!entry.isHeld && earlier instanceof SextonError) throw earlier;
       const reading = await nodes.read(entry.inParseable, signal);
       readings.set(entry, reading);
-      return entry.isHeld ? this.#judgeNodes(entry, reading) : undefined;
+      return entry.isHeld ? this.#judgeNodes(entry, reading, signal) : undefined;
     });
     const after = await this.#readBucket(asked, signal);
     await each(asked, (entry) => {
@@ -144,13 +145,17 @@ export class HeldRetentions {
   }
 
   /** Ends the turn of a held stream if the bucket need not be read now. */
-  #judgeNodes(entry: Entry, reading: Reading): number | undefined {
+  async #judgeNodes(entry: Entry, reading: Reading, signal: AbortSignal): Step {
     const deleting = reading.nodes.filter(({ rules }) => deletes(rules));
     if (deleting.length === 0) return this.#isSettled(entry) ? confirm(entry, reading) : undefined;
     entry.confirmedUrls = new Set();
     entry.isStored = false;
+    entry.isSent = false;
     const waitMs = this.#deps.nodes.untilQuietMs(deleting);
-    return waitMs > 0 ? waitMs : undefined;
+    if (waitMs > 0) return waitMs;
+    // A standalone node takes changes only for a few seconds, and its memory decides them. The bucket may explain a refusal.
+    if (entry.problem !== undefined || this.#deps.nodes.hasQueryNode) return undefined;
+    return this.#write(entry, changesUnderHold({ ...reading, storedDays: Infinity }), SUSPENDED, signal);
   }
 
   async #readBucket(entries: readonly Entry[], signal: AbortSignal): Promise<ReadonlyMap<Entry, Stored>> {
@@ -191,7 +196,7 @@ export class HeldRetentions {
       throw new StreamProblem(
         reading.problem ?? 'the bucket has a retention for it, but no node that answers has the stream',
       );
-    return this.#write(entry, changes, 'suspended the retention of a held stream', signal);
+    return this.#write(entry, changes, SUSPENDED, signal);
   }
 
   async #restore(entry: Entry, reading: Reading, stored: Stored, signal: AbortSignal): Step {
@@ -209,6 +214,7 @@ export class HeldRetentions {
 
   async #write(entry: Entry, changes: Reading['nodes'], done: string, signal: AbortSignal): Step {
     const { isSent, waitMs } = await this.#deps.nodes.write(entry.inParseable, changes, signal);
+    entry.isSent = isSent && !this.#deps.nodes.hasQueryNode;
     for (const { node, rules } of isSent ? changes : [])
       this.#deps.logger.info({ stream: nameOf(entry.stream), node: node.url, rules }, done);
     return waitMs;

@@ -205,6 +205,20 @@ describe('the work of the helper', () => {
     await after(() => undefined, 10 * MINUTE_MS);
     expect(world.report?.safeHolds).toHaveLength(501);
   });
+
+  it('suspends on a standalone node without waiting for a slow bucket, and confirms only from it', async () => {
+    const { world, after, first } = await started('standalone');
+    world.readMs = 1_000;
+    for (const name of names) {
+      world.create(name, rules(7));
+      world.hold(name);
+    }
+    await after(() => undefined, 45_000);
+    expect(names.filter((name) => daysOf(first.memory.get(name)) !== FOR_EVER)).toEqual([]);
+    expect(world.report?.safeHolds).toEqual([]);
+    await after(() => undefined, 10 * MINUTE_MS);
+    expect(world.report?.safeHolds).toHaveLength(500);
+  });
 });
 
 describe('a standalone node', () => {
