@@ -66,6 +66,9 @@ async function heldAcrossRuns(stage: Stage): Promise<void> {
   await helper.stop();
   const { stderr } = await stage.world.program('stream', 'hold', name, '--reason=first');
   stage.must(stderr.includes(ALARM), `the hold must warn of the retention; it says ${stderr}`);
+  stage.must(await isPending(stage), 'the hold must be pending at once');
+  const isRaised = async () => (await client.leaderStatus()).alarms.some(({ kind }) => kind === ALARM);
+  await untilTrue('the silence of the helper raises the alarm', CHANGED_WITHIN_MS, isRaised);
   await stage.mustAlarm(ALARM, query.url);
   const machine = stage.world.machine(query.url);
   machine.freeze();
