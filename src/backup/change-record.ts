@@ -3,6 +3,7 @@
  * has yet. A follower remembers them too, because its leader may end before it has recorded them.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import { holdsOf, isHeldFor } from '../catalog/guards/holds.js';
 import { readGuards } from '../catalog/guards/state.js';
 import { readMeta } from '../catalog/queries.js';
@@ -117,8 +118,9 @@ export class ChangeRecord {
     });
     if (command.kind === 'setPolicy') {
       const { policy } = readGuards(catalog);
-      if (policy !== undefined) return [policyProtection(policy)];
-      return changed ? [{ kind: 'policy', ...now() }] : [];
+      const mark = recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
+      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark }];
+      return changed ? [{ kind: 'policy', ...now(), ...mark }] : [];
     }
     if (command.kind === 'setPurgePaused' && command.name === undefined) {
       const { pause } = readMeta(catalog);

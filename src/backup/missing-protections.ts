@@ -31,6 +31,8 @@ import { readBackup } from './read-backup.js';
 const SEARCH_MS_MAX = 120_000;
 /** A full record with the longest texts is smaller. */
 const FILE_BYTES_MAX = 64 * 2 ** 20;
+/** Not the key of any protection. */
+const POLICY_OF_RECOVERY = 'policy of a recovery';
 
 export interface MissingProtection {
   readonly protection: Protection;
@@ -81,8 +83,12 @@ function missingAmong(found: readonly Protection[], catalog: CatalogReader): rea
   const orderOf = (each: Protection): number =>
     each.kind === 'undelete' && each.isTimeUnknown ? 0 : each.timeMs;
   const latest = new Map<string, Protection>();
-  for (const each of found.toSorted((a, b) => orderOf(a) - orderOf(b)))
-    if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(keyOf(each), each);
+  for (const each of found.toSorted((a, b) => orderOf(a) - orderOf(b))) {
+    if (each.kind === 'policy') latest.delete(POLICY_OF_RECOVERY);
+    // A policy that was set during a recovery must not hide the lost one.
+    const key = each.kind === 'policy' && each.isInRecovery ? POLICY_OF_RECOVERY : keyOf(each);
+    if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, each);
+  }
   return [...latest.values()]
     .filter((protection) => isMissing(protection, catalog))
     .map((protection) => ({ protection, target: targetOf(protection, catalog) }));
@@ -103,26 +109,28 @@ function isMissing(protection: Protection, catalog: CatalogReader): boolean {
       // No purge threatens a stream whose delete was lost too.
       return target !== undefined && target.state !== 'ACTIVE' && !target.purge.paused;
     case 'undelete':
-      // Revisions repeat after a rollback, so the times decide. A stream that the catalog lacks is a blocker of its own.
-      if (target?.state === 'PURGING' && target.hold !== undefined) return false;
-      return target?.state !== 'PURGED' && (target?.deleteTimeMs ?? Infinity) <= protection.timeMs;
+      // A stream that the catalog lacks is a blocker of its own.
+      if (target?.deleteTimeMs === undefined || target.state === 'PURGED') return false;
+      if (target.state === 'PURGING' && target.hold !== undefined) return false;
+      // An operator who repeats the lost deletes may repeat one that was undone.
+      if (isPausedInRecovery(target) && protection.purgeAfterMs === undefined) return true;
+      // Revisions repeat after a rollback, so the times decide.
+      return target.deleteTimeMs <= protection.timeMs;
     case 'policy': {
       const { policy } = readGuards(catalog);
-      if (policy === undefined) return protection.rules !== undefined;
-      const isSame = isDeepStrictEqual(rulesOf(policy), protection.rules && rulesOf(protection.rules));
-      return !isSame && policy.timeMs <= protection.timeMs;
+      return !isDeepStrictEqual(policy && rulesOf(policy), protection.rules && rulesOf(protection.rules));
     }
     case 'unnamed':
       return true;
   }
 }
 
-function targetOf({ kind, stream }: Protection, catalog: CatalogReader): StreamRecord | undefined {
+function targetOf({ kind, stream, timeMs }: Protection, catalog: CatalogReader): StreamRecord | undefined {
   const owner = stream && ownerOf(stream, catalog);
   if (stream === undefined || owner !== undefined || kind !== 'hold') return owner;
-  // A stream without objects cannot be adopted. It is created again, with another prefix.
+  // A stream without objects cannot be adopted. It is created again, with another prefix. An older stream of the name is not it.
   const current = readCurrent(catalog, stream.tenant, stream.name);
-  return current?.state === 'ACTIVE' ? current : undefined;
+  return current?.state === 'ACTIVE' && current.createTimeMs >= timeMs ? current : undefined;
 }
 
 /** A purged predecessor with the same prefix does not count. */

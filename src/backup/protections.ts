@@ -26,7 +26,13 @@ export type Protection =
       readonly isTimeUnknown?: true;
     })
   /** Without rules: the policy was removed. */
-  | (Signature & { readonly kind: 'policy'; readonly stream?: undefined; readonly rules?: Policy })
+  | (Signature & {
+      readonly kind: 'policy';
+      readonly stream?: undefined;
+      readonly rules?: Policy;
+      /** Whoever set it may not have known of a lost policy. */
+      readonly isInRecovery?: true;
+    })
   /** The record was full at this time. */
   | (Signature & { readonly kind: 'unnamed'; readonly stream?: undefined });
 
@@ -40,7 +46,7 @@ export function protectedStream({ tenant, name, incarnation, prefix }: StreamRec
   return { tenant, name, incarnation, prefix };
 }
 
-export function policyProtection(policy: Policy & Signature): Protection {
+export function policyProtection(policy: Policy & Signature): Extract<Protection, { kind: 'policy' }> {
   const { timeMs, by } = policy;
   return { kind: 'policy', rules: rulesOf(policy), timeMs, ...(by !== undefined && { by }) };
 }
@@ -102,7 +108,7 @@ const SHAPES: Readonly<Record<Protection['kind'], Shape>> = {
   hold: { stream: isStream, reason: isText, isEnded: isFlag },
   pause: { stream: optional(isStream), reason: isText, isEnded: isFlag },
   undelete: { stream: isStream, purgeAfterMs: optional(isTime), isTimeUnknown: isFlag },
-  policy: { stream: isAbsent, rules: optional(isPolicy) },
+  policy: { stream: isAbsent, rules: optional(isPolicy), isInRecovery: isFlag },
   unnamed: { stream: isAbsent },
 };
 

@@ -21,11 +21,12 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
   switch (protection.kind) {
     case 'hold': {
       const { stream, reason } = protection;
-      const first = target
-        ? ''
-        : `. First adopt or create that stream, whose prefix was ${JSON.stringify(stream.prefix)}`;
-      const command = `sexton stream hold ${target ? selection(target) : shellWord(streamWord(stream))}${reasonFlag(reason)}`;
-      return { name, message: lost(`a hold of ${describeName(stream)}`) + first, command };
+      const message = lost(`a hold of ${describeName(stream)} for ${JSON.stringify(reason)}`);
+      if (target !== undefined)
+        return { name, message, command: `sexton stream hold ${selection(target)}${reasonFlag(reason)}` };
+      // A command with only the name could hold another stream.
+      const first = `First adopt or create that stream, whose prefix was ${JSON.stringify(stream.prefix)}. This list then has the command`;
+      return { name, message: `${message}. ${first}` };
     }
     case 'pause': {
       const command = `sexton purge pause ${target ? selection(target) : '--all'}${reasonFlag(protection.reason)}`;

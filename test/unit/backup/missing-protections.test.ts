@@ -110,13 +110,20 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     expect(await commands(old, backup)).toEqual([]);
   });
 
+  it('names a lost policy although another one was set during the recovery', async () => {
+    const lost = setPolicy({ purgesPerHourMax: 0 });
+    const { old, backup } = await lose(lost);
+    location.clock.advanceSync(1_000);
+    await old.run(setPolicy({ purgesPerHourMax: 20 }));
+    expect(await commands(old, backup)).toEqual([expect.stringContaining('--max-purges-per-hour 0 ')]);
+    await old.run(lost);
+    expect(await commands(old, backup)).toEqual([]);
+  });
+
   it('names the hold of a lost stream, and finds it again after the adoption', async () => {
     const { old, backup } = await lose(create('api', { prefix: 'api/' }), hold('api', { reason: 'x' }));
-    expect(await blockers(old, backup)).toMatchObject([
-      {
-        command: 'sexton stream hold api --reason=x',
-        message: expect.stringContaining('First adopt') as string,
-      },
+    expect(await blockers(old, backup)).toEqual([
+      { name: expect.any(String) as string, message: expect.stringContaining('First adopt') as string },
     ]);
     await old.run(adopt('renamed', { prefix: 'api/' }));
     const { incarnation } = readCurrent(old.catalog, '', 'renamed')!;
@@ -124,6 +131,43 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
       `sexton stream hold renamed --incarnation ${incarnation} --reason=x`,
     ]);
   });
+});
+
+it('a policy that is set during a recovery is no blocker, until it is lost too', async () => {
+  await right.run(create('other'));
+  const first = await rolledBack();
+  await first.run(setPolicy({ purgesPerHourMax: 20 }));
+  expect(await commands(first)).toEqual([]);
+  expect(await commands(await rolledBack())).toEqual([expect.stringContaining('--max-purges-per-hour 20 ')]);
+});
+
+it.each([
+  ['names the undelete of a delete that the operator has repeated', [], 1],
+  ['does not name it if the stream was deleted again', [markDeleted('api')], 0],
+])('%s', async (_, later, count) => {
+  await right.run(create('api'));
+  await right.backUp();
+  snapshot = right.snapshot();
+  await right.run(markDeleted('api', { gracePeriodMs: 3_600_000 }));
+  await right.run(undelete('api'));
+  await right.run(...later);
+  const old = await rolledBack();
+  expect(await commands(old)).toEqual([]);
+  location.clock.advanceSync(1_000);
+  await old.run(markDeleted('api', { gracePeriodMs: 3_600_000 }));
+  expect(await commands(old)).toHaveLength(count);
+});
+
+it('an older stream of the name does not get the hold of its lost successor', async () => {
+  await right.run(create('api'));
+  await right.backUp();
+  snapshot = right.snapshot();
+  location.clock.advanceSync(1_000);
+  await right.run(markDeleted('api', { gracePeriodMs: 3_600_000 }), create('api'));
+  await right.run(hold('api', { reason: 'x' }));
+  const old = await rolledBack();
+  await old.run(hold('api', { reason: 'x' }));
+  expect(await blockers(old)).toMatchObject([{ message: expect.stringContaining('First adopt') as string }]);
 });
 
 it('a blocker says who has protected what, and when', async () => {
