@@ -179,7 +179,12 @@ it.each(OPENED.filter(hasIncidents))(
     const { streams } = await unpack(release, directory, 'incidents.json');
     await mkdir(join(directory, 'bucket'));
     member = await startMember(REPOSITORY, directory);
-    expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
+    // Today's program also says why that deadline has moved.
+    const lastError = expect.stringContaining('the grace period is extended') as string;
+    const explained = streams.map((each) =>
+      each.name === 'behind' ? { ...each, purge: { ...each.purge, lastError } } : each,
+    );
+    expect(await listStreams(REPOSITORY, member)).toMatchObject(explained);
 
     // The recording has no bucket, and the alarm about that would hide the others in the status.
     const { catalog, recordOf } = await catalogOf(member, 'released');

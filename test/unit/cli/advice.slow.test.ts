@@ -12,7 +12,7 @@ import { checkoutFiles } from '../../support/checkout-files.js';
 import { run, testIo } from './run.js';
 
 /** These commands run until they are stopped, or read or write a file. They are only parsed. */
-const NOT_RUN = /^(serve|dev|demo|restore|inspect|backup verify|token|parseable (run|sync|gateway))\b/;
+const NOT_RUN = /^(serve|dev|demo|restore|inspect|backup (verify|list)|token|parseable (run|sync|gateway))\b/;
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
   ['src', 'docs', 'deploy', 'proto'].flatMap((folder) =>
@@ -73,6 +73,7 @@ function withValues(command: string): readonly string[] {
     .replaceAll(/--members \$\{[^}]*\}\S*/g, '--members 4=host:7401')
     .replaceAll(/--since \$\{[^}]*\}/g, '--since 2027-01-01T00:00:00Z')
     .replaceAll(/--kms-key \S+/g, '--kms-key arn:aws:kms:eu-central-1:111122223333:key/1')
+    .replaceAll('"${settings[@]}"', '--member-env FILE')
     .replaceAll('URL', 'http://host:8000')
     .replaceAll('${verb}', 'pause')
     .replaceAll('${role}', 'admin')
