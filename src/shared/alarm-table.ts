@@ -345,7 +345,7 @@ export const ALARMS = {
     severity: 'warning',
     waitMs: 15 * MINUTE_MS,
     title: 'Deleted streams still receive events.',
-    next: 'sexton purge list --phase DRAINING',
+    next: PURGES,
     mayNameStreams: true,
   },
   RETENTION_NOT_RESTORED: {

@@ -2,8 +2,8 @@
  * What the sessions of gateways report about the events of deleted streams.
  *
  * - P14: acknowledged events without a record keep their stream DELETED. The leader records them as soon as the feature level allows
- *   it. Until then it remembers them, also beyond the gateway's session, because an upgrade restarts the gateway.
- * - If the leader and the gateways restart together before that level, the reports are lost. Streams that were deleted earlier then wait
+ *   it. Until then it pauses the purge, because that outlasts a restart, and every version obeys it.
+ * - The upgrade itself loses the reports if it restarts the leader and the gateways together. Streams that were deleted earlier then wait
  *   until the bucket shows their last events.
  * - Events that have been refused for long raise an alarm.
  */
@@ -11,7 +11,7 @@ import { hasFeature } from '../../catalog/cluster/feature-level.js';
 import { readStreamByIncarnation } from '../../catalog/queries.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
-import type { Incarnation, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
+import type { Command, Incarnation, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import { keepNewest } from '../../shared/bounded-map.js';
 import { asIncarnation } from '../../shared/ids.js';
 import { stillInUseText } from '../../shared/late-events.js';
@@ -30,6 +30,8 @@ const RECORD_EVERY_MS = MINUTE_MS;
 const UPLOADED_AFTER_MS = 5 * MINUTE_MS;
 /** For an objection that no session has made. */
 const NO_SESSION = 0;
+/** It is stored, and identifies the pause that a record replaces. */
+const PAUSE_REASON = 'it has received events since its delete, and a purge would remove those too';
 
 interface Unrecorded {
   readonly sessionId: SessionId;
@@ -107,7 +109,10 @@ export class ReportedEvents {
         const target = { tenant, name, incarnation, tombstoneRevision };
         const { ok } = await propose({ kind: 'recordLateEvents', ...target, ageMs, sender: '' });
         if (ok && this.#unrecorded.get(incarnation) === events) this.#unrecorded.delete(incarnation);
-      }
+      } else if (!stream.purge.paused) await propose(pause(stream, true));
+      const now = this.#stream(incarnation);
+      if (now?.lateEvents !== undefined && now.purge.pause?.reason === PAUSE_REASON)
+        await propose(pause(now, false));
     }
   }
 
@@ -145,6 +150,17 @@ export class ReportedEvents {
   #stream(incarnation: Incarnation): StreamRecord | undefined {
     return readStreamByIncarnation(this.#deps.storage.catalog, incarnation);
   }
+}
+
+function pause({ tenant, name, incarnation }: StreamRecord, paused: boolean): Command {
+  return {
+    kind: 'setPurgePaused',
+    tenant,
+    name,
+    incarnation,
+    paused,
+    ...(paused && { reason: PAUSE_REASON }),
+  };
 }
 
 function lacksRecord(stream: StreamRecord, { tombstoneRevision, latestTimeMs }: Unrecorded): boolean {

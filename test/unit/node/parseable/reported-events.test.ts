@@ -5,7 +5,7 @@ import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import type { Command, Incarnation } from '../../../../src/catalog/types.js';
 import type { ReportedEvent } from '../../../../src/shared/late-events.js';
 import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
-import { markDeleted, RAISE_LEVEL, undelete } from '../../catalog/support/memory-catalog.js';
+import { markDeleted, pause, RAISE_LEVEL, undelete } from '../../catalog/support/memory-catalog.js';
 import { World } from '../leader/session-world.js';
 
 let world: World;
@@ -64,6 +64,27 @@ it('keeps a stream in use beyond the restart of its gateway, and records that wh
   world.apply(RAISE_LEVEL);
   await world.clock.advance(1_000);
   expect([stream().lateEvents?.sender, objection(), alarms()]).toEqual(['', undefined, []]);
+  expect(stream().purge.paused).toBe(false);
+});
+
+it('pauses only a stream in use while the level allows no record, so that a restart forgets nothing', async () => {
+  const idle = world.deleted('api');
+  await report({ incarnation, agoMs: 0 });
+  await world.clock.advance(1_000);
+  await world.lead();
+  world.apply(RAISE_LEVEL);
+  await report();
+  await world.clock.advance(10 * MINUTE_MS);
+  expect(stream().purge.pause?.reason).toContain('received events since its delete');
+  expect(readStreamByIncarnation(world.catalog.store, idle.incarnation)?.purge.paused).toBe(false);
+});
+
+it("leaves a person's pause when it records the events", async () => {
+  world.apply(pause('web', true));
+  await report({ incarnation, agoMs: 0 });
+  world.apply(RAISE_LEVEL);
+  await world.clock.advance(1_000);
+  expect([stream().lateEvents?.sender, stream().purge.paused]).toEqual(['', true]);
 });
 
 it('records the reports of a gateway that cannot do so itself, once a minute', async () => {
