@@ -67,7 +67,8 @@ export class ChangeRecord {
         this.#changeCount++;
         this.#sequence++;
       }
-      for (const protection of this.#protectionsOf(command, result, catalog)) this.#put(protection, catalog);
+      for (const protection of this.#protectionsOf(command, result, catalog))
+        this.#put(marked(protection, catalog), catalog);
     }
     if (this.#sequence > before) this.changed.notify();
   }
@@ -118,9 +119,8 @@ export class ChangeRecord {
     });
     if (command.kind === 'setPolicy') {
       const { policy } = readGuards(catalog);
-      const mark = recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
-      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark }];
-      return changed ? [{ kind: 'policy', ...now(), ...mark }] : [];
+      if (policy !== undefined) return [policyProtection(policy)];
+      return changed ? [{ kind: 'policy', ...now() }] : [];
     }
     if (command.kind === 'setPurgePaused' && command.name === undefined) {
       const { pause } = readMeta(catalog);
@@ -171,6 +171,13 @@ export class ChangeRecord {
         : [],
     );
   }
+}
+
+function marked(protection: Protection, catalog: CatalogReader): Protection {
+  const isReplacing = protection.kind === 'pause' || protection.kind === 'policy';
+  return isReplacing && recoveryPhaseOf(readMeta(catalog)) !== 'none'
+    ? { ...protection, isInRecovery: true }
+    : protection;
 }
 
 function isWorthRestoring({ kind }: Command, stream: StreamRecord | undefined): boolean {

@@ -31,8 +31,6 @@ import { readBackup } from './read-backup.js';
 const SEARCH_MS_MAX = 120_000;
 /** A full record with the longest texts is smaller. */
 const FILE_BYTES_MAX = 64 * 2 ** 20;
-/** Not the key of any protection. */
-const POLICY_OF_RECOVERY = 'policy of a recovery';
 
 export interface MissingProtection {
   readonly protection: Protection;
@@ -82,15 +80,15 @@ export async function findMissingProtections(
 function missingAmong(found: readonly Protection[], catalog: CatalogReader): readonly MissingProtection[] {
   const orderOf = (each: Protection): number =>
     each.kind === 'undelete' && each.isTimeUnknown ? 0 : each.timeMs;
-  const latest = new Map<string, Protection>();
+  // By key: the latest one from outside a recovery, and the latest one of a later recovery. The second must not hide the first.
+  const latest = new Map<string, readonly [outside?: Protection | undefined, inside?: Protection]>();
   for (const each of found.toSorted((a, b) => orderOf(a) - orderOf(b))) {
-    if (each.kind === 'policy') latest.delete(POLICY_OF_RECOVERY);
-    // A policy that was set during a recovery must not hide the lost one.
-    const key = each.kind === 'policy' && each.isInRecovery ? POLICY_OF_RECOVERY : keyOf(each);
-    if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, each);
+    const key = keyOf(each);
+    if ('isInRecovery' in each) latest.set(key, [latest.get(key)?.[0], each]);
+    else if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, [each]);
   }
   return [...latest.values()]
-    .filter((protection) => isMissing(protection, catalog))
+    .flatMap((both) => both.find((each) => each !== undefined && isMissing(each, catalog)) ?? [])
     .map((protection) => ({ protection, target: targetOf(protection, catalog) }));
 }
 

@@ -13,10 +13,16 @@ interface Lasting extends Signature {
   readonly isEnded?: true;
 }
 
+/** A pause and a policy replace the previous one, whoever made that. */
+interface Replacing {
+  /** Whoever made it may not have known of a lost one. */
+  readonly isInRecovery?: true;
+}
+
 export type Protection =
   | (Lasting & { readonly kind: 'hold'; readonly stream: ProtectedStream })
   /** Without a stream: of all purges. */
-  | (Lasting & { readonly kind: 'pause'; readonly stream?: ProtectedStream })
+  | (Lasting & Replacing & { readonly kind: 'pause'; readonly stream?: ProtectedStream })
   | (Signature & {
       readonly kind: 'undelete';
       readonly stream: ProtectedStream;
@@ -26,13 +32,8 @@ export type Protection =
       readonly isTimeUnknown?: true;
     })
   /** Without rules: the policy was removed. */
-  | (Signature & {
-      readonly kind: 'policy';
-      readonly stream?: undefined;
-      readonly rules?: Policy;
-      /** Whoever set it may not have known of a lost policy. */
-      readonly isInRecovery?: true;
-    })
+  | (Signature &
+      Replacing & { readonly kind: 'policy'; readonly stream?: undefined; readonly rules?: Policy })
   /** The record was full at this time. */
   | (Signature & { readonly kind: 'unnamed'; readonly stream?: undefined });
 
@@ -46,7 +47,7 @@ export function protectedStream({ tenant, name, incarnation, prefix }: StreamRec
   return { tenant, name, incarnation, prefix };
 }
 
-export function policyProtection(policy: Policy & Signature): Extract<Protection, { kind: 'policy' }> {
+export function policyProtection(policy: Policy & Signature): Protection {
   const { timeMs, by } = policy;
   return { kind: 'policy', rules: rulesOf(policy), timeMs, ...(by !== undefined && { by }) };
 }
@@ -106,7 +107,7 @@ const isPolicy: Check = (value) =>
 
 const SHAPES: Readonly<Record<Protection['kind'], Shape>> = {
   hold: { stream: isStream, reason: isText, isEnded: isFlag },
-  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag },
+  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag, isInRecovery: isFlag },
   undelete: { stream: isStream, purgeAfterMs: optional(isTime), isTimeUnknown: isFlag },
   policy: { stream: isAbsent, rules: optional(isPolicy), isInRecovery: isFlag },
   unnamed: { stream: isAbsent },

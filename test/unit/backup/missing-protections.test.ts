@@ -120,6 +120,17 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     expect(await commands(old, backup)).toEqual([]);
   });
 
+  it.each([
+    ['web', 'sexton purge pause web --incarnation 4'],
+    [undefined, 'sexton purge pause --all'],
+  ])('names a lost pause of %s although another one has ended during the recovery', async (name, command) => {
+    const { old, backup } = await lose(pause(name, true));
+    location.clock.advanceSync(1_000);
+    await old.run(pause(name, true));
+    await old.run(pause(name, false));
+    expect(await commands(old, backup)).toEqual([command]);
+  });
+
   it('names the hold of a lost stream, and finds it again after the adoption', async () => {
     const { old, backup } = await lose(create('api', { prefix: 'api/' }), hold('api', { reason: 'x' }));
     expect(await blockers(old, backup)).toEqual([
@@ -131,6 +142,12 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
       `sexton stream hold renamed --incarnation ${incarnation} --reason=x`,
     ]);
   });
+});
+
+it('a policy that was repeated and lost again is named once', async () => {
+  await right.run(setPolicy({ purgesPerHourMax: 0 }));
+  await (await rolledBack()).run(setPolicy({ purgesPerHourMax: 0 }));
+  expect(await commands(await rolledBack())).toHaveLength(1);
 });
 
 it('a policy that is set during a recovery is no blocker, until it is lost too', async () => {
