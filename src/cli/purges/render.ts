@@ -1,5 +1,6 @@
 /** Formats purges for a terminal: a table, and above it a summary of all purges. */
 import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
+import { blockedLabel } from '../../shared/deleted-stream.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
@@ -172,7 +173,9 @@ function delayOf({
     sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
   ].filter((part) => part !== false);
   if (waits.length > 0) return waits.join('; ');
-  return [purge.blockedReason ?? '', purge.lastError].filter((part) => part !== '').join(': ');
+  return [blockedLabel(purge.blockedReason ?? '', purge.lastError), purge.lastError]
+    .filter((part) => part !== '')
+    .join(': ');
 }
 
 /** The number of streams in each phase, and the reason if all purges are stopped. */

@@ -68,7 +68,7 @@ export function printWithOthers(
     io.stdout(jsonDocument(whole));
     return;
   }
-  io.stdout(validateOnly === true ? validatedLine(stream) : streamDetails(io, stream, showsEtag));
+  io.stdout(validateOnly === true ? validatedLine(stream) : streamDetails(io, stream, others, showsEtag));
   if (others.length === 0) return;
   const table = renderTable(COLUMNS, others.slice(-SHOWN_MAX).map(rowOf), { columns: tableColumns(io) });
   const more = others.length > SHOWN_MAX ? `and ${count(others.length - SHOWN_MAX)} older ones\n` : '';

@@ -1,8 +1,10 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
+import { approveCommand, graceLeftUnderHoldMs } from '../../shared/deleted-stream.js';
 import { printable } from '../../shared/text.js';
 import { undeleteCommand } from '../../shared/undelete-command.js';
-import { forCaller } from '../error-advice.js';
+import { formatDuration } from '../duration.js';
+import { forAdmin, forCaller } from '../error-advice.js';
 import type { CliIo } from '../io.js';
 import { MAY_BE_EMPTIED, mayBeEmptied } from '../purges/standalone.js';
 import {
@@ -84,7 +86,21 @@ export function validatedLine(stream: Stream): string {
   return `${printable(`the request is valid, and nothing was changed: ${qualifiedName(stream)} would be ${stateText(stream)}${purge}`)}\n`;
 }
 
-export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): string {
+function deadlineText({ state, hold, purgeAfterMs = 0 }: Stream): string {
+  const leftMs =
+    state === 'DELETED' && hold?.holdTimeMs ? graceLeftUnderHoldMs(purgeAfterMs, hold.holdTimeMs) : 0;
+  return leftMs === 0
+    ? time(purgeAfterMs)
+    : `not while held: the clock is stopped, and ${formatDuration(leftMs)} will remain after the release`;
+}
+
+/** `others`: the other incarnations of the name. */
+export function streamDetails(
+  io: CliIo,
+  stream: Stream,
+  others: readonly Stream[],
+  showsEtag = false,
+): string {
   const { purge } = stream;
   const fields: (readonly [string, string])[] = [
     ['stream', qualifiedName(stream)],
@@ -98,8 +114,14 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
   for (const [key, value] of Object.entries(stream.labels)) fields.push([`label ${key}`, value]);
   for (const hold of stream.holds) fields.push(['held', holdText(hold)]);
   if (stream.deleteTimeMs !== undefined) fields.push(['deleted', deleteText(stream)]);
-  if (stream.state === 'DELETED') fields.push(['to undelete', forCaller(io, undeleteCommand(stream))]);
-  if (stream.purgeAfterMs !== undefined) fields.push(['purge after', time(stream.purgeAfterMs)]);
+  if (stream.state === 'DELETED')
+    fields.push([
+      'to undelete',
+      others.some(({ state }) => state === 'ACTIVE')
+        ? 'first delete the new stream that has this name'
+        : forCaller(io, undeleteCommand(stream)),
+    ]);
+  if (stream.purgeAfterMs !== undefined) fields.push(['purge after', deadlineText(stream)]);
   if (stream.purgeTimeMs !== undefined) fields.push(['purged', time(stream.purgeTimeMs)]);
   if (stream.reusableAfterMs !== undefined)
     fields.push(['prefix reusable after', time(stream.reusableAfterMs)]);
@@ -116,7 +138,10 @@ export function streamDetails(io: CliIo, stream: Stream, showsEtag = false): str
     if (purge.graceEnd !== undefined)
       fields.push(['grace ended', time(purge.graceEnd.endTimeMs) + by(purge.graceEnd.endedBy)]);
     if (purge.awaitsApproval)
-      fields.push(['waits for', "an admin's 'sexton purge approve NAME', with that admin's credentials"]);
+      fields.push([
+        'waits for',
+        `an admin's approval, with that admin's credentials: ${forAdmin(io, approveCommand(stream))}`,
+      ]);
     if (purge.approval !== undefined)
       fields.push(['approved', time(purge.approval.approveTimeMs) + by(purge.approval.approvedBy)]);
     if (purge.lateEvents !== undefined) {

@@ -21,6 +21,8 @@ import type { NextPurge } from '../api/cluster-api.js';
 const PAGE_STREAMS = 1_000;
 /** The pause after reading a long queue. It keeps the reading to a few percent of the event loop. */
 const REST_MS_PER_STREAM = 0.25;
+/** For DELETED streams, and again for PURGING ones. */
+const CANDIDATES_MAX = 1_000;
 
 export interface PendingPurges extends NextPurge {
   /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
@@ -31,7 +33,7 @@ export interface PendingPurges extends NextPurge {
   readonly undecided?: { readonly first: StreamRecord; readonly count: number } | undefined;
 }
 
-const NOTHING_PENDING: PendingPurges = { stream: undefined, streamCount: 0, shortGrace: [] };
+const NOTHING_PENDING: Queue = { candidates: [], streamCount: 0, shortGrace: [] };
 
 export interface PendingPurgeReaderDeps {
   readonly storage: Pick<NodeStorage, 'catalog' | 'openCatalogView'>;
@@ -39,10 +41,16 @@ export interface PendingPurgeReaderDeps {
   readonly logger: Logger;
 }
 
+/** Only the leader's memory knows which purges are stuck, and that changes without a new revision. A reading therefore leaves the choice open. */
+interface Queue extends Omit<PendingPurges, 'stream'> {
+  /** The first streams that no guard stops. A long purge must not hide the stream that can still be saved, so DELETED ones come first. */
+  readonly candidates: readonly StreamRecord[];
+}
+
 interface Reading {
   readonly term: Term;
   readonly revision: Revision;
-  readonly pending: PendingPurges;
+  readonly pending: Queue;
 }
 
 export class PendingPurgeReader {
@@ -55,8 +63,18 @@ export class PendingPurgeReader {
     this.#deps = deps;
   }
 
-  /** For a long queue, the result of the previous reading in this term. Undefined: the first one has not ended. */
-  async read(term: Term): Promise<PendingPurges | undefined> {
+  /**
+   * For a long queue, the result of the previous reading in this term. Undefined: the first one has not ended.
+   * A purge that `isStuck` is named only if no other is pending.
+   */
+  async read(term: Term, isStuck: (stream: StreamRecord) => boolean): Promise<PendingPurges | undefined> {
+    const queue = await this.#queue(term);
+    if (queue === undefined) return undefined;
+    const { candidates, ...counts } = queue;
+    return { ...counts, stream: candidates.find((stream) => !isStuck(stream)) ?? candidates[0] };
+  }
+
+  async #queue(term: Term): Promise<Queue | undefined> {
     const { storage, clock, logger } = this.#deps;
     const { revision, streams } = readSummary(storage.catalog);
     const queued = streams.DELETED + streams.PURGING;
@@ -77,7 +95,7 @@ export class PendingPurgeReader {
     return last?.pending;
   }
 
-  async #readAgain(term: Term): Promise<PendingPurges> {
+  async #readAgain(term: Term): Promise<Queue> {
     const view = await this.#deps.storage.openCatalogView();
     try {
       const pending = await readPendingPurges(view);
@@ -90,11 +108,12 @@ export class PendingPurgeReader {
   }
 }
 
-async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
+async function readPendingPurges(view: CatalogView): Promise<Queue> {
   const defaultMs = readGuards(view).policy?.defaultGracePeriodMs ?? 0;
   const shortGrace = new Map<string, number>();
   const held = { awaitingApproval: 0, gracePeriodRaised: 0 };
-  let next: StreamRecord | undefined;
+  const deleted: StreamRecord[] = [];
+  const purging: StreamRecord[] = [];
   let streamCount = 0;
   let undecided: PendingPurges['undecided'];
   for await (const streams of queuePages(view)) {
@@ -111,12 +130,12 @@ async function readPendingPurges(view: CatalogView): Promise<PendingPurges> {
         undecided = { first: undecided?.first ?? stream, count: (undecided?.count ?? 0) + 1 };
       if (purgeObstacleOf(withRecoveryPause(view, stream)) !== undefined) continue;
       streamCount++;
-      // A long purge must not hide the stream that can still be saved.
-      if (next === undefined || (next.state === 'PURGING' && stream.state === 'DELETED')) next = stream;
+      const candidates = stream.state === 'DELETED' ? deleted : purging;
+      if (candidates.length < CANDIDATES_MAX) candidates.push(stream);
     }
   }
   return {
-    stream: next,
+    candidates: [...deleted, ...purging],
     streamCount,
     undecided,
     held,

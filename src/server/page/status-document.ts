@@ -31,6 +31,8 @@ export interface StatusDocument {
   readonly guardsTimeMs: number;
   /** The viewer has limits: the lists leave out other streams, and the totals are those of the cluster. */
   readonly isLimited: boolean;
+  /** Changes with the streams that the viewer may see. The page then drops what it has read. */
+  readonly scope: string;
 }
 
 export interface LeaderPart {
@@ -65,7 +67,7 @@ export interface FeaturesPart {
 export type StreamStateName = (typeof STREAM_STATES)[number];
 
 export interface PurgesPart {
-  /** In the order of their deadlines. */
+  /** The first ones, the next one and blocked ones, in the order of their deadlines. */
   readonly rows: readonly PurgeRow[];
   /** There are more than these. */
   readonly hasMore: boolean;
@@ -317,6 +319,8 @@ export interface StreamRow extends NamedStream {
   /** It has a pause of its own. */
   readonly isPaused: boolean;
   readonly awaitsApproval: boolean;
+  /** As the catalog has it. Only the leader knows that the last look blocks a DELETED stream. */
+  readonly isBlocked: boolean;
 }
 
 // ------------------------------------------------------------------------------- storage use and one stream
@@ -426,6 +430,10 @@ export interface StreamFacts extends StreamRow {
   readonly lateEvents: { readonly latestTimeMs: number; readonly sender: string } | null;
   /** '' = it cannot be undeleted. */
   readonly undeleteCommand: string;
+  /** '' = it waits for no approval. */
+  readonly approveCommand: string;
+  /** What a release will leave of its grace period. Null: it has no hold. */
+  readonly graceLeftUnderHoldMs: number | null;
   readonly holds: readonly HoldFacts[];
   readonly pause: PauseFacts | null;
 }

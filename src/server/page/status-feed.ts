@@ -160,6 +160,7 @@ function limitedDocument(document: StatusDocument, limits: StreamLimits): Status
   return {
     ...withVisibleAlarms(limits, document),
     isLimited: true,
+    scope: JSON.stringify([limits.tenants, limits.namePrefixes]),
     leader: leader && {
       ...leader,
       purges: {

@@ -71,6 +71,7 @@ export class StatusRound {
       guards: this.#guards.value ?? null,
       guardsTimeMs: this.#guards.asOfTimeMs ?? 0,
       isLimited: false,
+      scope: '',
     };
   }
 

@@ -5,7 +5,6 @@
 import type { MethodDefinition } from '@grpc/proto-loader';
 import { ANYONE, type Principal } from '../../access/roles.js';
 import { purgeQueueKey } from '../../catalog/keys.js';
-import type { StreamRecord } from '../../catalog/types.js';
 import type { GetLeaderStatusResponse__Output } from '../../generated/sexton/v1/GetLeaderStatusResponse.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
 import type { ListPurgesRequest__Output } from '../../generated/sexton/v1/ListPurgesRequest.js';
@@ -30,6 +29,7 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import type { MemberAuthenticator } from '../../transport/member-authenticator.js';
 import { leaderStatus } from '../cluster/handlers.js';
 import { toNodeStatus } from '../cluster/messages.js';
+import { fromTimestamp } from '../convert/time.js';
 import { MemberCalls, type MemberMethod } from '../grpc/member-calls.js';
 import { listPurges } from '../purges/handlers.js';
 import { fromListPurges, PURGE_LIST_STAGE } from '../purges/messages.js';
@@ -94,11 +94,45 @@ export class StatusSources {
       this.#purges(PURGES),
       this.#sessions().catch(ignoreReasons('NO_LEADER')),
     ]);
-    return { status, purges: purgeList, sessions: sessionList };
+    return { status, purges: await this.#withLaterPurges(purgeList, status), sessions: sessionList };
+  }
+
+  /** Purges that wait for an admin can fill the first page. They must hide neither the next purge nor the blocked ones. */
+  async #withLaterPurges(
+    first: ListPurgesResponse__Output,
+    { nextPurge }: GetLeaderStatusResponse__Output,
+  ): Promise<ListPurgesResponse__Output> {
+    if (first.nextPageToken === '') return first;
+    const found = new Map(first.purges.map((purge) => [purge.stream?.incarnation, purge]));
+    const next = nextPurge?.stream;
+    const blocked = first.summary?.blocked ?? 0;
+    const hasAllBlocked =
+      first.purges.filter(({ stream }) => stream?.purge?.phase === 'PURGE_PHASE_BLOCKED').length >= blocked;
+    const [own, more] = await Promise.all([
+      !next || found.has(next.incarnation)
+        ? undefined
+        : this.purge({ incarnation: next.incarnation, purgeAfterMs: deadlineOf(next) }),
+      hasAllBlocked
+        ? undefined
+        : this.#purges({
+            ...PURGES,
+            phases: ['PURGE_PHASE_BLOCKED'],
+            pageSize: Math.min(blocked, PURGES_MAX),
+          }),
+    ]);
+    for (const purge of [own ?? [], more?.purges ?? []].flat()) found.set(purge.stream?.incarnation, purge);
+    const purges = [...found.values()].toSorted((a, b) => deadlineOf(a.stream) - deadlineOf(b.stream));
+    return { ...first, purges };
   }
 
   /** The purge of a DELETED or PURGING stream, wherever it is in the queue. Undefined: the leader has no such purge any more. */
-  async purge({ purgeAfterMs = 0, incarnation }: StreamRecord): Promise<Purge__Output | undefined> {
+  async purge({
+    purgeAfterMs = 0,
+    incarnation,
+  }: {
+    readonly purgeAfterMs?: number | undefined;
+    readonly incarnation: number;
+  }): Promise<Purge__Output | undefined> {
     // Only the list has the leader's view of a purge. This page of it begins right before the stream.
     const after = purgeQueueKey(purgeAfterMs, incarnation - 1);
     const pageToken = fromListPurges(PURGES).nextToken({ revision: 0, stage: PURGE_LIST_STAGE.queue, after });
@@ -202,6 +236,10 @@ export class StatusSources {
       (signal) => ask({ signal, deadlineMs: ANSWER_TIMEOUT_MS }),
     );
   }
+}
+
+function deadlineOf(stream: Purge__Output['stream']): number {
+  return fromTimestamp(stream?.purgeAfter ?? null) ?? 0;
 }
 
 /** A message in the form in which another member would receive it: every field is present. */

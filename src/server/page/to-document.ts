@@ -10,6 +10,7 @@ import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import { durationMs } from '../../rpc/plain-values.js';
 import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
+import { blockedLabel } from '../../shared/deleted-stream.js';
 import { holderOf } from '../../shared/session-holders.js';
 import { fromTimestamp } from '../convert/time.js';
 import type {
@@ -118,7 +119,10 @@ export function toPurgeRow(purge: Purge__Output): PurgeRow {
         ? null
         : { basis, objects: estimate.objectsLeft, timeMs: durationMs(estimate.timeLeft) ?? null },
     nextTimeMs: fromTimestamp(nextTime ?? null) ?? 0,
-    blockedReason: withoutPrefix(status?.blockedReason, 'BLOCKED_REASON_'),
+    blockedReason: blockedLabel(
+      withoutPrefix(status?.blockedReason, 'BLOCKED_REASON_'),
+      status?.lastError ?? '',
+    ),
     lastError: status?.lastError ?? '',
     waitingSessions: status?.waitingSessions ?? 0,
     nodes: waitingNodeIds.map((id) => ({

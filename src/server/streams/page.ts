@@ -11,6 +11,7 @@ import { STREAM_STATES, type StreamRecord, type StreamState } from '../../catalo
 import type { NodeApi } from '../../node/api/node-api.js';
 import type { PurgesApi } from '../../node/api/purges-api.js';
 import type { StreamsApi, StreamSelector } from '../../node/api/streams-api.js';
+import { approveCommand, graceLeftUnderHoldMs } from '../../shared/deleted-stream.js';
 import { ignoreReasons, SextonError } from '../../shared/errors.js';
 import { undeleteCommand } from '../../shared/undelete-command.js';
 import { requireStream, type StreamName } from '../security/principal-limits.js';
@@ -176,6 +177,7 @@ function toStreamRow(record: StreamRecord): StreamRow {
     isHeld: record.hold !== undefined,
     isPaused: record.purge.paused,
     awaitsApproval: record.awaitsApproval === true,
+    isBlocked: record.purge.phase === 'BLOCKED',
   };
 }
 
@@ -221,9 +223,11 @@ export async function streamDetails(
     caller,
   );
   // The current incarnation may be forgotten while an older one is still held.
+  const current = await findStream(node.streams, { tenant, name, incarnation: undefined }, caller);
   const record =
-    (await findStream(node.streams, { tenant, name, incarnation }, caller)) ??
-    (incarnation === undefined ? withData.at(-1) : undefined);
+    incarnation === undefined
+      ? (current ?? withData.at(-1))
+      : await findStream(node.streams, { tenant, name, incarnation }, caller);
   const [purge, sizes, receipts] = await Promise.all([
     record?.state === 'DELETED' || record?.state === 'PURGING' ? purgeOf(leader, record) : null,
     // No stream has the incarnation 0.
@@ -232,7 +236,7 @@ export async function streamDetails(
   ]);
   return {
     purge,
-    stream: record === undefined ? null : toFacts(record),
+    stream: record === undefined ? null : toFacts(record, current?.state === 'ACTIVE'),
     otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
     hasMoreIncarnations: next !== undefined,
     ...sizes,
@@ -251,8 +255,8 @@ async function purgeOf(leader: DetailSources['leader'], record: StreamRecord): P
   }
 }
 
-function toFacts(record: StreamRecord): StreamFacts {
-  const { state, labels, createdBy = '', deletedBy = '', purge } = record;
+function toFacts(record: StreamRecord, isNameActive: boolean): StreamFacts {
+  const { state, labels, createdBy = '', deletedBy = '', purge, hold, purgeAfterMs = 0 } = record;
   return {
     ...toStreamRow(record),
     labels,
@@ -260,7 +264,9 @@ function toFacts(record: StreamRecord): StreamFacts {
     deletedBy,
     deleteNote: record.deleteNote ?? '',
     lateEvents: record.lateEvents ?? null,
-    undeleteCommand: state === 'DELETED' ? undeleteCommand(record) : '',
+    undeleteCommand: state === 'DELETED' && !isNameActive ? undeleteCommand(record) : '',
+    approveCommand: record.awaitsApproval === true ? approveCommand(record) : '',
+    graceLeftUnderHoldMs: hold === undefined ? null : graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
     holds: holdsOf(record).map(toHoldFacts),
     pause: purge.paused ? toOwnPause(record) : null,
   };

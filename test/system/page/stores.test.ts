@@ -48,6 +48,45 @@ describe.runIf(CHROMIUM !== undefined)('the page of a real member', () => {
     await tab.isReadableOnEachScreen();
   });
 
+  it('calls a purge blocked, with its cause, and names the one that is really next', async () => {
+    const deployment = await Deployment.create();
+    const tab = await Tab.open(browser, await deployment.serve());
+    await deployment.sexton('stream create web');
+    await fill(deployment, 'old', 3, new Date('2024-01-01'));
+    await deployment.sexton('stream create old --prefix old/');
+    await deployment.sexton('stream delete old --grace-period 0s --yes');
+    await tab.shows('#streams tr', /^oldDeleted \(blocked\).*deleted .* ago$/);
+    await tab.shows('.purge', /^oldBlocked.*older.*next check/);
+    expect(await tab.text('.purge')).not.toMatch(/metadata unclear|attempts/i);
+    expect(await deployment.sexton('purge list old')).toMatch(/^why +(?!METADATA_UNCLEAR).*older/m);
+    await tab.shows('.figures', /Destroyed nextold.*Its purge is blocked/);
+
+    await deployment.sexton('stream delete web --grace-period 1h --yes');
+    await tab.shows('.figures', /Destroyed nextweb It can be undeleted for another/);
+    expect(await deployment.sexton('status')).toMatch(/^next purge +web, WAITING, due in/m);
+    await tab.isReadableOnEachScreen();
+  });
+
+  it('says the same as `stream get` about an approval, a hold and a name that is taken', async () => {
+    const deployment = await Deployment.create();
+    const address = await deployment.serve();
+    await deployment.sexton('policy set --max-purges-per-hour 0');
+    await deployment.sexton('stream create web');
+    await deployment.sexton('stream delete web --grace-period 1h --yes');
+    const tab = await Tab.open(browser, `${address}#stream=web`);
+    await tab.shows('.command', 'sexton purge approve web');
+    const approve = await tab.page.locator('.command').last().innerText();
+    expect(await deployment.sexton('stream get web')).toContain(approve);
+    expect(await deployment.sexton(approve.replace('sexton ', ''))).toMatch(/^approved /m);
+
+    await deployment.sexton('stream hold web --reason case');
+    await tab.shows('#purge', 'The clock is stopped');
+    await deployment.sexton('stream create web');
+    const details = await deployment.sexton(`stream get web --incarnation ${approve.split(' ').at(-1)}`);
+    expect(details).toMatch(/^purge after +not while held: the clock is stopped, and \d.* will remain/m);
+    expect(details).toMatch(/^to undelete +first delete the new stream/m);
+  });
+
   it.runIf(HAS_MINIO)('has totals that follow the streams, over S3 with versions and a sign-in', async () => {
     const deployment = await Deployment.create();
     const { bucket, url } = await deployment.startMinio();

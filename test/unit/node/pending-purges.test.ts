@@ -8,10 +8,12 @@ import { NodeCluster } from '../../support/node-cluster.js';
 import {
   approve,
   beginDrain,
+  beginPurge,
   create,
   hold,
   markDeleted,
   pause,
+  progress,
   release,
   setPolicy,
   undelete,
@@ -90,6 +92,21 @@ it('the next purge is the first one that nothing stops and that can still be und
   await propose(setPolicy({ purgesPerHourMax: 0 }));
   await remove('unapproved', 1);
   expect(await next()).toEqual(['soon', 3]);
+});
+
+it('a blocked purge is next only if no other is pending', async () => {
+  const begin = async (name: string) => {
+    await propose(create(name));
+    const { incarnation } = (await propose(markDeleted(name))).stream!;
+    const { drainRevision } = (await propose(beginDrain(incarnation))).stream!;
+    await propose(beginPurge(incarnation, drainRevision!));
+    return incarnation;
+  };
+  const failure = { blockedReason: 'OBJECT_LOCKED', lastError: 'locked', nextAttemptTimeMs: 1 } as const;
+  await propose(progress(await begin('blocked'), { phase: 'BLOCKED', attempts: 1, ...failure }));
+  expect(await next()).toEqual(['blocked', 1]);
+  await begin('running');
+  expect(await next()).toEqual(['running', 2]);
 });
 
 it('a due purge that a finished recovery has left paused raises an alarm until somebody decides', async () => {

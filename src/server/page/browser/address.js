@@ -25,14 +25,23 @@ export function streamInAddress() {
 }
 
 /** @returns {ListChoice} */
-export function listInAddress() {
-  const fragment = new URLSearchParams(location.hash.slice(1));
+export function listInAddress(address = location.hash) {
+  const fragment = new URLSearchParams(address.slice(1));
   return {
     state: STATES.find((each) => each === fragment.get('state')) ?? '',
     search: fragment.get('search') ?? '',
     sort: SORTS.find((each) => each === fragment.get('sort')) ?? 'name',
     after: fragment.getAll('after'),
   };
+}
+
+/** The view of a stream keeps the list that has led to it in its entry of the history, which survives a reload. @param {ListChoice} choice */
+export function keepListInHistory(choice) {
+  history.replaceState(listAddress(choice), '');
+}
+
+export function listInHistory() {
+  return typeof history.state === 'string' ? listInAddress(history.state) : undefined;
 }
 
 /** @param {ListChoice} choice */

@@ -10,6 +10,8 @@ const TOKEN_KEY = 'sexton-token';
 const SILENCE_MS = 10_000;
 const RETRY_MS = { least: 500, most: 10_000 };
 const HIDDEN_MS = 20_000;
+/** A header can carry no other characters, and `fetch` would fail as if the node were down. */
+const TOKEN_CHARACTERS = /^[!-~]*$/;
 
 /** Why a request has failed. For a failure of the network, `fetch` throws a TypeError with the browser's own words. @param {unknown} error */
 export function failureText(error) {
@@ -84,6 +86,11 @@ export class Connection {
 
   /** @param {AbortController} open */
   async #read(open) {
+    if (!TOKEN_CHARACTERS.test(sessionStorage.getItem(TOKEN_KEY) ?? '')) {
+      this.refusal =
+        'This token is not valid: it has curly quotes, a space or another character that no token has.';
+      return;
+    }
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     let silence;
     const expect = () => {

@@ -93,11 +93,16 @@ export function pauseSection({ guards, timeMs }) {
  * @param {StreamRow} row
  * @param {StatusDocument} status
  */
-export function obstacleOf({ state, isHeld, isPaused, awaitsApproval }, { guards }) {
+export function obstacleOf(
+  { incarnation, state, isHeld, isPaused, awaitsApproval, isBlocked },
+  { guards, leader },
+) {
   if (isHeld) return 'held';
   const isPending = state === 'DELETED' || state === 'PURGING';
   if (isPaused || (isPending && guards?.areAllPurgesPaused)) return 'paused';
-  return awaitsApproval ? 'waits for approval' : undefined;
+  if (awaitsApproval) return 'waits for approval';
+  const purge = isPending ? leader?.purges.rows.find((each) => each.incarnation === incarnation) : undefined;
+  return isBlocked || purge?.phase === 'BLOCKED' ? 'blocked' : undefined;
 }
 
 /** @param {StatusDocument} status */

@@ -26,6 +26,7 @@ let status;
 let receivedMs = 0;
 
 const connection = new Connection((received) => {
+  if (status !== undefined && status.scope !== received.scope) forgetData();
   status = received;
   receivedMs = performance.now();
   refresh();
@@ -41,6 +42,19 @@ function noData() {
   /** @type {Resource<StreamDetails>} */
   const details = new Resource(askNode, refresh);
   return { usage, details, streams: new StreamBrowser(askNode, refresh) };
+}
+
+/** What a token was allowed to see must not stay on the page after the token or its limits have changed. */
+function forgetData() {
+  status = undefined;
+  data = noData();
+}
+
+/** It does not wait for the node, which may be down. */
+function forgetToken() {
+  forgetData();
+  connection.useToken('');
+  draw();
 }
 
 /** Asks for what the present view needs besides the status. */
@@ -83,8 +97,7 @@ function draw() {
 }
 
 function drawParts() {
-  // What an earlier token was allowed to see must not stay on the page.
-  if (connection.refusal !== '' && status !== undefined) [status, data] = [undefined, noData()];
+  if (connection.refusal !== '' && status !== undefined) forgetData();
   const ageMs = performance.now() - receivedMs;
   const isLive = status !== undefined && ageMs < STALE_MS;
   document.title = titleOfPage(isLive);
@@ -127,7 +140,11 @@ function frontPage(shown, isLive) {
 
 /** @param {boolean} isLive */
 function content(isLive) {
-  if (status === undefined) return null;
+  const forget =
+    connection.hasToken && h('button', { type: 'button', onclick: forgetToken }, 'Forget the token');
+  // The token itself may be why no status arrives.
+  if (status === undefined)
+    return connection.problem !== '' && forget && h('footer', { key: 'footer' }, forget);
   const look = chosen === undefined ? (status.leaderProblem === '' ? '' : 'leaderless') : 'one-stream';
   return [
     h(
@@ -142,8 +159,7 @@ function content(isLive) {
       { key: 'footer' },
       h('span', {}, `Sexton ${status.node.version}. This page only reads.`),
       chosen === undefined && h('span', {}, h('kbd', {}, '/'), ' searches streams'),
-      connection.hasToken &&
-        h('button', { type: 'button', onclick: () => connection.useToken('') }, 'Forget the token'),
+      forget,
     ),
   ];
 }

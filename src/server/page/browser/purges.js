@@ -15,8 +15,13 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
   const { rows, hasMore, stopMessage, pause, sweepsRetrying } = leader.purges;
   const due = rows.filter(({ phase }) => phase !== 'WAITING');
   const waiting = rows.filter(({ phase }) => phase === 'WAITING');
-  const hidden = waiting.length - WAITING_MAX;
-  const shown = [...due, ...waiting.slice(0, WAITING_MAX)];
+  // Those that wait for an admin must not push out those that will begin by themselves.
+  const shown = [
+    ...due,
+    ...waiting.filter(({ awaitsApproval }) => !awaitsApproval).slice(0, WAITING_MAX),
+    ...waiting.filter(({ awaitsApproval }) => awaitsApproval).slice(0, WAITING_MAX),
+  ];
+  const hidden = rows.length - shown.length;
   const { DELETED, PURGING } = leader.streams;
   return section(
     'purges',
@@ -39,11 +44,7 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
       ),
     purgeList(shown, timeMs),
     (hidden > 0 || hasMore) &&
-      h(
-        'p',
-        { class: 'hint' },
-        hasMore ? 'and more, with later deadlines' : `and ${count(hidden)} more in the grace period`,
-      ),
+      h('p', { class: 'hint' }, hasMore ? 'and more' : `and ${count(hidden)} more that wait`),
     guards !== null && h('p', { class: 'hint' }, policyText(guards.policy)),
   );
 }
@@ -175,5 +176,7 @@ function reasonOf(row, nowMs) {
   const cause = [row.blockedReason === '' ? '' : sentence(row.blockedReason), row.lastError].filter(
     (text) => text !== '',
   );
-  return [withCommands(cause.join(': ')), h('small', {}, `${counted(row.attempts, 'attempt')}, next `, next)];
+  // The last look comes before the first attempt.
+  const tries = row.attempts === 0 ? 'next check ' : `${counted(row.attempts, 'attempt')}, next `;
+  return [withCommands(cause.join(': ')), h('small', {}, tries, next)];
 }

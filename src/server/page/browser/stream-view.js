@@ -75,16 +75,28 @@ function ownPurgeSection(details, status) {
     purge === null
       ? h('p', { class: 'empty' }, 'The leader has not reported the progress of this purge.')
       : purgeList([purge], status.timeMs),
-    stream.undeleteCommand !== '' &&
+    stream.state === 'DELETED' &&
       facts([
         ['Deadline', deadlineText(stream, status)],
-        ['To undelete', h('code', { class: 'command' }, stream.undeleteCommand)],
+        [
+          'To undelete',
+          stream.undeleteCommand === ''
+            ? 'The name has been created again. This stream can return only after the new one is deleted.'
+            : h('code', { class: 'command' }, stream.undeleteCommand),
+        ],
+        stream.approveCommand !== '' && [
+          'To approve',
+          h('code', { class: 'command' }, stream.approveCommand),
+        ],
       ]),
   );
 }
 
 /** @param {StreamFacts} stream @param {StatusDocument} status */
 function deadlineText(stream, status) {
+  const stoppedMs = stream.graceLeftUnderHoldMs ?? 0;
+  if (stoppedMs > 0)
+    return `The clock is stopped while the stream is held. After the release, ${duration(stoppedMs)} of the grace period will remain.`;
   const leftMs = stream.purgeAfterMs - status.timeMs;
   const obstacle = obstacleOf(stream, status);
   const when = `The grace period ${leftMs > 0 ? 'ends' : 'ended'} at ${exactTime(stream.purgeAfterMs)}`;
@@ -92,6 +104,7 @@ function deadlineText(stream, status) {
   const why = {
     held: 'the stream is held',
     paused: 'the purge is paused',
+    blocked: 'the purge is blocked',
     'waits for approval': 'the purge waits for approval',
   };
   return `${when}, but ${why[obstacle]}.`;

@@ -1,5 +1,5 @@
 /** The list of streams: by state, by a part of the name, one page at a time. It is read again after a change of the catalog or a scan. */
-import { listAddress, listInAddress, SORTS, STATES } from './address.js';
+import { keepListInHistory, listAddress, listInAddress, listInHistory, SORTS, STATES } from './address.js';
 import { bytes, count, counted, duration, exactTime, growth } from './format.js';
 import { h, section, streamLink, table } from './elements.js';
 import { obstacleOf } from './guards.js';
@@ -20,7 +20,7 @@ const STREAM_COLUMNS = [
 const TYPING_MS = 250;
 
 export class StreamBrowser {
-  #choice = listInAddress();
+  #choice = listInHistory() ?? listInAddress();
   /** The text in the search box. It becomes the search when the typing pauses. */
   #typed = this.#choice.search;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -45,7 +45,8 @@ export class StreamBrowser {
   /** The address has changed. In the view of one stream, the list keeps its choice. @param {boolean} isShown */
   navigated(isShown) {
     clearTimeout(this.#typing);
-    if (isShown) this.#choice = listInAddress();
+    this.#choice = isShown ? listInAddress() : (listInHistory() ?? this.#choice);
+    if (!isShown) keepListInHistory(this.#choice);
     this.#typed = this.#choice.search;
   }
 
@@ -58,9 +59,9 @@ export class StreamBrowser {
 
   /** @param {StatusDocument} status */
   view(status) {
-    const { leader } = status;
     const list = this.#list.value;
-    const counts = leader?.streams;
+    // The counts are those of the whole cluster.
+    const counts = status.isLimited ? undefined : status.leader?.streams;
     const all = counts === undefined ? undefined : Object.values(counts).reduce((sum, each) => sum + each, 0);
     return section(
       'streams',
@@ -180,9 +181,12 @@ export class StreamBrowser {
 
   /** Begins with the first page, unless the change names another. @param {Partial<ListChoice>} change */
   #choose(change) {
+    const before = this.address;
     this.#choice = { ...this.#choice, after: [], ...change };
     this.#isTurning = change.after !== undefined;
-    history.replaceState(null, '', this.address);
+    // The browser's Back button undoes a click, but not each pause in the typing.
+    if (change.search !== undefined || this.address === before) history.replaceState(null, '', this.address);
+    else history.pushState(null, '', this.address);
     this.#changed();
   }
 }
@@ -204,9 +208,13 @@ function streamCells(row, status) {
 export function stateCell(row, status) {
   const obstacle = obstacleOf(row, status);
   const title = titleOf(row.state);
-  return obstacle === 'held' || obstacle === 'paused'
-    ? h('span', { class: 'state held' }, `${title} (${obstacle})`)
-    : h('span', { class: `state ${row.state.toLowerCase()}` }, title);
+  if (obstacle === 'held' || obstacle === 'paused')
+    return h('span', { class: 'state held' }, `${title} (${obstacle})`);
+  return h(
+    'span',
+    { class: `state ${row.state.toLowerCase()}` },
+    obstacle === 'blocked' ? `${title} (blocked)` : title,
+  );
 }
 
 /** @param {StreamRow} row @param {StatusDocument} status */

@@ -152,7 +152,8 @@ function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive
   if (!isLimited)
     return notKnown('The leader has not reported which purge is next. The list of purges is below.');
   // The cluster's next purge is hidden from this viewer. The rows are its own, in the order of their deadlines.
-  const own = rows.find(({ phase, awaitsApproval }) => phase !== 'PAUSED' && !awaitsApproval);
+  const pending = rows.filter(({ phase, awaitsApproval }) => phase !== 'PAUSED' && !awaitsApproval);
+  const own = pending.find(({ phase }) => phase !== 'BLOCKED') ?? pending[0];
   if (own !== undefined) {
     const purgeAfterMs = own.phase === 'WAITING' ? own.nextTimeMs : null;
     const { value, sentences } = purgeFigure({ ...own, purgeAfterMs }, leader, timeMs);
