@@ -136,7 +136,7 @@ export class SignsOfUse {
   readonly #rules: Rules;
   readonly #keepsVersions: boolean;
   readonly #first: Partial<
-    Record<'restored' | 'newEvents' | 'late' | 'upload' | 'older' | 'olderVersion', string>
+    Record<'restored' | 'newEvents' | 'late' | 'upload' | 'older' | 'olderVersion' | 'strayVersion', string>
   > = {};
   #olderObjects = 0;
   #hasMetadata = false;
@@ -182,6 +182,8 @@ export class SignsOfUse {
     this.#hadMetadata ||= rules.layout.keys.makesStream(relative);
     if (rules.isOlderObject(relative, writtenMs, storeTimeMs, false))
       this.#first.olderVersion = firstOf(this.#first.olderVersion, key);
+    if (writtenMs < rules.stream.createTimeMs && rules.isStray(relative))
+      this.#first.strayVersion = firstOf(this.#first.strayVersion, key);
   }
 
   sawUpload(key: string, initiatedMs: number): void {
@@ -223,8 +225,14 @@ export class SignsOfUse {
 
   /** What shows that another program uses the writer's folder. */
   get strays(): string | undefined {
-    if (!this.#hasMetadata || this.#strayCount === 0) return undefined;
+    if (!this.#hasMetadata) return undefined;
     const { writer } = this.#rules.layout;
+    const { strayVersion } = this.#first;
+    if (this.#strayCount === 0)
+      return (
+        strayVersion &&
+        `${shownKey(strayVersion)} was not written by ${writer}, and has a restorable version from before Sexton knew the stream, so copy that to another folder if another program needs it`
+      );
     const keys = this.#strayKeys.map(shownKey).join(', ');
     return this.#strayCount === 1
       ? `${keys} was not written by ${writer}, so move it away if another program needs it`

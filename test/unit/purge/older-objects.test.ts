@@ -22,6 +22,8 @@ interface Story {
   readonly storeLeadMs?: number;
   /** The bucket has versioning, and the objects are deleted. */
   readonly isRestorable?: boolean;
+  /** The key that is not deleted. */
+  readonly current?: string;
 }
 
 /** Returns when the purge has ended, or the last look has stopped it. */
@@ -33,7 +35,7 @@ async function deleted(story: Story) {
   const stream = catalog.must(begin);
   for (const key of keys.map((each) => each.replace('app/', stream.prefix))) {
     world.store.put(key, streamJson(clock.wallMs() - ageMs), clock.wallMs() - ageMs);
-    if (story.isRestorable) world.store.remove(key);
+    if (story.isRestorable && key !== story.current) world.store.remove(key);
   }
   world.owners.push(stream);
   await clock.advance(2 * HOUR_MS);
@@ -75,6 +77,15 @@ describe('objects that are older than their stream', () => {
     world.catalog.retry('app', true);
     await world.until(stream, 'PURGED', MINUTE_MS);
     await world.assertClean();
+  });
+
+  it("stop the purge of Parseable's adopted stream if they are restorable files of others", async () => {
+    const story = { begin: ADOPT, isRestorable: true, current: OF_PARSEABLE[0]! };
+    const { world, stream, alarm } = await deleted({ ...story, keys: [...OF_PARSEABLE, ...CONTRACTS] });
+    expect(alarm).toMatch(/contract-1.pdf" was not written by Parseable, and has a restorable version/);
+    world.catalog.retry('app', true);
+    await world.until(stream, 'PURGED', MINUTE_MS);
+    expect((await deleted({ ...story, keys: OF_PARSEABLE })).alarm).toBeUndefined();
   });
 
   it('no longer stop it when they are moved away', async () => {
