@@ -22,8 +22,7 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
     case 'hold': {
       const { stream, reason } = protection;
       const message = lost(`a hold of ${describeName(stream)} for ${JSON.stringify(reason)}`);
-      if (target !== undefined)
-        return { name, message, command: `sexton stream hold ${selection(target)}${reasonFlag(reason)}` };
+      if (target !== undefined) return { name, message, command: holdCommand(target, reason) };
       // A command with only the name could hold another stream.
       const first = `First adopt or create that stream, whose prefix was ${JSON.stringify(stream.prefix)}. This list then has the command`;
       return { name, message: `${message}. ${first}` };
@@ -36,7 +35,7 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
       const { stream, purgeAfterMs } = protection;
       const message = lost(`an undelete of ${describeName(stream)}`);
       if (target?.state === 'PURGING') {
-        const command = `sexton stream hold ${selection(target)}${reasonFlag('its undelete was lost')}`;
+        const command = holdCommand(target, 'its undelete was lost');
         return { name, message: `${message}. Its purge has begun since, so only a hold keeps it`, command };
       }
       const again =
@@ -52,6 +51,10 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
       return { name, message };
     }
   }
+}
+
+export function holdCommand(stream: StreamRecord, reason: string): string {
+  return `sexton stream hold ${selection(stream)}${reasonFlag(reason)}`;
 }
 
 function origin(protection: Protection): string {

@@ -1,14 +1,11 @@
 /** A suspended retention shows that its stream was held. After a recovery, the helper would lift one whose hold the catalog has lost. */
 import { describeName } from '../../catalog/refusals.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import type { RecoveryObjection__Output } from '../../generated/sexton/v1/RecoveryObjection.js';
 import type { AuditDeps } from '../../reports/audit/audit.js';
 import { hasSuspension } from '../../reports/check/suspension.js';
 import { SextonError } from '../../shared/errors.js';
 import { forEachParallel } from '../../shared/parallel.js';
-import { streamWord } from '../../shared/text.js';
-
-type Objection = Pick<RecoveryObjection__Output, 'name' | 'message'>;
+import { holdCommand, type Objection } from './protection-blocker.js';
 
 const READS_AT_ONCE = 16;
 const UNREAD = 'unread-retentions';
@@ -33,9 +30,9 @@ export async function suspensionObjections(
 }
 
 function objectionTo(stream: StreamRecord): Objection {
-  const hold = `sexton stream hold ${streamWord(stream)} --reason recovered`;
   return {
     name: `retention:${stream.prefix}`,
-    message: `the retention of ${describeName(stream)} was suspended for a hold that the catalog lacks. Run '${hold}'. If that hold had ended, release it after the recovery, which restores the retention`,
+    message: `the retention of ${describeName(stream)} was suspended for a hold that the catalog lacks. If that hold had ended, release it after the recovery, which restores the retention`,
+    command: holdCommand(stream, 'recovered'),
   };
 }
