@@ -170,7 +170,7 @@ const EXPLANATIONS: Readonly<Record<FormatFindingKind, (facts: FindingFacts) => 
   RETENTION_ON_HOLD: (facts) => ({
     effect: `Parseable deletes events after ${count(facts.retentionDays ?? 0, 'day')}, although the stream is held.`,
     cause: 'The helper has not suspended the retention yet, or no helper runs.',
-    remedy: `The stream is safe only when the helper has suspended it: 'sexton status' shows that as pending, or as RETENTION_NOT_SUSPENDED. Until then do not start a node. Without a helper, remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
+    remedy: `The stream is safe only when the helper has suspended it: 'sexton status' shows that as pending, or as RETENTION_NOT_SUSPENDED. If Parseable is down, start it only when 'sexton check' no longer has this finding. Without a helper, remove the policy: send ${setPolicy(facts)} with the body [] to every query or standalone node.`,
   }),
   STATISTICS_OF_PURGED: ({ objects }) => ({
     effect: `The bucket still has values of this purged stream in ${count(objects, 'file')} of pstats.`,

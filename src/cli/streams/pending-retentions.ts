@@ -9,6 +9,7 @@ import { flag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { qualifiedName } from '../terminal/format.js';
+import { hasDefaultPrefix } from './newer-stream.js';
 
 const WAIT_DEFAULT = '5m';
 const POLL_MS = SECOND_MS;
@@ -45,14 +46,39 @@ export async function waitForRetentions(
   for (;;) {
     const answer = await client.storage.listRetentionWork({ incarnations }, { signal: io.interrupt });
     const work = answer.streams.find(({ pending }) => pending);
-    if (work === undefined && answer.complete) return;
+    let state: string | undefined = 'the helper has not reported';
+    if (work !== undefined) state = pendingText(work);
+    else if (answer.complete) state = await storedDangerText(io, client, streams);
+    if (state === undefined) return;
     if (performance.now() >= untilMs) {
-      const state = work === undefined ? 'the helper has not reported' : pendingText(work);
-      const text = `the change is made, but ${state}; --wait allows ${formatDuration(waitMs)}. See 'sexton status'`;
+      const text = `the change is made, but ${state}; --wait allows ${formatDuration(waitMs)}. See 'sexton status'. If Parseable is down, start it only when 'sexton check' finds no RETENTION_ON_HOLD`;
       throw new SextonError('DEADLINE_EXCEEDED', text);
     }
     await setTimeout(POLL_MS, undefined, { signal: io.interrupt });
   }
+}
+
+/** The leader awaits no confirmation while no node has a session, but a node that returns runs the stored retention. */
+async function storedDangerText(
+  io: CliIo,
+  client: SextonClient,
+  streams: readonly Stream[],
+): Promise<string | undefined> {
+  const held = streams.filter((stream) => stream.hold !== undefined && !hasDefaultPrefix(stream));
+  if (held.length === 0) return undefined;
+  let text: string | undefined;
+  try {
+    const items = client.storage.check({ streams: held, retentionOnly: true }, { signal: io.interrupt });
+    for await (const item of items) {
+      if (item.kind === 'summary' && !item.complete) text ??= 'the stored retention could not be read';
+      if (item.kind === 'stream' && item.findings.some(({ kind }) => kind === 'RETENTION_ON_HOLD'))
+        text = `the stored retention of ${printable(qualifiedName(item))} still deletes`;
+    }
+  } catch (error) {
+    if (!(error instanceof SextonError) || io.interrupt.aborted) throw error;
+    return `the stored retention could not be read (${printable(error.message)})`;
+  }
+  return text;
 }
 
 function pendingText(work: RetentionWork): string {

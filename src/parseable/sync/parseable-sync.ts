@@ -35,7 +35,7 @@ import {
 } from './options.js';
 import { ReceiptAmender, type AmenderClient } from './receipt-amender.js';
 import { type RetentionClient, RetentionKeeper } from './retention-keeper.js';
-import type { RetentionNode } from './retention-nodes.js';
+import { countedNodes, type RetentionNode } from './retention-nodes.js';
 import { StaleStreams } from './stale-streams.js';
 import type { NodeStatus, SyncStatus } from './status.js';
 
@@ -238,13 +238,19 @@ export class ParseableSync {
   }
 
   #retentionNodes(): readonly RetentionNode[] {
-    return [...this.#members].flatMap(([url, { worker }]) => {
+    const nodes = [...this.#members].flatMap(([url, { worker }]) => {
+      if (worker.node.kind === 'ingest') return [];
       const session = this.#sessionOf(url);
-      if (worker.node.kind === 'ingest' || session === 'RELEASED') return [];
       const isOurs = session === 'OPEN';
       const isAway = isOurs && worker.problems.nodeFault === 'AWAY';
-      return { node: worker.node, isUsable: isOurs && worker.state === 'UP', isAway };
+      return {
+        node: worker.node,
+        isUsable: isOurs && worker.state === 'UP',
+        isAway,
+        isReleased: session === 'RELEASED',
+      };
     });
+    return countedNodes(nodes);
   }
 
   #sessionOf(url: string): SessionState | undefined {

@@ -20,8 +20,16 @@ export interface RetentionNode {
   readonly node: ParseableNode;
   /** It answers, uses Sexton's store, and this helper holds its session. */
   readonly isUsable: boolean;
-  /** It does not answer, and this helper holds its session. */
+  /** It is released, or it does not answer and this helper holds its session. */
   readonly isAway: boolean;
+}
+
+/** Released nodes count only if there is no other: one may still return, and run the stored retention. */
+export function countedNodes(
+  nodes: readonly (RetentionNode & { readonly isReleased: boolean })[],
+): readonly RetentionNode[] {
+  const unreleased = nodes.filter(({ isReleased }) => !isReleased);
+  return unreleased.length > 0 ? unreleased : nodes.map((each) => ({ ...each, isAway: true }));
 }
 
 export interface Reading {
@@ -42,7 +50,7 @@ export class RetentionNodes {
   #usableSinceMs: ReadonlyMap<ParseableNode, number> = new Map();
   readonly #failures = new WeakMap<ParseableNode, { readonly untilMs: number; readonly problem: string }>();
 
-  /** `list`: the query and standalone nodes that are not released. */
+  /** `list`: the query and standalone nodes that {@link countedNodes} leaves. */
   constructor(list: () => readonly RetentionNode[], clock: Clock) {
     this.#list = list;
     this.#clock = clock;

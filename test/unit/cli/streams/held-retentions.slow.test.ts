@@ -105,7 +105,7 @@ describe('a suspension without a hold', () => {
       suspensionObjections({ store, catalog: nodeCatalog(node, systemClock) }, new AbortController().signal);
     const found = await objections();
     expect(found).toMatchObject([{ name: 'retention:web/' }]);
-    expect((await sexton(/'sexton (.*?)'/.exec(found[0]!.message)![1]!)).status).toBe(0);
+    expect((await sexton(found[0]!.command!.replace('sexton ', ''))).status).toBe(0);
     expect(await objections()).toEqual([]);
   });
 });
@@ -116,6 +116,17 @@ describe('a hold and a release', () => {
     await create('web', []);
     for (const command of ['hold web --reason case --wait', 'release web --wait', 'get web'])
       expect(await sexton(`stream ${command}`)).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  it('do not end while the stored retention deletes, although no node has a session', async () => {
+    const { client, sexton, create } = await served();
+    await create('web', WEEK);
+    expect(await sexton('stream hold web --reason case --wait=1s')).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('the stored retention of web still deletes'),
+    });
+    await client.storage.suspendRetention({ name: 'web' });
+    expect((await sexton('stream hold web --reason case --wait')).status).toBe(0);
   });
 
   it('are pending until the helper confirms them', async () => {
