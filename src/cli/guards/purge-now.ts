@@ -262,7 +262,8 @@ function guardsBefore(stream: Stream, { summary }: PurgePage, discards = false):
     hold !== undefined && `the release of its hold: ${hold.reason}`,
     purge?.awaitsApproval === true &&
       `an approval, because it is over the budget: 'sexton purge approve ${target}'`,
-    purge?.pauseTimeMs !== undefined && `the end of its pause: 'sexton purge resume ${target}'`,
+    purge?.pauseTimeMs !== undefined &&
+      `the end of its pause${purge.pause?.reason ? ` (${purge.pause.reason})` : ''}: 'sexton purge resume ${target}'`,
     hasStoredPause(summary) && `the end of ${pause}: 'sexton purge resume --all'`,
     !hasStoredPause(summary) &&
       (summary.clusterPaused || summary.stopReason !== undefined) &&

@@ -8,6 +8,7 @@
  * - Events that have been refused for long raise an alarm.
  */
 import { hasFeature } from '../../catalog/cluster/feature-level.js';
+import { decodePurgeQueueKey, purgeQueueRange } from '../../catalog/keys.js';
 import { readStreamByIncarnation } from '../../catalog/queries.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
@@ -30,7 +31,7 @@ const RECORD_EVERY_MS = MINUTE_MS;
 const UPLOADED_AFTER_MS = 5 * MINUTE_MS;
 /** For an objection that no session has made. */
 const NO_SESSION = 0;
-/** It is stored, and identifies the pause that a record replaces. */
+/** It is stored, and identifies the pause that stands for a report until a record replaces it. */
 const PAUSE_REASON = 'it has received events since its delete, and a purge would remove those too';
 
 interface Unrecorded {
@@ -47,6 +48,7 @@ export class ReportedEvents {
   readonly #unrecorded = new Map<Incarnation, Unrecorded>();
   /** From the last report of each open session that has any. */
   readonly #refused = new Map<SessionId, readonly { stream: StreamRecord; refusedForMs: number }[]>();
+  #hasReadPauses = false;
 
   constructor(deps: Pick<NodeWatchDeps, 'storage' | 'clock' | 'propose'>) {
     this.#deps = deps;
@@ -99,6 +101,7 @@ export class ReportedEvents {
   /** Rejects like any proposal. */
   async record(): Promise<void> {
     const { storage, clock, propose } = this.#deps;
+    if (!this.#hasReadPauses && readAbsences(storage.catalog).gateway !== 'NONE') await this.#readPauses();
     for (const [incarnation, events] of this.#unrecorded) {
       const stream = this.#stream(incarnation);
       if (stream === undefined || !lacksRecord(stream, events)) this.#unrecorded.delete(incarnation);
@@ -114,6 +117,21 @@ export class ReportedEvents {
       if (now?.lateEvents !== undefined && now.purge.pause?.reason === PAUSE_REASON)
         await propose(pause(now, false));
     }
+  }
+
+  /** Takes over the reports that an earlier leader has stored as pauses. */
+  async #readPauses(): Promise<void> {
+    for await (const [key] of this.#deps.storage.iterateCatalog(purgeQueueRange())) {
+      const { incarnation } = decodePurgeQueueKey(key);
+      const { purge, tombstoneRevision = 0 } = this.#stream(incarnation) ?? {};
+      if (purge?.pause?.reason !== PAUSE_REASON || this.#unrecorded.has(incarnation)) continue;
+      this.#unrecorded.set(incarnation, {
+        sessionId: NO_SESSION,
+        tombstoneRevision,
+        latestTimeMs: purge.pause.timeMs,
+      });
+    }
+    this.#hasReadPauses = true;
   }
 
   alarms(): readonly AlarmView[] {

@@ -72,10 +72,14 @@ it('pauses only a stream in use while the level allows no record, so that a rest
   await report({ incarnation, agoMs: 0 });
   await world.clock.advance(1_000);
   await world.lead();
-  world.apply(RAISE_LEVEL);
   await report();
-  await world.clock.advance(10 * MINUTE_MS);
-  expect(stream().purge.pause?.reason).toContain('received events since its delete');
+  await world.clock.advance(10_000);
+  expect(alarms()).toMatchObject([{ kind: 'PURGE_BLOCKED' }]);
+  world.apply(pause('web', false));
+  expect(objection()).toContain('still in use');
+  world.apply(RAISE_LEVEL);
+  await world.clock.advance(1_000);
+  expect(stream()).toMatchObject({ lateEvents: { sender: '' }, purge: { paused: false } });
   expect(readStreamByIncarnation(world.catalog.store, idle.incarnation)?.purge.paused).toBe(false);
 });
 
