@@ -25,9 +25,9 @@ export interface RetentionNode {
 }
 
 /** Released nodes count only if there is no other: one may still return, and run the stored retention. */
-export function countedNodes(
-  nodes: readonly (RetentionNode & { readonly isReleased: boolean })[],
-): readonly RetentionNode[] {
+export function countedNodes<Node extends { readonly isAway: boolean; readonly isReleased: boolean }>(
+  nodes: readonly Node[],
+): readonly Node[] {
   const unreleased = nodes.filter(({ isReleased }) => !isReleased);
   return unreleased.length > 0 ? unreleased : nodes.map((each) => ({ ...each, isAway: true }));
 }

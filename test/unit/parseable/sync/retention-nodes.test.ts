@@ -1,20 +1,14 @@
-/** When the helper asks for a suspension in the bucket instead of on a node. */
+/** The helper asks for a suspension in the bucket while all nodes that count are away. */
 import { expect, it } from 'vitest';
-import type { ParseableNode } from '../../../../src/parseable/parseable-node.js';
-import { countedNodes, RetentionNodes } from '../../../../src/parseable/sync/retention-nodes.js';
-import { systemClock } from '../../../../src/shared/clock.js';
+import { countedNodes } from '../../../../src/parseable/sync/retention-nodes.js';
 
-it.each([
-  [['released'], true],
-  [['released', 'away'], true],
-  [['released', 'up'], false],
-  [[], false],
-])('the nodes %j are all away: %s', (states: readonly string[], areAllAway) => {
-  const nodes = states.map((state) => ({
-    node: {} as ParseableNode,
-    isUsable: state === 'up',
-    isAway: state === 'away',
-    isReleased: state === 'released',
-  }));
-  expect(new RetentionNodes(() => countedNodes(nodes), systemClock).areAllAway).toBe(areAllAway);
+const RELEASED = { isAway: false, isReleased: true };
+const UP = { isAway: false, isReleased: false };
+
+it('a released node counts as away if there is no other', () => {
+  expect(countedNodes([RELEASED])).toEqual([{ ...RELEASED, isAway: true }]);
+});
+
+it('a released node does not count beside another one', () => {
+  expect(countedNodes([RELEASED, UP])).toEqual([UP]);
 });
