@@ -67,8 +67,7 @@ export class ChangeRecord {
         this.#changeCount++;
         this.#sequence++;
       }
-      for (const protection of this.#protectionsOf(command, result, catalog))
-        this.#put(marked(protection, catalog), catalog);
+      for (const protection of this.#protectionsOf(command, result, catalog)) this.#put(protection, catalog);
     }
     if (this.#sequence > before) this.changed.notify();
   }
@@ -117,17 +116,24 @@ export class ChangeRecord {
       timeMs: readMeta(catalog).committedTimeMs,
       ...('by' in command && { by: command.by }),
     });
+    const mark = (command.kind === 'setPolicy' || command.kind === 'setPurgePaused') &&
+      recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
     if (command.kind === 'setPolicy') {
       const { policy } = readGuards(catalog);
-      if (policy !== undefined) return [policyProtection(policy)];
-      return changed ? [{ kind: 'policy', ...now() }] : [];
+      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark }];
+      return changed ? [{ kind: 'policy', ...now(), ...mark }] : [];
     }
     if (command.kind === 'setPurgePaused' && command.name === undefined) {
       const { pause } = readMeta(catalog);
-      if (pause !== undefined) return [{ kind: 'pause', ...pause }];
+      const known = this.#entries.get(keyOf({ kind: 'pause' }))?.protection;
+      const isNew = command.paused && changed && command.isOutdated !== true;
+      // A pause from before the recovery stays unmarked, so that its end counts.
+      const isMarked = isNew || (known !== undefined && 'isInRecovery' in known);
+      if (pause !== undefined) return [{ kind: 'pause', ...pause, ...(isMarked && mark) }];
       // The resume that admits the writers must not count as the end of a pause that the catalog has lost.
-      const wasPaused = !command.paused && this.#entries.has(keyOf({ kind: 'pause' }));
-      return changed && wasPaused ? [{ kind: 'pause', reason: '', isEnded: true, ...now() }] : [];
+      if (!changed || command.paused || known?.kind !== 'pause') return [];
+      // During a recovery, the end keeps the time of its pause, and so ends no later one that was lost.
+      return [mark ? { ...known, isEnded: true } : { kind: 'pause', reason: '', isEnded: true, ...now() }];
     }
     if (stream === undefined) return [];
     if (command.kind === 'holdStream' || command.kind === 'adoptStream')
@@ -145,9 +151,13 @@ export class ChangeRecord {
     if (command.kind === 'setPurgePaused') {
       const { paused, pause } = stream.purge;
       if (command.paused && paused)
-        return [{ kind: 'pause', stream: protectedStream(stream), ...(pause ?? { reason: '', ...now() }) }];
+        return [
+          { kind: 'pause', stream: protectedStream(stream), ...(pause ?? { reason: '', ...now() }), ...mark },
+        ];
       if (changed)
-        return [{ kind: 'pause', stream: protectedStream(stream), reason: '', isEnded: true, ...now() }];
+        return [
+          { kind: 'pause', stream: protectedStream(stream), reason: '', isEnded: true, ...now(), ...mark },
+        ];
     }
     if (command.kind === 'undelete' && stream.state === 'ACTIVE')
       return [{ kind: 'undelete', stream: protectedStream(stream), ...now() }];
@@ -171,13 +181,6 @@ export class ChangeRecord {
         : [],
     );
   }
-}
-
-function marked(protection: Protection, catalog: CatalogReader): Protection {
-  const isReplacing = protection.kind === 'pause' || protection.kind === 'policy';
-  return isReplacing && recoveryPhaseOf(readMeta(catalog)) !== 'none'
-    ? { ...protection, isInRecovery: true }
-    : protection;
 }
 
 function isWorthRestoring({ kind }: Command, stream: StreamRecord | undefined): boolean {

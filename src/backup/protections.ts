@@ -47,7 +47,7 @@ export function protectedStream({ tenant, name, incarnation, prefix }: StreamRec
   return { tenant, name, incarnation, prefix };
 }
 
-export function policyProtection(policy: Policy & Signature): Protection {
+export function policyProtection(policy: Policy & Signature): Extract<Protection, { kind: 'policy' }> {
   const { timeMs, by } = policy;
   return { kind: 'policy', rules: rulesOf(policy), timeMs, ...(by !== undefined && { by }) };
 }

@@ -144,6 +144,15 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
   });
 });
 
+it('a pause of all purges that the catalog has kept is no blocker after its resume', async () => {
+  await right.run(pause(undefined, true));
+  snapshot = right.snapshot();
+  await right.run(create('other'));
+  const old = await rolledBack();
+  await old.run(RESUME);
+  expect(await commands(old)).toEqual([]);
+});
+
 it('a policy that was repeated and lost again is named once', async () => {
   await right.run(setPolicy({ purgesPerHourMax: 0 }));
   await (await rolledBack()).run(setPolicy({ purgesPerHourMax: 0 }));
