@@ -137,21 +137,25 @@ function ownerOf({ prefix, incarnation }: ProtectedStream, catalog: CatalogReade
   return owner?.state === 'PURGED' && owner.incarnation !== incarnation ? undefined : owner;
 }
 
-/** Only those that the catalog lacks, because a backup may have very many. A damaged backup is a blocker of its own. */
+/** The policy, and what else the catalog lacks, because a backup may have very many. A damaged backup is a blocker of its own. */
 async function inBackup({ place, catalog, signal }: Search, name: string): Promise<readonly Protection[]> {
   const found: Protection[] = [];
   let savedMs = 0;
+  let isInRecovery = false;
   const add = (protection: Protection): void => {
     if (isMissing(protection, catalog)) found.push(protection);
   };
   await readBackup(place, name, signal, ([key, value]) => {
     if (key[0] === KEY_SPACE.META) {
-      const { pause, committedTimeMs } = decodeMeta(value);
-      savedMs = committedTimeMs;
-      if (pause !== undefined) add({ kind: 'pause', ...pause });
+      const meta = decodeMeta(value);
+      savedMs = meta.committedTimeMs;
+      isInRecovery = recoveryPhaseOf(meta) !== 'none';
+      if (meta.pause !== undefined) add({ kind: 'pause', ...meta.pause });
     } else if (Buffer.compare(key, GUARDS_KEY) === 0) {
       const { policy } = GUARDS.decode(value);
-      if (policy !== undefined) add(policyProtection(policy));
+      // It counts even if the catalog has it, because it replaces the earlier ones in the generation files.
+      if (policy !== undefined)
+        found.push({ ...policyProtection(policy), ...(isInRecovery && { isInRecovery }) });
     } else if (key[0] === KEY_SPACE.STREAM) protectionsOf(decodeStream(value), savedMs, catalog).forEach(add);
   });
   return found;

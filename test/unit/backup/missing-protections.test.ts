@@ -153,6 +153,21 @@ it('a pause of all purges that the catalog has kept is no blocker after its resu
   expect(await commands(old)).toEqual([]);
 });
 
+it('the repeated policy of a newer backup does not bring back the one before it', async () => {
+  await right.run(setPolicy({ purgesPerHourMax: 1 }));
+  const [file = ''] = await location.generationFiles();
+  const content = location.files.get(file)!;
+  location.clock.advanceSync(1_000);
+  await right.run(setPolicy({ purgesPerHourMax: 2 }));
+  const backup = await right.backUp();
+  await right.run(create('other'));
+  // Its removal has failed.
+  location.files.set(file, content);
+  const old = await rolledBack();
+  await old.run(setPolicy({ purgesPerHourMax: 2 }));
+  expect(await commands(old, backup)).toEqual([]);
+});
+
 it('a policy that was repeated and lost again is named once', async () => {
   await right.run(setPolicy({ purgesPerHourMax: 0 }));
   await (await rolledBack()).run(setPolicy({ purgesPerHourMax: 0 }));
