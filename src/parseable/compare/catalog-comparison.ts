@@ -3,6 +3,7 @@
  * catalog-diff.ts. It adopts streams that Parseable has created itself. If an operator enables it, it also deletes in
  * the catalog the streams that Parseable's own API has deleted, so that late uploads are found and purged.
  *
+ * - The loss of a stream that should be kept starts a scan, so that its alarm does not wait for the daily one.
  * - Nothing is concluded while the catalog is not followed.
  * - stream-actions.ts has the conditions of an adoption and of a delete.
  *
@@ -17,6 +18,7 @@ import {
   ClusterProblem,
   deleteMissing,
   obstacleOf,
+  scanIfKept,
   type ComparedNode,
   type ComparisonClient,
 } from './stream-actions.js';
@@ -66,6 +68,7 @@ export interface CatalogComparisonDeps {
 const ADOPTIONS_MAX = 100;
 const ASKS_MAX = 10;
 const FOLLOWS_MAX = 10;
+const VANISHED_MAX = 1_000;
 
 const NOT_LISTED_EFFECT =
   'The node runs, but new streams are not adopted. Check that it can reach its store, and on a local disk look for folders without metadata ' +
@@ -141,6 +144,7 @@ export class CatalogComparison {
     [this.#listFailureBefore, this.#listFailure] = [this.#listFailure, listFailure];
     try {
       await this.#ask(signal);
+      await this.#scan(signal);
       await this.#adopt(signal);
       await this.#follow(signal);
     } catch (error) {
@@ -226,12 +230,29 @@ export class CatalogComparison {
 
   async #ask(signal: AbortSignal): Promise<void> {
     const { clock, logger, workers } = this.#deps;
-    const { missing } = this.#diff;
+    const { missing, vanished } = this.#diff;
     for (const stream of missing.toAsk(clock.monotonicMs()).slice(0, ASKS_MAX)) {
       const obstacle = await obstacleOf(workers(), stream, signal);
       if (!missing.answered(stream, obstacle, clock.monotonicMs())) continue;
       const { tenant, name, incarnation } = stream;
       logger.warn({ tenant, stream: name, incarnation }, 'stream of the catalog is missing in Parseable');
+      // The helper may have been away when the stream vanished, and a change of the leader can lose a request for a scan.
+      vanished.set(stream.prefix, stream);
+    }
+  }
+
+  async #scan(signal: AbortSignal): Promise<void> {
+    const { client, logger } = this.#deps;
+    const { vanished } = this.#diff;
+    for (const [prefix, { tenant, name }] of [...vanished].slice(0, VANISHED_MAX)) {
+      const outcome = await scanIfKept(client, { tenant, name }, this.#settings.followDeletes, signal);
+      vanished.delete(prefix);
+      if (outcome === 'not kept') continue;
+      const scan = typeof outcome === 'object' ? `refused: ${outcome.refusal}` : outcome;
+      logger.warn({ tenant, stream: name, scan }, 'Parseable no longer lists a stream that should be kept');
+      // One scan sees them all.
+      vanished.clear();
+      return;
     }
   }
 

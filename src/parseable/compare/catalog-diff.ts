@@ -18,6 +18,7 @@ import { MissingStreams, type MissingStreamView, type Times } from './missing-st
 import { NewStreams, type NewStreamView } from './new-streams.js';
 import { OwnedStreams, type Owner } from './owned-streams.js';
 import type { CatalogStep } from '../catalog-step.js';
+import { prefixOf, type StreamKey } from '../stream-key.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 
 export interface CatalogDiffOptions {
@@ -49,7 +50,11 @@ export interface CatalogDiffView {
 export class CatalogDiff {
   readonly added: NewStreams;
   readonly missing: MissingStreams;
+  /** Streams of the catalog that Parseable has lost, by prefix. Whoever has dealt with one removes it. */
+  readonly vanished = new Map<string, StreamKey>();
   readonly #owned: OwnedStreams;
+  /** The last listing of each tenant. */
+  readonly #lastNames = new Map<string, ReadonlySet<string>>();
   #byTenant = new Map<string, string[]>();
   #problem: string | undefined = 'not compared yet';
   #heldBack: string | undefined = 'not compared yet';
@@ -89,6 +94,12 @@ export class CatalogDiff {
 
   /** All names that one node lists of the tenant. */
   listed(tenant: string, names: readonly string[], times: Times): void {
+    const listed = new Set(names);
+    for (const name of this.#lastNames.get(tenant)?.difference(listed) ?? []) {
+      const prefix = prefixOf({ tenant, name });
+      if (this.isOwned(prefix)) this.vanished.set(prefix, { tenant, name });
+    }
+    this.#lastNames.set(tenant, listed);
     const prefixes = this.#byTenant.get(tenant) ?? [];
     if (names.length === 0 && prefixes.length > 1) {
       const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
@@ -99,7 +110,6 @@ export class CatalogDiff {
       return;
     }
     this.added.listed(tenant, names, (prefix) => this.#owned.get(prefix) !== undefined, times);
-    const listed = new Set(names);
     for (const prefix of prefixes) {
       const owner = this.#owned.get(prefix);
       if (owner !== undefined && MissingStreams.isCompared(owner))

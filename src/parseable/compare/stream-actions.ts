@@ -12,6 +12,7 @@ import type { AuditFinding, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { DAY_MS, HOUR_MS } from '../../shared/time-units.js';
 import { streamWord } from '../../shared/text.js';
+import { isKept } from '../../shared/verdict.js';
 import { readName, clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
 import type { StreamKey } from '../stream-key.js';
@@ -21,7 +22,7 @@ import type { NewStream } from './new-streams.js';
 export type ComparisonClient = Pick<
   SextonClient,
   'getStream' | 'listStreams' | 'adoptStream' | 'auditStorage' | 'deleteStream'
->;
+> & { readonly storage: Pick<SextonClient['storage'], 'listUsagePage' | 'startScan'> };
 
 /** A node and its last known state. */
 export interface ComparedNode {
@@ -36,6 +37,8 @@ export class ClusterProblem extends Error {
 
 /** `known`: the catalog already has this incarnation. `isShadowed`: a stream with the same name and another prefix is in the way. */
 export type Adoption = 'adopted' | 'known' | { readonly refusal: string; readonly isShadowed?: true };
+
+type ScanOutcome = 'not kept' | 'scans are off' | 'scanning' | { readonly refusal: string };
 
 /**
  * The minimum age in the catalog before a stream is deleted because it has no metadata. Also the audit's minimum.
@@ -113,6 +116,31 @@ export async function deleteMissing(
       if (typeof clearance === 'string') return `the stream may not be deleted: ${clearance}`;
       await orderDelete(clearance, client, latest, { etag: latest.etag }, signal);
       return undefined;
+    },
+  );
+}
+
+/**
+ * Has the bucket scanned if a stream that Parseable has lost should be kept, because only a scan raises the alarm for the loss.
+ * Whoever follows Parseable's deletes wants to keep only held streams. Throws {@link ClusterProblem}.
+ */
+export function scanIfKept(
+  client: ComparisonClient,
+  stream: StreamKey,
+  followDeletes: boolean,
+  signal: AbortSignal,
+): Promise<ScanOutcome> {
+  return ofOneStream<ScanOutcome>(
+    signal,
+    (refusal) => ({ refusal }),
+    async () => {
+      const latest = await latestIncarnation(client, stream, signal);
+      if (latest === undefined || !isKept(latest)) return 'not kept';
+      if (followDeletes && latest.hold === undefined) return 'not kept';
+      const { scans } = await client.storage.listUsagePage({ pageSize: 1 }, { signal });
+      if (scans?.intervalMs === undefined) return 'scans are off';
+      await client.storage.startScan({ signal });
+      return 'scanning';
     },
   );
 }

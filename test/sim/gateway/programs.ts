@@ -212,6 +212,7 @@ export function followingHelper(deps: ProgramDeps): ParseableSync {
       ...deps,
       client: {
         guards: client.guards,
+        storage: client.storage,
         watchStreams: (...args) => client.watchStreams(...args),
         leaderStatus: (...args) => client.leaderStatus(...args),
         listStreams: (...args) => client.listStreams(...args),
