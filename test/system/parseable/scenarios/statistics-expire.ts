@@ -42,11 +42,7 @@ async function expire(stage: Stage): Promise<void> {
   );
   const date = /until \d{4}-\d\d-\d\dT[^]*-X DELETE/;
   const { stderr } = await world.program('purge', 'now', stream.name, '--yes');
-  // Both commands wait only a few seconds for the date, which is too short on a busy machine. They then say so.
-  stage.must(
-    date.test(stderr) || stderr.includes('That was not checked: [DEADLINE_EXCEEDED]'),
-    `purge now must give the date and the remedy; it says ${stderr}`,
-  );
+  stage.must(date.test(stderr), `purge now must give the date and the remedy; it says ${stderr}`);
   const purged = await stream.untilPurged();
 
   const files = (await valueKeys()).length;
