@@ -4,7 +4,6 @@
  */
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { HasFeature } from '../catalog/features.js';
 import { type Clock, sleep } from '../shared/clock.js';
 import { fileCalls } from '../shared/file-calls.js';
 import type { Logger } from '../shared/logger.js';
@@ -18,7 +17,7 @@ const NOTE_FILE = 'backups-seen';
 const NOTE_VERSION = 1;
 const LOOK_EVERY_MS = 5_000;
 
-/** Below feature level 44, a note has neither number. It has no device number, because that can change with a reboot. */
+/** A note that was stored below feature level 44 has neither number. A note has no device number, because that can change with a reboot. */
 interface Note {
   readonly inode: number | undefined;
   readonly newestMs: number | undefined;
@@ -28,11 +27,7 @@ interface Note {
  * Like `place`, but listing it fails if another directory with only older backups is at its path. It also fails if all backups have
  * vanished, unless this process sees that the same directory was emptied.
  */
-export function knownDirectory(
-  place: BackupPlace,
-  dataDirectory: string,
-  hasFeature: HasFeature,
-): BackupPlace {
+export function knownDirectory(place: BackupPlace, dataDirectory: string): BackupPlace {
   const files = new LocalDurableFiles(dataDirectory);
   const heading = `${NOTE_VERSION} ${place.description}\n`;
   const replaced = (has: string, recorded: string): Error =>
@@ -54,12 +49,10 @@ export function knownDirectory(
   }
 
   async function keepNote(note: Note, previous: Note | undefined): Promise<void> {
-    const numbers = hasFeature('newestBackupNoted') ? `${note.inode} ${note.newestMs}\n` : '';
-    const isCurrent = numbers === '' ? previous !== undefined : isDeepStrictEqual(note, previous);
-    if (isWriting || isCurrent) return;
+    if (isWriting || isDeepStrictEqual(note, previous)) return;
     isWriting = true;
     try {
-      await files.replace(NOTE_FILE, Buffer.from(heading + numbers));
+      await files.replace(NOTE_FILE, Buffer.from(`${heading}${note.inode} ${note.newestMs}\n`));
     } catch (error) {
       // A full disk must not stop the backups. The previous note still protects, and the next listing tries again.
       if (previous === undefined || (error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
@@ -102,17 +95,13 @@ async function identityOf(directory: string): Promise<{ dev: number; ino: number
 /** A follower does not use the directory, but needs the note in case it leads after a rollback. Never rejects. */
 export async function lookUntilNoted(
   place: BackupPlace,
-  hasFeature: HasFeature,
   clock: Clock,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  let isNoted = false;
   while (!signal.aborted) {
     try {
-      const notesNewest = hasFeature('newestBackupNoted');
-      if (!isNoted || notesNewest) isNoted = (await place.list()).some(isScheduledBackup);
-      if (isNoted && notesNewest) return;
+      if ((await place.list()).some(isScheduledBackup)) return;
     } catch (error) {
       // The member raises an alarm for the same failure when it leads.
       logger.debug({ err: error }, 'the directory of the backups cannot be listed');

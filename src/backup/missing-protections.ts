@@ -34,7 +34,7 @@ const FILE_BYTES_MAX = 64 * 2 ** 20;
 
 export interface MissingProtection {
   readonly protection: Protection;
-  /** The stream of the catalog that should have it. Undefined: there is none, or the protection is for the cluster. */
+  /** The stream of the catalog that should have it. Undefined: the catalog lacks that stream, or the protection is for the cluster. */
   readonly target: StreamRecord | undefined;
 }
 

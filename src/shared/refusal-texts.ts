@@ -1,6 +1,6 @@
 /**
- * Facts that a refusal has only in its text. Released nodes send no field for them, and the catalog stores refusals, so it cannot add
- * one without a feature level. These words are therefore permanent. Put every new fact into the metadata.
+ * Facts that a refusal has only in its text. The catalog stores refusals, so it cannot add a field for them without a feature level.
+ * These words are therefore permanent. Put every new fact into the metadata.
  */
 
 /** `tenant/name` or `name` of the stream that a refusal of the catalog is about. */

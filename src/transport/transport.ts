@@ -90,9 +90,9 @@ export interface PeerReport {
    * has just started. Absent: not reported.
    */
   readonly runningMs?: number;
-  /** The highest feature level that the sender accepts. Undefined: its version does not report it. */
+  /** The highest feature level that the sender accepts. Undefined: not reported. */
   readonly featureLevel: number | undefined;
-  /** How long the log write in progress has taken, or else the latest one. Absent: the sender's version does not report it. */
+  /** How long the log write in progress has taken, or else the latest one. Absent: not reported. */
   readonly logWriteMs?: number;
   /** For the status. Absent: not reported. */
   readonly appliedIndex?: number;
@@ -104,7 +104,7 @@ export interface PeerReport {
   readonly storeProblem?: string;
   /** For the status: equal on members that admit the same callers. */
   readonly accessDigest?: string;
-  /** For the status: the sender's alarms about itself, worst first. Absent: its version does not report them. */
+  /** For the status: the sender's alarms about itself, worst first. Absent: not reported. */
   readonly alarms?: readonly ReportedAlarm[];
   /** The sender's values of the settings that must be the same on all members. At most 64. */
   readonly settings?: readonly ReportedSetting[];

@@ -62,7 +62,7 @@ export function executeGuardCommand(context: ExecutionContext, command: GuardCom
 function holdStream(context: ExecutionContext, stream: StreamRecord, command: HoldStream): Outcome {
   const holds = holdsOf(stream);
   if (isHeldFor(stream, command.reason)) return unchanged(stream);
-  // Older members store a success for the request id. The node refuses the call (`node/calls/command-calls.ts`).
+  // Below that level, a second hold is stored as a success for its request id. The node refuses the call (`node/calls/command-calls.ts`).
   if (holds.length > 0 && !hasFeature(context.reader, 'severalHolds')) return unchanged(stream);
   if (holds.length >= HOLDS_MAX) return refused(tooManyHolds(stream, HOLDS_MAX));
   return annotated(

@@ -81,7 +81,7 @@ export function refusedWithoutAdmin(
   if (command.kind === 'retryPurge')
     return command.discardNewWrites ? refused(needsAdmin('discard_new_writes')) : undefined;
   const endsRestore = !command.paused && command.name === undefined && readMeta(reader).pausedByRestore;
-  // The text is stored with the request, and must be the same on older members.
+  // The text is stored with the request, and must be the same in every version that applies the entry.
   const what = hasFeature(reader, 'finishRecovery')
     ? 'resuming an outdated catalog'
     : 'ending the pause after a restore';

@@ -29,7 +29,7 @@ Marks:
 
 Exit status:
   0  a backup is chosen
-  1  there is none, or one that cannot be read may be newer
+  1  no backup can be chosen, or an unreadable one may be newer
   3  invalid input
   5  interrupted
 

@@ -112,7 +112,7 @@ function statusFields(
     add('backups', "on a member's own disk, and lost with it; see 'sexton doctor'");
   if (status.lastBackupTimeMs !== undefined)
     add('last backup', `${formatDuration(Math.max(0, nowMs - status.lastBackupTimeMs))} ago`, isVerbose);
-  add('feature level', featureLevelText(status), status.featureLevel > 0);
+  add('feature level', featureLevelText(status));
   const late = `${count(purges.lateObjectsTotal)} objects were written after the purge of their stream, and then deleted`;
   add('late objects', late, isVerbose && purges.lateObjectsTotal > 0);
   if (oldestPendingAgeMs !== undefined)

@@ -9,7 +9,7 @@ type Leader = Pick<LeaderStatus, 'lastBackupTimeMs' | 'backupsLocked'> & {
   readonly alarms: readonly Pick<Alarm, 'kind'>[];
 };
 
-/** `leader`: undefined = there is none. */
+/** `leader` is undefined if the cluster has no leader. */
 export function judgeBackups(
   nodes: readonly Pick<NodeStatus, 'memberId' | 'backupTo' | 'backupsShareDisk'>[],
   leader: Leader | undefined,

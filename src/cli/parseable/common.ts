@@ -26,7 +26,7 @@ export const SAME_STORE = nodesFlag(
   "PARSEABLE=SEXTON: two locations that are one store, such as a container's path and the host's; 'sexton status' shows the pair",
 );
 
-/** It lacks the second name --validate-only, because released services run despite SEXTON_VALIDATE_ONLY. */
+/** It lacks the second name --validate-only, because SEXTON_VALIDATE_ONLY must not keep a service from running. */
 export const CHECK_SETTINGS = switchFlag(
   '--dry-run',
   'check the settings and their files, and exit; it works while the service runs',

@@ -51,7 +51,7 @@ export class Freshness {
     return !this.isFresh && this.#checks - check > MISSED_CHECKS_MAX;
   }
 
-  /** The error that sends a watch to another node. Clients of every version follow NO_LEADER. */
+  /** The error that sends a watch to another node. Clients answer NO_LEADER by trying the next node. */
   refusal(): SextonError {
     const failure = this.#failure ?? 'it has not applied the latest entries in time';
     const cause = failure instanceof SextonError ? failure.rawMessage : errorText(failure);

@@ -204,12 +204,12 @@ export class PeerReports implements ClockReadings {
     this.#sendAll([...this.#peers.keys()]);
   }
 
-  /** How long the member's log writes take. Undefined: it is silent, or its version does not report the duration. */
+  /** How long the member's log writes take. Undefined: it is silent, or has not reported a duration. */
   logWriteMsOf(member: MemberId): number | undefined {
     return this.#recentReportOf(member)?.logWriteMs;
   }
 
-  /** The member's alarms about itself. Undefined: it is silent, or its version does not report them. */
+  /** The member's alarms about itself. Undefined: it is silent, or has not reported them. */
   alarmsOf(member: MemberId): readonly ReportedAlarm[] | undefined {
     return this.#recentReportOf(member)?.alarms;
   }
@@ -220,7 +220,7 @@ export class PeerReports implements ClockReadings {
     return received !== undefined && received.atMs >= sinceMs ? received.report : undefined;
   }
 
-  /** From the member's latest report. Undefined: there is none, or its version does not report the index. */
+  /** From the member's latest report. Undefined: it has not reported the index. */
   appliedIndexOf(member: MemberId): LogIndex | undefined {
     const { memberId, appliedIndex } = this.#deps;
     return member === memberId ? appliedIndex() : this.#peers.get(member)?.report?.report.appliedIndex;

@@ -25,12 +25,10 @@ export class HotTierSettings {
     this.#without = new Set(withoutHotTier);
   }
 
-  heard({ nodeId, nodeKind }: SessionRecord, { keepsNoData, nodeDown, objection }: SessionReport): void {
+  heard({ nodeId, nodeKind }: SessionRecord, { keepsNoData }: SessionReport): void {
     if (nodeKind !== 'QUERY') return;
-    // An older helper never says, and the setting of a node that answers it may have changed.
-    const hasAnswered = keepsNoData !== undefined || (nodeDown !== true && objection === undefined);
     if (keepsNoData === true) this.#add(nodeId);
-    else if (hasAnswered) this.#without.delete(nodeId);
+    else if (keepsNoData === false) this.#without.delete(nodeId);
   }
 
   /** Nodes with sessions never displace each other, or every report would cost a log entry. */

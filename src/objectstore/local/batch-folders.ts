@@ -182,7 +182,7 @@ export class BatchFolders {
   }
 }
 
-/** Released versions mark a borrowed spare in no other way. A folder whose record has this size by chance serves equally well. */
+/** Only the size of its record marks a borrowed spare. A folder whose record has this size by chance serves equally well. */
 async function isSpare(folder: string): Promise<boolean> {
   return (await lstat(join(folder, 'record')).catch(ignoreAbsent))?.size === RECORD_BYTES;
 }

@@ -56,7 +56,6 @@ export interface LeaderPart {
 
 /** The level of features that the cluster uses. Older programs are refused. */
 export interface FeaturesPart {
-  /** 0 = the leader's version does not report it. */
   readonly level: number;
   /** The highest level that the leader's program knows. */
   readonly levelMax: number;

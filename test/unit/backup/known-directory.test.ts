@@ -1,5 +1,5 @@
 /** A directory of backups that is not mounted does not count as an empty one. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -10,8 +10,8 @@ import { VirtualClock } from '../../support/clocks.js';
 
 const NAME = 'logs-20200101T000000Z.backup';
 let root: string;
-const start = async (folder = 'backups', hasFeature = () => true) =>
-  knownDirectory(await openBackupPlace(join(root, folder), {}, '--backup-to'), root, hasFeature);
+const start = async (folder = 'backups') =>
+  knownDirectory(await openBackupPlace(join(root, folder), {}, '--backup-to'), root);
 const unmount = () => renameSync(join(root, 'backups'), join(root, 'away'));
 
 beforeEach(async () => {
@@ -97,34 +97,9 @@ it('reads the note of version 1.2.0', async () => {
   await expect((await start()).list()).rejects.toThrow('has only older backups now');
 });
 
-it('writes the note of version 1.1.0 until the feature level rises, also on a follower', async () => {
-  const file = join(root, 'backups-seen');
-  const heading = `1 ${join(root, 'backups')}\n`;
-  rmSync(file);
-  let hasRisen = false;
-  const place = await start('backups', () => hasRisen);
-  await place.list();
-  expect(readFileSync(file, 'utf8')).toBe(heading);
-
-  const clock = new VirtualClock();
-  const looking = lookUntilNoted(place, () => hasRisen, clock, silentLogger, new AbortController().signal);
-  // The first look must be over, or its pause could begin after the clock has advanced.
-  await expect.poll(() => clock.pendingTimers, { timeout: 20_000 }).toBe(1);
-  hasRisen = true;
-  await clock.advance(5_000);
-  await looking;
-  expect(readFileSync(file, 'utf8')).toContain(` ${Date.UTC(2020, 0)}\n`);
-});
-
 it('is also noted by a member that never leads', async () => {
   rmSync(join(root, 'backups-seen'));
-  await lookUntilNoted(
-    await start(),
-    () => true,
-    new VirtualClock(),
-    silentLogger,
-    new AbortController().signal,
-  );
+  await lookUntilNoted(await start(), new VirtualClock(), silentLogger, new AbortController().signal);
   unmount();
   await expect((await start()).list()).rejects.toThrow('has no backups now');
 });

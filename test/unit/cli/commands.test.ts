@@ -42,6 +42,8 @@ const LEADER_STATUS = {
   ],
   purges: { running: 1, blocked: 1, objectsDeletedTotal: 5_000_000, bytesDeletedTotal: 1_610_612_736 },
   objectStore: { description: 's3://logs', ready: true },
+  featureLevel: 46,
+  featureLevelMax: 46,
   alarms: [{ kind: 'ALARM_KIND_MEMBER_UNREACHABLE', memberId: 3, message: 'member 3 is \u001b[31mgone' }],
 };
 
@@ -90,12 +92,13 @@ describe('status', () => {
       ALARM  MEMBER_UNREACHABLE  member 3 is \\x1b[31mgone
              see 'sexton member list'
 
-      cluster       logs-eu-1
-      leader        member 2 at b:7401
-      streams       1,234 active, 0 deleted, 2 purging, 0 purged
-      purges        1 running, 0 waiting, 0 retrying, 1 blocked
-      next purge    see 'sexton purge list'
-      object store  s3://logs
+      cluster        logs-eu-1
+      leader         member 2 at b:7401
+      streams        1,234 active, 0 deleted, 2 purging, 0 purged
+      purges         1 running, 0 waiting, 0 retrying, 1 blocked
+      next purge     see 'sexton purge list'
+      object store   s3://logs
+      feature level  46
 
       ID  ADDRESS  ROLE     STATE        MATCH  ENTRIES BEHIND  LAST CONTACT  CLOCK
        1  a:7401   voter    follower       120               0          40ms      -
@@ -151,11 +154,12 @@ describe('status', () => {
       "
       OK  all is well
 
-      cluster       logs-eu-1
-      leader        member 2 at b:7401
-      streams       1,234 active, 0 deleted, 0 purging, 0 purged
-      next purge    none
-      object store  s3://logs
+      cluster        logs-eu-1
+      leader         member 2 at b:7401
+      streams        1,234 active, 0 deleted, 0 purging, 0 purged
+      next purge     none
+      object store   s3://logs
+      feature level  46
 
       ID  ADDRESS  STATE
        1  a:7401   follower
@@ -236,6 +240,7 @@ describe('status', () => {
       next purge      see 'sexton purge list'
       deleted         at least 5,000,000 objects, 1.5 GiB
       object store    s3://logs (versioned, accepts expired requests, so conditions protect a reused prefix, conditional deletes, batches of 1000, clock +300.0ms ±505.0ms)
+      feature level   46
       late objects    3 objects were written after the purge of their stream, and then deleted
       oldest pending  due for 1h 30m
       store requests  4 in flight (current limit 5, maximum 16), 19.9/s (limit 20/s), 3 waiting, throttled 2 times, sending again in 2s

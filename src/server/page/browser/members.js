@@ -43,7 +43,7 @@ export function memberSection({ members, timeMs, node, leader, leaderProblem }) 
         'p',
         { class: 'hint' },
         leaderText(leader, leaderProblem === '', timeMs),
-        leader.features.level > 0 && ` ${featureText(leader.features)}`,
+        ` ${featureText(leader.features)}`,
       ),
   );
 }

@@ -159,7 +159,6 @@ describe('a release', () => {
     [{ nodeDown: true }, true],
     [{ objection: 'no answer yet' }, true],
     [{ objection: 'no list', keepsNoData: false }, false],
-    [{}, false],
   ])(
     'knows of no hot tier under a new leader and a new helper that reports %j: %s',
     async (report, isKnown) => {
