@@ -11,8 +11,14 @@ import { qualifiedName } from '../terminal/format.js';
 /** The change is already in force, and its command must not wait long for a store that is down. */
 const PATIENCE_MS = 10_000;
 
-export function warnAfterHold(io: CliIo, client: SextonClient, stream: Stream): Promise<void> {
-  return warnOfFindings(io, client, [stream], (cause) =>
+/** A command that waits for the suspension of the retention reports it only if the wait fails. */
+export function warnAfterHold(
+  io: CliIo,
+  client: SextonClient,
+  stream: Stream,
+  waitsForRetention: boolean,
+): Promise<void> {
+  return warnOfFindings(io, client, { streams: [stream], waitsForRetention }, (cause) =>
     warn(
       io,
       `could not check whether ${qualifiedName(stream)} has a retention or is being deleted by Parseable (${cause}); beside Parseable, run 'sexton check'. 'sexton status' shows whether the helper has suspended a retention`,
@@ -32,7 +38,7 @@ export async function warnAfterUndelete(
     (stream) => isParseableStream(stream) || stream.prefix === `${qualifiedName(stream)}/`,
   );
   if (exposed.length === 0) return;
-  await warnOfFindings(io, client, exposed, (cause) =>
+  await warnOfFindings(io, client, { streams: exposed, waitsForRetention: false }, (cause) =>
     warn(
       io,
       `could not check whether Parseable is erasing what was undeleted (${cause}); beside Parseable, run 'sexton check' before you start a node`,
@@ -43,7 +49,10 @@ export async function warnAfterUndelete(
 async function warnOfFindings(
   io: CliIo,
   client: SextonClient,
-  streams: readonly Stream[],
+  {
+    streams,
+    waitsForRetention,
+  }: { readonly streams: readonly Stream[]; readonly waitsForRetention: boolean },
   notChecked: (cause: string) => void,
 ): Promise<void> {
   const signal = AbortSignal.timeout(PATIENCE_MS);
@@ -53,7 +62,7 @@ async function warnOfFindings(
       if (item.kind !== 'stream') continue;
       const stream = qualifiedName(item);
       for (const { kind, effect, remedy, files } of item.findings) {
-        if (kind === 'RETENTION_ON_HOLD') warn(io, `${stream}: ${effect} ${remedy}`);
+        if (kind === 'RETENTION_ON_HOLD' && !waitsForRetention) warn(io, `${stream}: ${effect} ${remedy}`);
         if (kind === 'DELETE_PENDING')
           warn(
             io,

@@ -121,10 +121,11 @@ describe('a hold and a release', () => {
   it('do not end while the stored retention deletes, although no node has a session', async () => {
     const { client, sexton, create } = await served();
     await create('web', WEEK);
-    expect(await sexton('stream hold web --reason case --wait=1s')).toMatchObject({
-      status: 2,
-      stderr: expect.stringContaining('the stored retention of web still deletes'),
-    });
+    const { status, stderr } = await sexton('stream hold web --reason case --wait=1s');
+    expect(status).toBe(2);
+    expect(stderr).toContain('the stored retention of web still deletes');
+    // A warning before the wait would also stand above a success.
+    expect(stderr).not.toContain('warning');
     await client.storage.suspendRetention({ name: 'web' });
     expect((await sexton('stream hold web --reason case --wait')).status).toBe(0);
   });
