@@ -4,14 +4,28 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
-import { holdsOf, isHeldFor } from '../catalog/guards/holds.js';
 import { readGuards } from '../catalog/guards/state.js';
 import { readMeta } from '../catalog/queries.js';
-import type { CatalogReader, Command, CommandKind, Signature, StreamRecord } from '../catalog/types.js';
+import type {
+  CatalogReader,
+  Command,
+  CommandKind,
+  Signature,
+  StateBefore,
+  StreamRecord,
+} from '../catalog/types.js';
 import type { AppliedCommand } from '../node/driver/applier.js';
 import { Condition } from '../shared/condition.js';
 import { MINUTE_MS } from '../shared/time-units.js';
-import { keyOf, policyProtection, protectedStream, type Protection } from './protections.js';
+import {
+  clusterPauseOf,
+  type HoldOrPause,
+  holdsAndPauseOf,
+  keyOf,
+  policyProtection,
+  protectedStream,
+  type Protection,
+} from './protections.js';
 
 /** Between two backups. */
 export const PROTECTIONS_MAX = 10_000;
@@ -59,17 +73,18 @@ export class ChangeRecord {
 
   /** `catalog`: after these commands. */
   add(commands: readonly AppliedCommand[], catalog: CatalogReader): void {
-    const before = this.#sequence;
-    for (const { envelope, result } of commands) {
+    const sequence = this.#sequence;
+    for (const { envelope, result, before } of commands) {
       if (!result.ok) continue;
       const { command } = envelope;
       if (result.changed && isWorthRestoring(command, result.stream)) {
         this.#changeCount++;
         this.#sequence++;
       }
-      for (const protection of this.#protectionsOf(command, result, catalog)) this.#put(protection, catalog);
+      for (const protection of this.#protectionsOf(command, result, before, catalog))
+        this.#put(protection, catalog);
     }
-    if (this.#sequence > before) this.changed.notify();
+    if (this.#sequence > sequence) this.changed.notify();
   }
 
   after(sequence: number): readonly Protection[] {
@@ -110,76 +125,48 @@ export class ChangeRecord {
   #protectionsOf(
     command: Command,
     { stream, changed }: { readonly stream: StreamRecord | undefined; readonly changed: boolean },
+    before: StateBefore,
     catalog: CatalogReader,
   ): readonly Protection[] {
     const now = (): Signature => ({
       timeMs: readMeta(catalog).committedTimeMs,
       ...('by' in command && { by: command.by }),
     });
-    const mark = (command.kind === 'setPolicy' || command.kind === 'setPurgePaused') &&
-      recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
+    const ended = (earlier: readonly HoldOrPause[], later: readonly HoldOrPause[]): readonly Protection[] => {
+      const lasting = new Set(later.map(keyOf));
+      return earlier.flatMap((each) =>
+        lasting.has(keyOf(each)) ? [] : { ...each, isEnded: true, ...now() },
+      );
+    };
     if (command.kind === 'setPolicy') {
+      const mark = recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
       const { policy } = readGuards(catalog);
       if (policy !== undefined) return [{ ...policyProtection(policy), ...mark }];
       return changed ? [{ kind: 'policy', ...now(), ...mark }] : [];
     }
     if (command.kind === 'setPurgePaused' && command.name === undefined) {
-      const { pause } = readMeta(catalog);
-      const known = this.#entries.get(keyOf({ kind: 'pause' }))?.protection;
-      const isNew = command.paused && changed && command.isOutdated !== true;
-      // A pause from before the recovery stays unmarked, so that its end counts.
-      const isMarked = isNew || (known !== undefined && 'isInRecovery' in known);
-      if (pause !== undefined) return [{ kind: 'pause', ...pause, ...(isMarked && mark) }];
-      // The resume that admits the writers must not count as the end of a pause that the catalog has lost.
-      if (!changed || command.paused || known?.kind !== 'pause') return [];
-      // During a recovery, the end keeps the time of its pause, and so ends no later one that was lost.
-      return [mark ? { ...known, isEnded: true } : { kind: 'pause', reason: '', isEnded: true, ...now() }];
+      const pauses = clusterPauseOf(readMeta(catalog).pause);
+      return [...ended(clusterPauseOf(before.clusterPause), pauses), ...pauses];
     }
     if (stream === undefined) return [];
+    const endedOfStream = (): readonly Protection[] =>
+      before.stream === undefined ? [] : ended(holdsAndPauseOf(before.stream), holdsAndPauseOf(stream));
     if (command.kind === 'holdStream' || command.kind === 'adoptStream')
-      return holdsOf(stream)
-        .filter(({ reason }) => command.kind === 'adoptStream' || reason === command.reason)
-        .map((hold) => ({ kind: 'hold', stream: protectedStream(stream), ...hold }));
-    if (command.kind === 'releaseHold' && changed)
-      return this.#releasedReasons(stream, command.reason).map((reason) => ({
-        kind: 'hold',
-        stream: protectedStream(stream),
-        reason,
-        isEnded: true,
-        ...now(),
-      }));
-    if (command.kind === 'setPurgePaused') {
-      const { paused, pause } = stream.purge;
-      if (command.paused && paused)
-        return [
-          { kind: 'pause', stream: protectedStream(stream), ...(pause ?? { reason: '', ...now() }), ...mark },
-        ];
-      if (changed)
-        return [
-          { kind: 'pause', stream: protectedStream(stream), reason: '', isEnded: true, ...now(), ...mark },
-        ];
-    }
+      return holdsAndPauseOf(stream).filter(
+        ({ kind, reason }) =>
+          kind === 'hold' && (command.kind === 'adoptStream' || reason === command.reason),
+      );
+    if (command.kind === 'setPurgePaused' && command.paused)
+      return holdsAndPauseOf(stream).filter(({ kind }) => kind === 'pause');
+    if (command.kind === 'setPurgePaused' || command.kind === 'releaseHold') return endedOfStream();
     if (command.kind === 'undelete' && stream.state === 'ACTIVE')
-      return [{ kind: 'undelete', stream: protectedStream(stream), ...now() }];
+      return [...endedOfStream(), { kind: 'undelete', stream: protectedStream(stream), ...now() }];
     if (command.kind === 'markDeleted') {
       const undelete = this.#entries.get(keyOf({ kind: 'undelete', stream }))?.protection;
       const { purgeAfterMs } = stream;
       if (undelete?.kind === 'undelete' && purgeAfterMs !== undefined) return [{ ...undelete, purgeAfterMs }];
     }
     return [];
-  }
-
-  /** A release without a reason ends the only hold, which the catalog no longer shows. */
-  #releasedReasons(stream: StreamRecord, reason: string | undefined): readonly string[] {
-    if (reason !== undefined) return [reason];
-    return [...this.#entries.values()].flatMap(({ protection: each }) =>
-      each.kind === 'hold' &&
-      !each.isEnded &&
-      each.stream.prefix === stream.prefix &&
-      !isHeldFor(stream, each.reason)
-        ? each.reason
-        : [],
-    );
   }
 }
 

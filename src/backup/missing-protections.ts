@@ -2,13 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readClusterUid } from '../catalog/cluster/identity.js';
 import { isPausedInRecovery, recoveryPhaseOf } from '../catalog/cluster/recovery.js';
-import { holdsOf } from '../catalog/guards/holds.js';
 import { GUARDS, readGuards } from '../catalog/guards/state.js';
 import { GUARDS_KEY, KEY_SPACE } from '../catalog/keys.js';
 import { readCurrent, readMeta } from '../catalog/queries.js';
 import { decodeMeta, decodeStream } from '../catalog/record-codec.js';
 import { readPrefix } from '../catalog/streams/ownership.js';
-import type { CatalogReader, StreamRecord } from '../catalog/types.js';
+import type { CatalogReader, Pause, StreamRecord } from '../catalog/types.js';
 import { DecodeError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import { isUnrecoverable } from '../shared/fatal.js';
@@ -18,7 +17,10 @@ import { isScheduledBackup, savedAtMs, witnessOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import type { BackupDoubt, Compared } from './better-backup.js';
 import {
+  clusterPauseOf,
   decodeProtections,
+  type HoldOrPause,
+  holdsAndPauseOf,
   keyOf,
   policyProtection,
   protectedStream,
@@ -36,6 +38,8 @@ export interface MissingProtection {
   readonly protection: Protection;
   /** The stream of the catalog that should have it. Undefined: the catalog lacks that stream, or the protection is for the cluster. */
   readonly target: StreamRecord | undefined;
+  /** The pause of all purges that the catalog has. */
+  readonly clusterPause: Pause | undefined;
 }
 
 export interface Missing {
@@ -80,32 +84,32 @@ export async function findMissingProtections(
 function missingAmong(found: readonly Protection[], catalog: CatalogReader): readonly MissingProtection[] {
   const orderOf = (each: Protection): number =>
     each.kind === 'undelete' && each.isTimeUnknown ? 0 : each.timeMs;
-  // By key: the latest one from outside a recovery, and the latest one of a later recovery. The second must not hide the first.
+  // By key: the latest one, and the latest policy of a later recovery. The second must not hide the first.
   const latest = new Map<string, readonly [outside?: Protection | undefined, inside?: Protection]>();
   for (const each of found.toSorted((a, b) => orderOf(a) - orderOf(b))) {
     const key = keyOf(each);
     if ('isInRecovery' in each) latest.set(key, [latest.get(key)?.[0], each]);
     else if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, [each]);
   }
+  const clusterPause = readMeta(catalog).pause;
   return [...latest.values()]
     .flatMap((both) => both.find((each) => each !== undefined && isMissing(each, catalog)) ?? [])
-    .map((protection) => ({ protection, target: targetOf(protection, catalog) }));
+    .map((protection) => ({ protection, target: targetOf(protection, catalog), clusterPause }));
 }
 
 function isMissing(protection: Protection, catalog: CatalogReader): boolean {
   const target = targetOf(protection, catalog);
   switch (protection.kind) {
-    case 'hold': {
+    case 'hold':
       if (protection.isEnded || target?.state === 'PURGED') return false;
-      // The command line takes the six characters `\u200b` for one.
-      const reasons = target === undefined ? [] : holdsOf(target).map(({ reason }) => fromPrintable(reason));
-      return !reasons.includes(fromPrintable(protection.reason));
-    }
+      return target === undefined || !isRepeated(protection, holdsAndPauseOf(target));
     case 'pause':
       if (protection.isEnded) return false;
-      if (protection.stream === undefined) return readMeta(catalog).pause === undefined;
-      // No purge threatens a stream whose delete was lost too.
-      return target !== undefined && target.state !== 'ACTIVE' && !target.purge.paused;
+      if (protection.stream === undefined)
+        return !isRepeated(protection, clusterPauseOf(readMeta(catalog).pause));
+      if (target?.state === 'PURGED') return !target.purge.paused;
+      // A stream that the catalog lacks is a blocker of its own.
+      return target !== undefined && !isRepeated(protection, holdsAndPauseOf(target));
     case 'undelete':
       // A stream that the catalog lacks is a blocker of its own.
       if (target?.deleteTimeMs === undefined || target.state === 'PURGED') return false;
@@ -121,6 +125,15 @@ function isMissing(protection: Protection, catalog: CatalogReader): boolean {
     case 'unnamed':
       return true;
   }
+}
+
+/** A hold also stands in for a pause, because a stream has only one pause, and none before its delete. */
+function isRepeated(lost: HoldOrPause, present: readonly HoldOrPause[]): boolean {
+  // The command line takes the six characters `\u200b` for one.
+  const wanted = fromPrintable(lost.reason);
+  return present.some(
+    ({ kind, reason }) => (kind === 'hold' || kind === lost.kind) && fromPrintable(reason) === wanted,
+  );
 }
 
 function targetOf({ kind, stream, timeMs }: Protection, catalog: CatalogReader): StreamRecord | undefined {
@@ -150,7 +163,7 @@ async function inBackup({ place, catalog, signal }: Search, name: string): Promi
       const meta = decodeMeta(value);
       savedMs = meta.committedTimeMs;
       isInRecovery = recoveryPhaseOf(meta) !== 'none';
-      if (meta.pause !== undefined) add({ kind: 'pause', ...meta.pause });
+      clusterPauseOf(meta.pause).forEach(add);
     } else if (Buffer.compare(key, GUARDS_KEY) === 0) {
       const { policy } = GUARDS.decode(value);
       // It counts even if the catalog has it, because it replaces the earlier ones in the generation files.
@@ -163,10 +176,10 @@ async function inBackup({ place, catalog, signal }: Search, name: string): Promi
 
 function protectionsOf(theirs: StreamRecord, savedMs: number, catalog: CatalogReader): readonly Protection[] {
   const stream = protectedStream(theirs);
-  const { state, purge, deleteTimeMs, purgeAfterMs } = theirs;
-  const found: Protection[] = holdsOf(theirs).map((hold) => ({ kind: 'hold', stream, ...hold }));
-  if (purge.paused && !isPausedInRecovery(theirs))
-    found.push({ kind: 'pause', stream, ...(purge.pause ?? { reason: '', timeMs: purge.pauseTimeMs ?? 0 }) });
+  const { state, deleteTimeMs, purgeAfterMs } = theirs;
+  const found: Protection[] = holdsAndPauseOf(theirs).filter(
+    ({ kind }) => kind === 'hold' || !isPausedInRecovery(theirs),
+  );
   const undelete = { kind: 'undelete', stream, isTimeUnknown: true } as const;
   // An undelete leaves no trace but a state that is later than the catalog's delete.
   if (state === 'DELETED' && deleteTimeMs !== undefined && purgeAfterMs !== undefined)

@@ -1,5 +1,6 @@
 /** The commands that protect data, and the JSON in which a generation file names them. */
-import type { Policy, Signature, StreamRecord } from '../catalog/types.js';
+import { holdsOf } from '../catalog/guards/holds.js';
+import type { Pause, Policy, Signature, StreamRecord } from '../catalog/types.js';
 import { checkVersion, DecodeError } from '../shared/binary.js';
 
 const VERSION = 1;
@@ -8,21 +9,19 @@ const VERSION = 1;
 export type ProtectedStream = Pick<StreamRecord, 'tenant' | 'name' | 'incarnation' | 'prefix'>;
 
 interface Lasting extends Signature {
+  /** It tells this one from the others of its stream, and a repetition has it too. */
   readonly reason: string;
   /** It was released or resumed at this time. */
   readonly isEnded?: true;
 }
 
-/** A pause and a policy replace the previous one, whoever made that. */
-interface Replacing {
-  /** Whoever made it may not have known of a lost one. */
-  readonly isInRecovery?: true;
-}
-
-export type Protection =
+export type HoldOrPause =
   | (Lasting & { readonly kind: 'hold'; readonly stream: ProtectedStream })
   /** Without a stream: of all purges. */
-  | (Lasting & Replacing & { readonly kind: 'pause'; readonly stream?: ProtectedStream })
+  | (Lasting & { readonly kind: 'pause'; readonly stream?: ProtectedStream });
+
+export type Protection =
+  | HoldOrPause
   | (Signature & {
       readonly kind: 'undelete';
       readonly stream: ProtectedStream;
@@ -32,8 +31,13 @@ export type Protection =
       readonly isTimeUnknown?: true;
     })
   /** Without rules: the policy was removed. */
-  | (Signature &
-      Replacing & { readonly kind: 'policy'; readonly stream?: undefined; readonly rules?: Policy })
+  | (Signature & {
+      readonly kind: 'policy';
+      readonly stream?: undefined;
+      readonly rules?: Policy;
+      /** Whoever set it may not have known of a lost one, which it therefore does not replace. */
+      readonly isInRecovery?: true;
+    })
   /** The record was full at this time. */
   | (Signature & { readonly kind: 'unnamed'; readonly stream?: undefined });
 
@@ -45,6 +49,24 @@ export interface ProtectionFile {
 
 export function protectedStream({ tenant, name, incarnation, prefix }: StreamRecord): ProtectedStream {
   return { tenant, name, incarnation, prefix };
+}
+
+export function holdsAndPauseOf(record: StreamRecord): readonly HoldOrPause[] {
+  const stream = protectedStream(record);
+  const holds = holdsOf(record).map((hold): HoldOrPause => ({ kind: 'hold', stream, ...hold }));
+  const { paused, pauseTimeMs = 0, pause = { reason: '', timeMs: pauseTimeMs } } = record.purge;
+  return paused ? [...holds, { ...pauseProtection(pause), stream }] : holds;
+}
+
+export function clusterPauseOf(pause: Pause | undefined): readonly HoldOrPause[] {
+  return pause === undefined ? [] : [pauseProtection(pause)];
+}
+
+/** A pause without a reason gets one, so that no other pause passes for its repetition. */
+function pauseProtection(pause: Pause): Extract<Protection, { kind: 'pause' }> {
+  const reason =
+    pause.reason.trim() === '' ? `paused at ${new Date(pause.timeMs).toISOString()}` : pause.reason;
+  return { kind: 'pause', ...pause, reason };
 }
 
 export function policyProtection(policy: Policy & Signature): Extract<Protection, { kind: 'policy' }> {
@@ -64,7 +86,7 @@ export function keyOf(protection: {
   reason?: string;
 }): string {
   const { kind, stream, reason } = protection;
-  return JSON.stringify([kind, stream?.prefix, kind === 'hold' ? reason : undefined]);
+  return JSON.stringify([kind, stream?.prefix, reason]);
 }
 
 export function encodeProtections(file: ProtectionFile): Buffer {
@@ -107,7 +129,7 @@ const isPolicy: Check = (value) =>
 
 const SHAPES: Readonly<Record<Protection['kind'], Shape>> = {
   hold: { stream: isStream, reason: isText, isEnded: isFlag },
-  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag, isInRecovery: isFlag },
+  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag },
   undelete: { stream: isStream, purgeAfterMs: optional(isTime), isTimeUnknown: isFlag },
   policy: { stream: isAbsent, rules: optional(isPolicy), isInRecovery: isFlag },
   unnamed: { stream: isAbsent },

@@ -14,7 +14,7 @@ export interface Objection {
   readonly command?: string;
 }
 
-export function protectionBlocker({ protection, target }: MissingProtection): Objection {
+export function protectionBlocker({ protection, target, clusterPause }: MissingProtection): Objection {
   // The time is a part of the name, so that an old `--ignore` does not cover a later loss.
   const name = `${protection.kind}-${hash('sha256', keyOf(protection) + String(protection.timeMs)).slice(0, 8)}`;
   const lost = (what: string): string => `the catalog lacks ${what}, ${origin(protection)}`;
@@ -28,8 +28,24 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
       return { name, message: `${message}. ${first}` };
     }
     case 'pause': {
-      const command = `sexton purge pause ${target ? selection(target) : '--all'}${reasonFlag(protection.reason)}`;
-      return { name, message: lost(`a pause of ${target ? describeName(target) : 'all purges'}`), command };
+      const { reason } = protection;
+      const message = lost(
+        `a pause of ${target ? describeName(target) : 'all purges'} for ${JSON.stringify(reason)}`,
+      );
+      if (target?.state === 'ACTIVE' || target?.purge.paused === true) {
+        const why = target.state === 'ACTIVE' ? 'It is not deleted' : 'It has another pause';
+        return {
+          name,
+          message: `${message}. ${why} now, so a hold takes its place`,
+          command: holdCommand(target, reason),
+        };
+      }
+      if (target === undefined && clusterPause !== undefined) {
+        const other = `There can be only one, and another has been in force since ${timeText(clusterPause.timeMs)}. End that with 'sexton purge resume --all', and this list has the command. If you ignore this blocker instead, keep the other pause for as long as the lost one was meant to last`;
+        return { name, message: `${message}. ${other}` };
+      }
+      const command = `sexton purge pause ${target ? selection(target) : '--all'} --reason=${shellWord(reason)}`;
+      return { name, message, command };
     }
     case 'undelete': {
       const { stream, purgeAfterMs } = protection;
@@ -44,8 +60,10 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
           : `. It was deleted again, with a grace period until ${timeText(purgeAfterMs)}, so repeat that delete too`;
       return { name, message: message + again, command: undeleteCommand(target ?? stream) };
     }
-    case 'policy':
-      return { name, message: lost('a change of the policy'), command: policyCommand(protection.rules) };
+    case 'policy': {
+      const message = `${lost('a change of the policy')}. Its command replaces every rule, so ignore this blocker if you have chosen others since`;
+      return { name, message, command: policyCommand(protection.rules) };
+    }
     case 'unnamed': {
       const message = `until ${timeText(protection.timeMs)}, there were more holds, undeletes and pauses than Sexton can name between two backups. Ask those who made them`;
       return { name, message };
@@ -54,7 +72,7 @@ export function protectionBlocker({ protection, target }: MissingProtection): Ob
 }
 
 export function holdCommand(stream: StreamRecord, reason: string): string {
-  return `sexton stream hold ${selection(stream)}${reasonFlag(reason)}`;
+  return `sexton stream hold ${selection(stream)} --reason=${shellWord(reason)}`;
 }
 
 function origin(protection: Protection): string {
@@ -69,10 +87,6 @@ function timeText(timeMs: number): string {
 
 function selection(stream: StreamRecord): string {
   return `${shellWord(streamWord(stream))} --incarnation ${stream.incarnation}`;
-}
-
-function reasonFlag(reason: string): string {
-  return reason === '' ? '' : ` --reason=${shellWord(reason)}`;
 }
 
 /** It names every rule, because the command keeps those that it leaves out. */

@@ -81,6 +81,13 @@ export const PROTECTION_MUTANTS: readonly Mutant[] = [
     "case 'undelete':\n      if (protection.purgeAfterMs !== undefined) return false;",
   ),
   mutant(
+    'any-pause-hides-a-lost-one',
+    "The operator's own pause of all purges passes for the repetition of a lost one.",
+    MISSING,
+    '!isRepeated(protection, clusterPauseOf(readMeta(catalog).pause))',
+    'readMeta(catalog).pause === undefined',
+  ),
+  mutant(
     'protections-of-a-backup-unnamed',
     'A hold is no longer named once a newer backup has it.',
     MISSING,

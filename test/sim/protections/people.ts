@@ -10,6 +10,10 @@ export const GRACE_MS = 8 * MINUTE_MS;
 /** The clocks of the members may be this far ahead of true time. */
 const CLOCK_ERROR_MS = 1_000;
 const REASONS = ['case-1', 'case-2'];
+const OWN_REASON = 'on call';
+const END_OTHER_PAUSE = "End that with 'sexton purge resume --all'";
+/** A repeated undelete, or the end of another pause, changes the command for a lost pause. Nothing needs a third round. */
+const ROUNDS_MAX = 2;
 
 export class People {
   readonly #stage: Stage;
@@ -62,11 +66,27 @@ export class People {
       await client.resumePurges('cluster');
   }
 
-  /** Runs the command of each blocker. Returns the names of those that have none. */
+  /** Does what each blocker says, until the list is settled. Returns the names of those that have no command. */
   async followBlockers(): Promise<readonly string[]> {
-    const { objections } = await this.#stage.client.finishRecovery({ validateOnly: true });
-    for (const { command } of objections) if (command !== '') await this.#run(command);
-    return objections.filter(({ command }) => command === '').map(({ name }) => name);
+    const { client } = this.#stage;
+    for (let round = 1; ; round++) {
+      const { objections } = await client.finishRecovery({ validateOnly: true });
+      const commands = objections.flatMap(({ command }) => command || []);
+      const isInTheWay = objections.some(({ message }) => message.includes(END_OTHER_PAUSE));
+      if (round > ROUNDS_MAX || (commands.length === 0 && !isInTheWay))
+        return objections.filter(({ command }) => command === '').map(({ name }) => name);
+      if (isInTheWay) await client.resumePurges('cluster');
+      for (const command of commands) await this.#run(command);
+    }
+  }
+
+  /** The operator pauses all purges for the time of `work`, and ends that pause unless another has taken its place. */
+  async whilePaused(work: () => Promise<void>): Promise<void> {
+    const { client } = this.#stage;
+    await client.pausePurges('cluster', { reason: OWN_REASON });
+    await work();
+    const { summary } = await client.listPurgesPage({ pageSize: 1 });
+    if (summary.clusterPause?.reason === OWN_REASON) await client.resumePurges('cluster');
   }
 
   #callsFor(stream: Promises, reason: string): Readonly<Record<string, () => Promise<unknown>>> {
@@ -127,7 +147,7 @@ export class People {
     this.#stage.note(command);
     const [, noun, verb, name = ''] = command.split(' ');
     const flag = (wanted: string): string | undefined =>
-      new RegExp(`--${wanted}[ =](\\S+)`).exec(command)?.[1];
+      new RegExp(`--${wanted}[ =]('.*'|\\S+)`).exec(command)?.[1]?.replaceAll("'", '');
     const target = { name, incarnation: Number(flag('incarnation')) };
     this.#count(`repeated: ${noun} ${verb}`);
     if (verb === 'hold') return client.guards.hold({ ...target, reason: flag('reason')! });
@@ -136,7 +156,7 @@ export class People {
       return client.guards.setPolicy({ purgesPerHourMax: Number(flag('max-purges-per-hour')) });
     // The command before it may have undeleted the stream.
     return client
-      .pausePurges(name === '--all' ? 'cluster' : target)
+      .pausePurges(name === '--all' ? 'cluster' : target, { reason: flag('reason')! })
       .catch(ignoreReasons('STREAM_NOT_DELETED'));
   }
 }

@@ -58,7 +58,7 @@ export class ProtectionWorld {
     await this.#work(random.between(0, 6));
     const snapshot = stage.wait(random.between(0, 50)).then(() => this.#copyDisks());
     await this.#work(random.between(1, 12));
-    if (random.chance(0.1)) await people.pauseAll();
+    if (random.chance(0.2)) await people.pauseAll();
     const disks = await snapshot;
     await this.#goBack(random.chance(0.7) ? disks : early);
     if (random.chance(0.3)) {
@@ -70,7 +70,7 @@ export class ProtectionWorld {
       // The old disks of a restored cluster would find its marker. The recovery worlds play that.
       await this.#goBack(stage.member.deps.settings.clusterId === 'simulated' ? disks : early);
     }
-    await this.#recover();
+    await this.#recover(random.chance(0.5));
     await this.#oracle.demandRepeated();
 
     stage.quiet.isStopExpected = false;
@@ -170,7 +170,7 @@ export class ProtectionWorld {
   }
 
   /** Without an alarm, the operator does nothing. */
-  async #recover(): Promise<void> {
+  async #recover(pausesMeanwhile = false): Promise<void> {
     const stage = this.#stage;
     const people = this.#people;
     if (await people.isRecoveryOpen()) {
@@ -178,7 +178,8 @@ export class ProtectionWorld {
       // The backups and generation files of the recovery must not push out the evidence.
       if (stage.random.chance(0.3)) await stage.restartLeader();
       await stage.wait(stage.random.pick([0, EVIDENCE_WITHIN_MS]));
-      await demandFinish(stage, await people.followBlockers());
+      const finish = async (): Promise<void> => demandFinish(stage, await people.followBlockers());
+      await (pausesMeanwhile ? people.whilePaused(finish) : finish());
     } else this.#count('incidents without an alarm');
     this.#oracle.hasGoneBack = false;
   }

@@ -67,7 +67,10 @@ export class BackupLocation {
       const entry = envelope(command, { stampMs: clock.wallMs() });
       const result = catalog.applyEnvelope(entry);
       log.push(entry);
-      changes.add([{ index: catalog.index, envelope: entry, result }], catalog.store);
+      changes.add(
+        [{ index: catalog.index, envelope: entry, result, before: catalog.last!.before }],
+        catalog.store,
+      );
       return result;
     };
     const term = new AbortController();

@@ -27,6 +27,8 @@ const HOLD_AGAIN = "sexton stream hold web --incarnation 4 --reason='case 1'";
 const UNDELETE_AGAIN = 'sexton stream undelete web --incarnation 4';
 const DELETE = markDeleted('web', { gracePeriodMs: 3_600_000 });
 
+const pauseFor = (name: string | undefined, reason: string) => ({ ...pause(name, true), reason }) as Command;
+
 let location: BackupLocation;
 /** `web` is DELETED, and the disks have a snapshot. */
 let right: Leader;
@@ -77,8 +79,8 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
   it.each<[string, Command, string]>([
     ['a hold', HOLD, HOLD_AGAIN],
     ['an undelete', undelete('web'), UNDELETE_AGAIN],
-    ['a pause', pause('web', true), 'sexton purge pause web --incarnation 4'],
-    ['a pause of all purges', pause(undefined, true), 'sexton purge pause --all'],
+    ['a pause', pauseFor('web', 'case'), 'sexton purge pause web --incarnation 4 --reason=case'],
+    ['a pause of all purges', pauseFor(undefined, 'case'), 'sexton purge pause --all --reason=case'],
     [
       'a policy',
       setPolicy({ minGracePeriodMs: 90_000, purgesPerHourMax: 0 }),
@@ -95,10 +97,11 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     ['a hold that was released', [HOLD, release('web', { reason: 'case 1' })]],
     ['a hold that was released without its reason', [HOLD, release('web')]],
     ['a pause that has ended', [pause('web', true), pause('web', false)]],
+    ['a pause that an undelete has ended', [pause('web', true), undelete('web'), DELETE]],
     ['a pause of all purges that has ended', [pause(undefined, true), RESUME]],
   ])('does not name %s', async (_, lost) => {
     const { old, backup } = await lose(...lost);
-    expect(await commands(old, backup)).toEqual([]);
+    expect((await commands(old, backup)).filter((each) => each !== UNDELETE_AGAIN)).toEqual([]);
   });
 
   it('names an undelete before a new delete, whose deadline is later', async () => {
@@ -128,7 +131,40 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     location.clock.advanceSync(1_000);
     await old.run(pause(name, true));
     await old.run(pause(name, false));
-    expect(await commands(old, backup)).toEqual([command]);
+    const [again = ''] = await commands(old, backup);
+    expect(again).toMatch(new RegExp(`^${command} --reason='paused at \\S+'$`));
+    await old.run(pauseFor(name, again.split("'")[1]!));
+    expect(await commands(old, backup)).toEqual([]);
+  });
+
+  it.each(['', 'on call'])(
+    'names a lost pause of all purges beside another one with the reason %j',
+    async (reason) => {
+      const { old, backup } = await lose(pause(undefined, true));
+      await old.run(pauseFor(undefined, reason));
+      expect(await blockers(old, backup)).toEqual([
+        {
+          name: expect.any(String) as string,
+          message: expect.stringContaining('another has been in force') as string,
+        },
+      ]);
+    },
+  );
+
+  it.each<[string, readonly Command[]]>([
+    ['is not repeated', []],
+    ['is repeated', [markDeleted('api')]],
+  ])('offers a hold for a pause whose delete was lost too, and %s', async (_, repeated) => {
+    await right.run(create('api'));
+    snapshot = right.snapshot();
+    const { incarnation } = readCurrent(right.catalog, '', 'api')!;
+    const { old, backup } = await lose(markDeleted('api'), pauseFor('api', 'case'));
+    await old.run(...repeated);
+    expect(await commands(old, backup)).toContain(
+      `sexton stream hold api --incarnation ${incarnation} --reason=case`,
+    );
+    await old.run(hold('api', { reason: 'case' }));
+    expect(await commands(old, backup)).not.toContainEqual(expect.stringContaining('--reason=case'));
   });
 
   it('names the hold of a lost stream, and finds it again after the adoption', async () => {
@@ -151,6 +187,17 @@ it('a pause of all purges that the catalog has kept is no blocker after its resu
   const old = await rolledBack();
   await old.run(RESUME);
   expect(await commands(old)).toEqual([]);
+});
+
+it.each<[string, Command, Command]>([
+  ['a release without a reason', HOLD, release('web')],
+  ['a resume', pause('web', true), pause('web', false)],
+  ['a resume of all purges', pause(undefined, true), RESUME],
+])('%s is recorded although only a backup has what it ends', async (_, begin, end) => {
+  await right.run(begin);
+  const backup = await right.backUp();
+  await right.run(end);
+  expect(await commands(await rolledBack(), backup)).toEqual([]);
 });
 
 it('the repeated policy of a newer backup does not bring back the one before it', async () => {
@@ -299,6 +346,7 @@ function holdOthers(first: number, count: number): void {
   const applied = Array.from({ length: count }, (_, index) => ({
     index,
     envelope: envelope(HOLD),
+    before: { stream: undefined, clusterPause: undefined },
     result: { ok: true as const, changed: true, stream: { ...stream, prefix: `${first + index}/` } },
   }));
   right.changes.add(applied, right.catalog);

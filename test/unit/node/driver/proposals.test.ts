@@ -8,6 +8,8 @@ import { SextonError } from '../../../../src/shared/errors.js';
 import type { PeerItem } from '../../../../src/transport/transport.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
+const NOTHING_BEFORE = { stream: undefined, clusterPause: undefined };
+
 const LEADER: Leadership = { isLeader: true, leader: 1, term: 3 };
 const FOLLOWER: Leadership = { isLeader: false, leader: 2, term: 3 };
 const NOBODY: Leadership = { isLeader: false, leader: undefined, term: 3 };
@@ -43,7 +45,7 @@ function setUp(maxPending = 10) {
   const apply = (payload: EntryPayload | undefined, index: number): void => {
     if (payload?.kind !== 'command') throw new Error('not a command');
     const result = { ok: true, stream: undefined, changed: true } as const;
-    proposals.applied([{ index, envelope: decodeEnvelope(payload.data), result }]);
+    proposals.applied([{ index, envelope: decodeEnvelope(payload.data), result, before: NOTHING_BEFORE }]);
   };
   return { clock, sent, proposals, append, apply, time };
 }
@@ -101,7 +103,12 @@ describe('Proposals', () => {
     const envelope = decodeEnvelope(payload.data);
     const result = { ok: true, stream: undefined, changed: true } as const;
     proposals.applied([
-      { index: 10, envelope: { ...envelope, proposal: { ...envelope.proposal, processEpoch: 76 } }, result },
+      {
+        index: 10,
+        envelope: { ...envelope, proposal: { ...envelope.proposal, processEpoch: 76 } },
+        result,
+        before: NOTHING_BEFORE,
+      },
     ]);
     expect(proposals.pendingCount).toBe(1);
     clock.advanceSync(1_001);
