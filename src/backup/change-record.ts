@@ -132,17 +132,18 @@ export class ChangeRecord {
       timeMs: readMeta(catalog).committedTimeMs,
       ...('by' in command && { by: command.by }),
     });
+    const mark = (): { isInRecovery: true } | false =>
+      recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true };
     const ended = (earlier: readonly HoldOrPause[], later: readonly HoldOrPause[]): readonly Protection[] => {
       const lasting = new Set(later.map(keyOf));
       return earlier.flatMap((each) =>
-        lasting.has(keyOf(each)) ? [] : { ...each, isEnded: true, ...now() },
+        lasting.has(keyOf(each)) ? [] : { ...each, isEnded: true, ...(mark() || now()) },
       );
     };
     if (command.kind === 'setPolicy') {
-      const mark = recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true as const };
       const { policy } = readGuards(catalog);
-      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark }];
-      return changed ? [{ kind: 'policy', ...now(), ...mark }] : [];
+      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark() }];
+      return changed ? [{ kind: 'policy', ...now(), ...mark() }] : [];
     }
     if (command.kind === 'setPurgePaused' && command.name === undefined) {
       const pauses = clusterPauseOf(readMeta(catalog).pause);

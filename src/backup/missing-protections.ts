@@ -86,7 +86,7 @@ function missingAmong(found: readonly Protection[], catalog: CatalogReader): rea
     each.kind === 'undelete' && each.isTimeUnknown ? 0 : each.timeMs;
   // By key: the latest one, and the latest policy of a later recovery. The second must not hide the first.
   const latest = new Map<string, readonly [outside?: Protection | undefined, inside?: Protection]>();
-  for (const each of found.toSorted((a, b) => orderOf(a) - orderOf(b))) {
+  for (const each of withoutEndedInRecovery(found).toSorted((a, b) => orderOf(a) - orderOf(b))) {
     const key = keyOf(each);
     if ('isInRecovery' in each) latest.set(key, [latest.get(key)?.[0], each]);
     else if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, [each]);
@@ -95,6 +95,13 @@ function missingAmong(found: readonly Protection[], catalog: CatalogReader): rea
   return [...latest.values()]
     .flatMap((both) => both.find((each) => each !== undefined && isMissing(each, catalog)) ?? [])
     .map((protection) => ({ protection, target: targetOf(protection, catalog), clusterPause }));
+}
+
+/** Such an end cancels only the hold or the pause that it has ended, and no lost one with the same reason. */
+function withoutEndedInRecovery(found: readonly Protection[]): readonly Protection[] {
+  const idOf = (each: Protection): string => `${keyOf(each)} ${each.timeMs}`;
+  const ended = new Set(found.filter((each) => 'isEnded' in each && each.isInRecovery).map(idOf));
+  return found.filter((each) => !ended.has(idOf(each)));
 }
 
 function isMissing(protection: Protection, catalog: CatalogReader): boolean {

@@ -13,6 +13,8 @@ interface Lasting extends Signature {
   readonly reason: string;
   /** It was released or resumed at this time. */
   readonly isEnded?: true;
+  /** It ended during a recovery, and `timeMs` is its beginning. Whoever ended it may not have known of a lost one with its reason. */
+  readonly isInRecovery?: true;
 }
 
 export type HoldOrPause =
@@ -128,8 +130,8 @@ const isPolicy: Check = (value) =>
   });
 
 const SHAPES: Readonly<Record<Protection['kind'], Shape>> = {
-  hold: { stream: isStream, reason: isText, isEnded: isFlag },
-  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag },
+  hold: { stream: isStream, reason: isText, isEnded: isFlag, isInRecovery: isFlag },
+  pause: { stream: optional(isStream), reason: isText, isEnded: isFlag, isInRecovery: isFlag },
   undelete: { stream: isStream, purgeAfterMs: optional(isTime), isTimeUnknown: isFlag },
   policy: { stream: isAbsent, rules: optional(isPolicy), isInRecovery: isFlag },
   unnamed: { stream: isAbsent },

@@ -137,6 +137,22 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     expect(await commands(old, backup)).toEqual([]);
   });
 
+  it.each<[string, Command, Command, string]>([
+    [
+      'a pause',
+      pauseFor('web', 'case'),
+      undelete('web'),
+      'sexton stream hold web --incarnation 4 --reason=case',
+    ],
+    ['a pause of all purges', pauseFor(undefined, 'case'), RESUME, 'sexton purge pause --all --reason=case'],
+    ['a hold', HOLD, release('web'), HOLD_AGAIN],
+  ])('names %s again if its repetition ends during the recovery', async (_, lost, end, command) => {
+    const { old, backup } = await lose(lost);
+    await old.run(lost);
+    await old.run(end);
+    expect(await commands(old, backup)).toEqual([command]);
+  });
+
   it.each(['', 'on call'])(
     'names a lost pause of all purges beside another one with the reason %j',
     async (reason) => {
