@@ -21,4 +21,6 @@ export interface AlarmView {
   readonly message: string;
   /** Wall clock. Undefined: the condition is checked again for each status request. */
   readonly raisedMs: number | undefined;
+  /** How many streams it is about, so that the webhook can post a further one. Absent: it counts as one. */
+  readonly streamCount?: number;
 }

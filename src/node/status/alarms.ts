@@ -227,5 +227,5 @@ function alarmAbout(
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
     `run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
-  return [{ kind, memberId: undefined, message, raisedMs: undefined }];
+  return [{ kind, memberId: undefined, message, raisedMs: undefined, streamCount: total }];
 }

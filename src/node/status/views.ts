@@ -293,8 +293,19 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   const isAway = (voter: PeerView): boolean => ['stuck', 'silent'].includes(contactWith(voter));
   const canStore = (voter: PeerView): boolean => contactWith(voter) === 'answers' && facts.canStore(voter);
   const found: AlarmView[] = [];
-  const add = (kind: AlarmView['kind'], memberId: MemberId | undefined, message: string): void => {
-    found.push({ kind, memberId, message, raisedMs: undefined });
+  const add = (
+    kind: AlarmView['kind'],
+    memberId: MemberId | undefined,
+    message: string,
+    streamCount?: number,
+  ): void => {
+    found.push({
+      kind,
+      memberId,
+      message,
+      raisedMs: undefined,
+      ...(streamCount !== undefined && { streamCount }),
+    });
   };
   const away = voters.filter(isAway);
   const working = voters.filter(canStore).length;
@@ -359,6 +370,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
       'PURGE_BLOCKED',
       undefined,
       `${blockedPurges} ${blockedPurges === 1 ? 'purge is blocked and needs' : 'purges are blocked and need'} an operator: 'sexton purge list NAME' has the cause and the remedy`,
+      blockedPurges,
     );
   }
   if (clientsStillSending > 0) {
@@ -368,6 +380,7 @@ function alarms(facts: AlarmFacts): AlarmView[] {
       `${counted(clientsStillSending, 'purge waits', 'purges wait')} because clients still send to deleted streams, or a node has restarted twice. Stop the clients ` +
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
         'This alarm ends one upload deadline after the last event',
+      clientsStillSending,
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));

@@ -8,6 +8,7 @@ import type { ScanState } from './state.js';
 export interface ScanAlarm {
   readonly kind: 'STREAMS_DAMAGED' | 'RESIDUE_FOUND' | 'SCAN_FAILING' | 'STREAMS_UNCHECKED';
   readonly message: string;
+  readonly streamCount?: number;
 }
 
 export interface AlarmFacts {
@@ -38,7 +39,11 @@ export function scanAlarms(facts: AlarmFacts): ScanAlarm[] {
     ['SCAN_FAILING', failureText(facts)],
     ['STREAMS_UNCHECKED', report && uncheckedText(report, facts.incomplete)],
   ] as const;
-  return messages.flatMap(([kind, message]) => (message === undefined ? [] : [{ kind, message }]));
+  return messages.flatMap(([kind, message]) =>
+    message === undefined
+      ? []
+      : { kind, message, ...(kind === 'STREAMS_DAMAGED' && { streamCount: facts.damaged.length }) },
+  );
 }
 
 function damageText({ endMs }: ScanReport, damaged: readonly ScannedStream[]): string | undefined {

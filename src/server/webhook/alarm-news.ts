@@ -26,14 +26,20 @@ export interface NewsItem {
   readonly causes: readonly string[];
 }
 
-interface Tracked extends Omit<NewsItem, 'state'> {
-  readonly sinceMs: number;
+interface Found extends Omit<NewsItem, 'state'> {
+  /** The streams or other causes that it is about. */
+  readonly count: number;
+}
+
+interface Tracked extends Found {
+  /** When it began. After a post: when its count rose, and undefined until then. */
+  readonly sinceMs: number | undefined;
+  /** The lowest count since its last post. */
+  readonly postedCount: number;
   readonly endsAtMs: number;
   /** waiting: it has not lasted yet. due: it has, and is posted even if it ends first. */
   readonly stage: 'waiting' | 'due' | 'posted';
 }
-
-type Found = Omit<NewsItem, 'state'>;
 
 const keyOf = ({ kind, memberId }: Pick<Found, 'kind' | 'memberId'>): string => `${kind} ${memberId}`;
 
@@ -80,7 +86,13 @@ export class AlarmNews {
       const key = keyOf(item);
       const tracked = this.#tracked.get(key);
       if (tracked === undefined || item.state === 'ended') this.#tracked.delete(key);
-      else this.#tracked.set(key, { ...tracked, stage: 'posted' });
+      else
+        this.#tracked.set(key, {
+          ...tracked,
+          stage: 'posted',
+          postedCount: tracked.count,
+          sinceMs: undefined,
+        });
     }
     this.#newsSinceMs = undefined;
     this.#postedMs = nowMs;
@@ -90,16 +102,17 @@ export class AlarmNews {
     if (seen.role === 'leader') {
       const serious = seen.alarms.filter(({ kind }) => describeAlarm(kind).severity !== 'info');
       const found = new Map<string, Found>();
-      for (const { kind, memberId, message } of serious) {
+      for (const { kind, memberId, message, streamCount = 1 } of serious) {
         const key = keyOf({ kind, memberId });
-        found.set(key, { kind, memberId, causes: [...(found.get(key)?.causes ?? []), message] });
+        const { causes = [], count = 0 } = found.get(key) ?? {};
+        found.set(key, { kind, memberId, causes: [...causes, message], count: count + streamCount });
       }
       return found;
     }
     if (seen.role === 'follower') return new Map();
     const memberId = this.#memberId;
     const cause = `member ${memberId} knows no leader: most members are down, or it cannot reach them. Start the missing members, or check the network`;
-    const alarm = { kind: NO_LEADER.kind, memberId, causes: [cause] };
+    const alarm = { kind: NO_LEADER.kind, memberId, causes: [cause], count: 1 };
     return new Map([[keyOf(alarm), alarm]]);
   }
 
@@ -119,13 +132,16 @@ export class AlarmNews {
         this.#tracked.set(key, { ...tracked, endsAtMs: nowMs + OVERDUE_FOUND_AFTER_MS });
     }
     for (const [key, alarm] of found) {
-      const { sinceMs = nowMs, stage = 'waiting' } = this.#tracked.get(key) ?? {};
+      const { sinceMs = nowMs, stage = 'waiting', postedCount = 0 } = this.#tracked.get(key) ?? {};
       const { waitMs = 0 } = describeNews(alarm.kind);
+      // A further stream is news too, because its purge may come long before the next reminder.
+      const isNews = alarm.count > postedCount;
       this.#tracked.set(key, {
         ...alarm,
-        sinceMs,
+        sinceMs: isNews ? sinceMs : undefined,
+        postedCount: Math.min(postedCount, alarm.count),
         endsAtMs: nowMs + ENDED_AFTER_MS,
-        stage: stage === 'waiting' && nowMs - sinceMs >= waitMs ? 'due' : stage,
+        stage: isNews && nowMs - sinceMs >= waitMs ? 'due' : stage,
       });
     }
   }

@@ -97,7 +97,8 @@ function paragraphOf({ kind, state, memberId, causes }: NewsItem): string {
 
 /** Both services read `<…>` even in code. Mattermost would show Slack's entities there as they are written, so none is used. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  '`': "'",
+  // A command between backticks has single quotes of its own.
+  '`': '"',
   '<': '‹',
   '>': '›',
   '&': '＆',

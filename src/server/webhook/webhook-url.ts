@@ -22,7 +22,7 @@ export class WebhookUrl {
     }
     const path = setting.slice(FILE.length);
     // The errors about a file name its path.
-    if (/^\s*https?:/i.test(path)) throw invalidArgument(FIELD, "needs a path after 'file:', not a URL");
+    if (/https?:/i.test(path)) throw invalidArgument(FIELD, "needs a path after 'file:', not a URL");
     this.#file = new WatchedFiles({
       ...deps,
       name: "the webhook's URL",
@@ -59,6 +59,7 @@ function problemOf(text: string): string | undefined {
   const url = URL.parse(text);
   if (url?.protocol !== 'https:' && url?.protocol !== 'http:')
     return 'must be a URL that begins with https:// or http://';
+  if (/\s/.test(text.trim())) return 'must be a URL without spaces, and without a comment after it';
   if (url.username !== '' || url.password !== '') return 'must be a URL without a user and a password';
   return undefined;
 }

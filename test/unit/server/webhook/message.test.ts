@@ -61,7 +61,7 @@ describe('a message of the webhook', () => {
     ['<https://a.example|click>', '‹https[:]//a[.]example|click›'],
     ['[click](http://10.0.0.1/) www.a.example', '[click](http[:]//10.0.0.1/) www[.]a[.]example'],
     ['ann@a.example &lt;', 'ann[@]a[.]example ＆lt;'],
-    ['a\n```\n# b \u202e', "a\\x0a'''\\x0a# b \\u202e"],
+    ['a\n```\n# b \u202e', 'a\\x0a"""\\x0a# b \\u202e'],
     ['took 1.5 s. See docs/parseable/check.md#a', 'took 1.5 s. See docs/parseable/check.md#a'],
   ])('keeps %j as text', (cause, shown) => {
     const { text, alarms } = messageOf(blocked(cause));

@@ -21,6 +21,8 @@ describe('the URL of the webhook', () => {
   it.each([
     ['chat.example/hooks/SECRET', /must be a URL that begins with https:\/\/ or http:\/\//],
     ['https://ann:SECRET@chat.example/', /without a user and a password/],
+    ['https://chat.example/hooks/SECRET # for alarms', /without spaces/],
+    ['file:"https://chat.example/hooks/SECRET"', /needs a path|must be a URL/],
     ['file:https://chat.example/hooks/SECRET', /needs a path|must be a URL/],
   ])('refuses %s without quoting it', (text, problem) => {
     for (const setting of [text, `file:${fileWith(text)}`]) {

@@ -94,6 +94,26 @@ describe('the webhook', () => {
     ]);
   });
 
+  it('posts a further stream of an alarm that lasts, but not the end of one', async () => {
+    const { during } = start();
+    const about = (streamCount: number) => leading({ ...URGENT, streamCount });
+    expect(await during(HOUR_MS, about(2))).toEqual(['raised GRACE_PERIOD_SHORT']);
+    expect(await during(HOUR_MS, about(1))).toEqual([]);
+    expect(await during(40 * SECOND_MS, about(2))).toEqual(['raised GRACE_PERIOD_SHORT']);
+    expect(await during(HOUR_MS, about(2))).toEqual([]);
+  });
+
+  it('lets a further cause last as long as the first', async () => {
+    const { during } = start();
+    const [one, two] = [
+      leading(alarm('PURGE_BLOCKED')),
+      leading(alarm('PURGE_BLOCKED'), alarm('PURGE_BLOCKED')),
+    ];
+    await during(HOUR_MS, one);
+    for (const seen of [two, one, two, one]) expect(await during(3 * MINUTE_MS, seen)).toEqual([]);
+    expect(await during(HOUR_MS, two)).toEqual(['raised PURGE_BLOCKED, raised PURGE_BLOCKED']);
+  });
+
   it('takes an alarm that returns at once for the same one', async () => {
     const { during } = start();
     await during(MINUTE_MS, leading(URGENT));
