@@ -24,7 +24,9 @@ import {
 } from './stream-actions.js';
 import { CatalogDiff, type CatalogDiffView } from './catalog-diff.js';
 import { NodeProblem, type ParseableNode } from '../parseable-node.js';
+import { prefixOf } from '../stream-key.js';
 import type { Times } from './missing-streams.js';
+import { type HeldStream, ReplacedStreams } from './replaced-streams.js';
 
 /** An alarm about a failed listing must not outlast the repair by a long interval. */
 const RELIST_MS_MAX = 30_000;
@@ -57,6 +59,7 @@ export interface CatalogComparisonDeps {
   readonly client: ComparisonClient;
   /** The workers of all known nodes. */
   readonly workers: () => readonly ComparedNode[];
+  readonly heldStreams: () => readonly HeldStream[];
   /** Why the catalog is not followed; undefined: it is. */
   readonly catalogError: () => string | undefined;
   readonly clock: Clock;
@@ -78,6 +81,7 @@ export class CatalogComparison {
   readonly #settings: ComparisonSettings;
   readonly #deps: CatalogComparisonDeps;
   readonly #diff: CatalogDiff;
+  readonly #replaced: ReplacedStreams;
   #lastLookTimeMs: number | undefined;
   #adopted = 0;
   #followed = 0;
@@ -91,6 +95,7 @@ export class CatalogComparison {
     this.#settings = settings;
     this.#deps = deps;
     this.#diff = new CatalogDiff(settings, deps.random);
+    this.#replaced = new ReplacedStreams(deps.client);
   }
 
   /** Receives the changes of the catalog. Callers use it for nothing else. */
@@ -230,26 +235,26 @@ export class CatalogComparison {
 
   async #ask(signal: AbortSignal): Promise<void> {
     const { clock, logger, workers } = this.#deps;
-    const { missing, vanished } = this.#diff;
+    const { missing } = this.#diff;
     for (const stream of missing.toAsk(clock.monotonicMs()).slice(0, ASKS_MAX)) {
       const obstacle = await obstacleOf(workers(), stream, signal);
       if (!missing.answered(stream, obstacle, clock.monotonicMs())) continue;
       const { tenant, name, incarnation } = stream;
       logger.warn({ tenant, stream: name, incarnation }, 'stream of the catalog is missing in Parseable');
-      // The helper may have been away when the stream vanished, and a change of the leader can lose a request for a scan.
-      vanished.set(stream.prefix, stream);
     }
   }
 
   async #scan(signal: AbortSignal): Promise<void> {
-    const { client, logger } = this.#deps;
+    const { client, logger, heldStreams, workers } = this.#deps;
     const { vanished } = this.#diff;
+    for await (const stream of this.#replaced.find(heldStreams(), workers(), signal))
+      vanished.set(prefixOf(stream), stream);
     for (const [prefix, { tenant, name }] of [...vanished].slice(0, VANISHED_MAX)) {
       const outcome = await scanIfKept(client, { tenant, name }, this.#settings.followDeletes, signal);
       vanished.delete(prefix);
       if (outcome === 'not kept') continue;
       const scan = typeof outcome === 'object' ? `refused: ${outcome.refusal}` : outcome;
-      logger.warn({ tenant, stream: name, scan }, 'Parseable no longer lists a stream that should be kept');
+      logger.warn({ tenant, stream: name, scan }, 'Parseable may have lost a stream that should be kept');
       // One scan sees them all.
       vanished.clear();
       return;

@@ -18,7 +18,8 @@ import { MissingStreams, type MissingStreamView, type Times } from './missing-st
 import { NewStreams, type NewStreamView } from './new-streams.js';
 import { OwnedStreams, type Owner } from './owned-streams.js';
 import type { CatalogStep } from '../catalog-step.js';
-import { prefixOf, type StreamKey } from '../stream-key.js';
+import { isListable } from '../node-answers.js';
+import type { StreamKey } from '../stream-key.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 
 export interface CatalogDiffOptions {
@@ -53,9 +54,9 @@ export class CatalogDiff {
   /** Streams of the catalog that Parseable has lost, by prefix. Whoever has dealt with one removes it. */
   readonly vanished = new Map<string, StreamKey>();
   readonly #owned: OwnedStreams;
-  /** The last listing of each tenant. */
-  readonly #lastNames = new Map<string, ReadonlySet<string>>();
-  #byTenant = new Map<string, string[]>();
+  /** The prefixes that the last listing of each tenant has lacked. */
+  readonly #unlisted = new Map<string, ReadonlySet<string>>();
+  #byTenant = new Map<string, Owner[]>();
   #problem: string | undefined = 'not compared yet';
   #heldBack: string | undefined = 'not compared yet';
   #comparisonProblem: string | undefined;
@@ -82,25 +83,20 @@ export class CatalogDiff {
   beginComparison(): readonly string[] {
     this.#comparisonProblem = this.#owned.problem;
     if (this.#comparisonProblem !== undefined) return [];
-    this.#byTenant = new Map();
-    for (const owner of this.#owned.all()) {
-      if (!MissingStreams.isCompared(owner)) continue;
-      const prefixes = this.#byTenant.get(owner.tenant);
-      if (prefixes === undefined) this.#byTenant.set(owner.tenant, [owner.prefix]);
-      else prefixes.push(owner.prefix);
-    }
+    const listable = [...this.#owned.all()].filter(({ name }) => isListable(name));
+    this.#byTenant = Map.groupBy(listable, ({ tenant }) => tenant);
     return this.#owned.tenants();
   }
 
   /** All names that one node lists of the tenant. */
   listed(tenant: string, names: readonly string[], times: Times): void {
     const listed = new Set(names);
-    for (const name of this.#lastNames.get(tenant)?.difference(listed) ?? []) {
-      const prefix = prefixOf({ tenant, name });
-      if (this.isOwned(prefix)) this.vanished.set(prefix, { tenant, name });
-    }
-    this.#lastNames.set(tenant, listed);
-    const prefixes = this.#byTenant.get(tenant) ?? [];
+    const owners = this.#byTenant.get(tenant) ?? [];
+    const unlisted = owners.filter(({ name }) => !listed.has(name));
+    for (const owner of unlisted)
+      if (this.#unlisted.get(tenant)?.has(owner.prefix) !== true) this.vanished.set(owner.prefix, owner);
+    this.#unlisted.set(tenant, new Set(unlisted.map(({ prefix }) => prefix)));
+    const prefixes = owners.filter(({ isActive }) => isActive).map(({ prefix }) => prefix);
     if (names.length === 0 && prefixes.length > 1) {
       const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
       this.notListed(

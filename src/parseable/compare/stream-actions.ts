@@ -198,7 +198,7 @@ async function audited(
 }
 
 /** A refusal of this stream becomes a result. A failure that affects every stream throws {@link ClusterProblem}. */
-async function ofOneStream<T>(
+export async function ofOneStream<T>(
   signal: AbortSignal,
   refused: (refusal: string) => T,
   act: () => Promise<T>,

@@ -58,6 +58,10 @@ export class HeldEntries {
     this.#logger = logger;
   }
 
+  get held(): readonly Entry[] {
+    return [...this.#entries.values()].filter(({ isHeld }) => isHeld);
+  }
+
   /** For the session of a query or standalone node. */
   reportFor(url: string): RetentionReport {
     const safeHolds = [...this.#unconcerned];

@@ -120,7 +120,8 @@ export class ParseableSync {
           this.#sessionOf(url) === 'RELEASED' ? [] : worker,
         );
       const catalogError = () => this.#follower.error;
-      this.#comparison = new CatalogComparison(comparison, { ...deps, workers, catalogError });
+      const heldStreams = () => this.#retentions?.held ?? [];
+      this.#comparison = new CatalogComparison(comparison, { ...deps, workers, heldStreams, catalogError });
     }
     if (deps.retentionClient !== undefined)
       this.#retentions = new RetentionKeeper({

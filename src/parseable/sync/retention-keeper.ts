@@ -9,7 +9,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 import type { CatalogStep } from '../catalog-step.js';
 import { readFieldStatistics, STATISTICS_STREAM, type StatisticsReader } from '../field-statistics.js';
 import { StreamProblem } from '../parseable-node.js';
-import { BATCH_STREAMS, HeldEntries, type RetentionReport } from './held-entries.js';
+import { BATCH_STREAMS, type Entry, HeldEntries, type RetentionReport } from './held-entries.js';
 import { HeldRetentions, type HoldsClient } from './held-retentions.js';
 import { type RetentionNode, RetentionNodes } from './retention-nodes.js';
 import { changesOfStatistics } from './retention-rules.js';
@@ -68,6 +68,10 @@ export class RetentionKeeper {
     this.#nodes = new RetentionNodes(deps.nodes, deps.clock);
     this.#entries = new HeldEntries(deps.client, deps.logger);
     this.#holds = new HeldRetentions({ ...deps, entries: this.#entries, nodes: this.#nodes });
+  }
+
+  get held(): readonly Entry[] {
+    return this.#entries.held;
   }
 
   /** For the session of a query or standalone node. */

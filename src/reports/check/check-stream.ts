@@ -44,9 +44,11 @@ export async function checkStream(
     readAhead?.forget(stream.prefix),
   );
   const hasObjects = usage !== undefined && !isEmpty(usage);
-  // An older marker belongs to an earlier stream with this prefix.
+  // An adoption needs objects. An older marker belongs to an earlier stream with this prefix.
   const hadObjects =
-    previous?.seen !== undefined || (comparison?.snapshotDeletedMs ?? 0) > stream.createTimeMs;
+    previous?.seen !== undefined ||
+    (format !== undefined && stream.origin === 'ADOPTED' && stream.state === 'ACTIVE') ||
+    (comparison?.snapshotDeletedMs ?? 0) > stream.createTimeMs;
   if (usage !== undefined && !hasObjects && hadObjects) reportEmptied(report, stream.prefix);
   // Before the catalog is read again, because a purge that begins meanwhile causes a marker too.
   await report.attempt(() => findPendingDelete(context, stream));

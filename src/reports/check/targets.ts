@@ -9,7 +9,7 @@ import type { StreamName } from './open.js';
 /** What a check needs to know about a stream. */
 export type CheckedStream = Pick<
   StreamRecord,
-  'tenant' | 'name' | 'incarnation' | 'prefix' | 'state' | 'hold' | 'createTimeMs'
+  'tenant' | 'name' | 'incarnation' | 'prefix' | 'state' | 'hold' | 'createTimeMs' | 'origin'
 >;
 
 /** The incarnation of a stream that the writer keeps for itself. The catalog does not have such a stream. */

@@ -1,4 +1,5 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
+import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { isDamage, isKept, type Verdict } from '../../shared/verdict.js';
 import { NOTHING, type Amount } from './history.js';
@@ -41,14 +42,17 @@ export class ReportView {
     this.report = report;
   }
 
-  /** A new stream owns the folder of a finding. Only another scan can correct the findings and the totals. */
+  /**
+   * A new stream owns the folder of a finding, and only another scan can correct the findings and the totals. Or a new stream of
+   * Parseable is held, whose loss only a scan that has seen it can show.
+   */
   get isOutdated(): boolean {
     return this.#isOutdated;
   }
 
   /**
    * Reads the state of each stream, and follows it until {@link close}. Rejects with the signal's reason.
-   * `onOutdated` is called once for each finding that is outdated.
+   * `onOutdated` is called for each change that makes the report outdated.
    */
   async follow(deps: ScanDeps, onOutdated: () => void): Promise<void> {
     const { cluster } = deps;
@@ -61,6 +65,10 @@ export class ReportView {
     };
     this.#unsubscribe = cluster.onStreamChanged((record) => {
       sawOwner(record);
+      if (isHeldUnseen(record, this.report)) {
+        this.#isOutdated = true;
+        onOutdated();
+      }
       this.#update(record);
     });
     for (const prefix of unowned) sawOwner(cluster.ownerOf(prefix));
@@ -111,6 +119,11 @@ export class ReportView {
     followed.isKept = isKept(record, followed.entry.findings);
     followed.purged = purgedOf(record);
   }
+}
+
+function isHeldUnseen(record: StreamRecord | undefined, report: ScanReport | undefined): boolean {
+  if (record?.hold === undefined || layoutOf(record).deployment === undefined) return false;
+  return record.createTimeMs >= (report?.startMs ?? 0);
 }
 
 function leftOf({ entry, state, purged }: Followed): Amount {

@@ -257,6 +257,7 @@ describe('the alarms', () => {
       {
         kind: 'STREAMS_DAMAGED',
         message: expect.stringContaining('in 1 stream (web: CORRUPT_METADATA)') as string,
+        streamCount: 1,
       },
       {
         kind: 'RESIDUE_FOUND',
@@ -396,6 +397,22 @@ describe('after an adoption', () => {
     await world.clock.advance(HOUR_MS);
     expect(leader.scanner.report()?.number).toBe(1);
   });
+});
+
+it.each([
+  { isSeen: false, scans: 2 },
+  { isSeen: true, scans: 1 },
+])('a hold starts a scan only of a stream that no scan has seen: $isSeen', async ({ isSeen, scans }) => {
+  const world = new ScanWorld();
+  world.node.raiseFeatureLevel();
+  if (isSeen) world.createParseable('web', false);
+  const leader = world.elect();
+  await world.clock.advance(1_000);
+  await world.scan(leader);
+  if (!isSeen) world.createParseable('web', false);
+  world.apply({ kind: 'holdStream', tenant: '', name: 'web', incarnation: undefined, reason: 'case' });
+  await world.clock.advance(HOUR_MS);
+  expect(leader.scanner.report()?.number).toBe(scans);
 });
 
 describe('the retention of a held stream', () => {
