@@ -42,6 +42,8 @@ export async function startGrpc(
       requestFinished: (method, code, durationMs) => void requests.push({ method, code, durationMs }),
     },
     ...options,
+    // A health check in the middle of a test would take its `failNext`.
+    limits: { healthIntervalMs: 3_600_000, ...options.limits },
   });
   const port = await server.listen(listenAddress);
   const address = `127.0.0.1:${port}`;

@@ -16,10 +16,8 @@ let atLeader: GrpcFixture;
 let atFollower: GrpcFixture;
 
 beforeAll(async () => {
-  // A health check in the middle of a test would take its `failNext`.
-  const limits = { healthIntervalMs: 3_600_000 };
-  atLeader = await startGrpc(leader, { limits });
-  atFollower = await startGrpc(follower, { limits });
+  atLeader = await startGrpc(leader);
+  atFollower = await startGrpc(follower);
 });
 beforeEach(() => {
   for (const node of [leader, follower]) {
