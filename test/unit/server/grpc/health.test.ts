@@ -49,7 +49,7 @@ let client: HealthClient;
 beforeEach(async () => {
   node = new FakeNode();
   clock = new VirtualClock();
-  grpc = await startGrpc(node, { clock });
+  grpc = await startGrpc(node, { clock, limits: { healthIntervalMs: 2_000 } });
   const loaded = loadPackageDefinition({ health: healthService }) as unknown as {
     health: new (address: string, creds: unknown) => HealthClient;
   };
