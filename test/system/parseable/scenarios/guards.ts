@@ -15,10 +15,11 @@ const RETENTION = [{ description: 'one day', action: 'delete', duration: '1d' }]
 
 /** Runs `act` when the stream is past its point of no return, and before the helper has asked any node. */
 async function whileDraining(stage: Stage, stream: TestStream, act: () => Promise<unknown>): Promise<void> {
-  const { helper } = stage.world;
+  const { client, helper } = stage.world;
   await helper.stop();
   try {
-    await stream.delete();
+    // The helper's last report is consent for only 30 s, and a busy machine needs much of that to start the command line.
+    await client.deleteStream({ name: stream.catalogName, gracePeriodMs: 0 });
     await stage.untilDraining(stream);
     await act();
   } finally {
