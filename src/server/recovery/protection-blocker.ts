@@ -41,7 +41,7 @@ export function protectionBlocker({ protection, target, clusterPause }: MissingP
         };
       }
       if (target === undefined && clusterPause !== undefined) {
-        const other = `There can be only one, and another has been in force since ${timeText(clusterPause.timeMs)}, for ${JSON.stringify(clusterPause.reason)}. End that with 'sexton purge resume --all', and this list has the command. If you ignore this blocker instead, keep the other pause for as long as the lost one was meant to last`;
+        const other = `There can be only one, and another has been in force since ${timeText(clusterPause.timeMs)}, for ${JSON.stringify(clusterPause.reason)}. If you need that one too, ignore this blocker, and keep the pause for as long as the lost one was meant to last. Otherwise end it with 'sexton purge resume --all', and this list has the command`;
         return { name, message: `${message}. ${other}` };
       }
       const command = `sexton purge pause ${target ? selection(target) : '--all'} --reason=${shellWord(reason)}`;

@@ -11,7 +11,7 @@ export const GRACE_MS = 8 * MINUTE_MS;
 const CLOCK_ERROR_MS = 1_000;
 const REASONS = ['case-1', 'case-2'];
 const OWN_REASON = 'on call';
-const END_OTHER_PAUSE = "End that with 'sexton purge resume --all'";
+const END_OTHER_PAUSE = "end it with 'sexton purge resume --all'";
 /** A repeated undelete, or the end of another pause, changes the command for a lost pause. Nothing needs a third round. */
 const ROUNDS_MAX = 2;
 
