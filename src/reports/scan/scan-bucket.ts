@@ -50,6 +50,7 @@ export async function scanBucket(
   let { resumeToken } = from;
   let savedMs = clock.monotonicMs();
   let summary: AuditSummary | undefined;
+  const erased: StreamRecord[] = [];
   for await (const item of audit(
     auditDeps,
     { prefix: '', minimumAgeMs: limits.residueAgeMs, includeUsage: true, resumeToken },
@@ -60,6 +61,8 @@ export async function scanBucket(
       const { kind, stream } = item.finding;
       if (kind === 'USAGE' && stream !== undefined) tally.addStream(streamHook.take(stream));
       else tally.addFinding(item.finding);
+      if (kind === 'MISSING_METADATA' && item.finding.objects === 0 && stream?.origin === 'ADOPTED')
+        erased.push(stream);
       listener.found?.(item.finding);
       listener.progressed(tally.totals);
     }
@@ -75,7 +78,7 @@ export async function scanBucket(
     savedMs = clock.monotonicMs();
   }
   const { complete, incompleteReason, requestsMade } = assertDefined(summary, 'an audit without a summary');
-  const emptied = await checkEmptied(deps, auditDeps, previous, tally);
+  const emptied = await checkEmptied(deps, auditDeps, previous, tally, erased);
   return concludeScan(
     deps,
     previous,
@@ -87,16 +90,18 @@ export async function scanBucket(
 /**
  * The audit does not meet a stream without objects. If the last scan did, the check must say what became of them. This also
  * follows an incomplete audit: one forbidden folder must not hide the losses of all others.
+ * `erased`: empty streams that had objects at their adoption, whether or not a scan has seen those.
  */
 async function checkEmptied(
   deps: BucketScanDeps,
   auditDeps: ReadingDeps & { readonly streamHook: StreamResults },
   previous: PreviousScan,
   tally: ScanTally,
+  erased: readonly StreamRecord[],
 ): Promise<{ readonly requestsMade: number; readonly unlistedReason: string | undefined }> {
   const { clock, signal } = deps;
   const met = new Set(tally.results(0).streams.map(keyOf));
-  const emptied: StreamRecord[] = [];
+  const emptied = erased.filter((stream) => !met.has(keyOf(stream)) && previous.stream(stream) === undefined);
   await forEachInTurns(deps, previous.report?.streams ?? [], (entry) => {
     const stream = met.has(keyOf(entry)) ? undefined : recordOf(deps, entry);
     if (stream !== undefined && isWorthChecking(stream)) emptied.push(stream);

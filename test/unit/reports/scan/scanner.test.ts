@@ -415,6 +415,27 @@ it.each([
   expect(leader.scanner.report()?.number).toBe(scans);
 });
 
+it.each([
+  { kind: 'adoptStream', alarms: ['STREAMS_DAMAGED'] },
+  { kind: 'createStream', alarms: [] },
+] as const)(
+  'a stream that is empty at its first scan is damaged only after $kind',
+  async ({ kind, alarms }) => {
+    const world = new ScanWorld();
+    world.node.raiseFeatureLevel();
+    const stream = { tenant: '', name: 'web', prefix: 'web/', labels: [] };
+    world.apply(
+      kind === 'createStream' ? { kind, ...stream } : { kind, ...stream, state: 'ACTIVE', gracePeriodMs: 0 },
+    );
+    await world.clock.advance(2 * DAY_MS);
+    const leader = world.elect();
+    for (let scans = 0; scans < 2; scans++) {
+      await world.scan(leader);
+      expect(alarmKinds(leader)).toEqual(alarms);
+    }
+  },
+);
+
 describe('the retention of a held stream', () => {
   it.each([
     { isWatched: true, expected: [] },
