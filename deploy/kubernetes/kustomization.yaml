@@ -17,4 +17,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 2.0.0
+    newTag: 3.0.0
