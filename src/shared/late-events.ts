@@ -22,7 +22,7 @@ interface Target {
 /** Completes "it is in use, because". */
 export function lateEventsText(events: { readonly latestTimeMs: number; readonly sender: string }): string {
   const time = new Date(events.latestTimeMs).toISOString();
-  return `it has received events through a gateway since its delete, the latest at ${time} from ${senderText(events.sender)}`;
+  return `clients have sent it events through a gateway since its delete, the latest at ${time} from ${senderText(events.sender)}`;
 }
 
 /** Follows the name of the stream, and gives both remedies. */
