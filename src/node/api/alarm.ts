@@ -12,6 +12,9 @@ export interface ProcessAlarm {
   readonly message: string;
 }
 
+/** It differs from the other subjects of its kind of alarm, and has no other meaning. */
+export type AlarmSubject = number | string;
+
 export interface AlarmView {
   /** UNSPECIFIED: a member with a newer version has reported a kind that this one does not know. */
   readonly kind: AlarmKind | 'UNSPECIFIED';
@@ -21,6 +24,6 @@ export interface AlarmView {
   readonly message: string;
   /** Wall clock. Undefined: the condition is checked again for each status request. */
   readonly raisedMs: number | undefined;
-  /** How many streams it is about, so that the webhook can post a further one. Absent: it counts as one. */
-  readonly streamCount?: number;
+  /** The streams or deletes that it is about, so that the webhook can post a further one. */
+  readonly subjects?: readonly AlarmSubject[];
 }

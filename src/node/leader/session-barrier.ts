@@ -159,12 +159,13 @@ export class SessionBarrier {
     return this.#waiting.size;
   }
 
-  /** The number of {@link waitingPurges} whose streams still get events, whatever else they wait for. */
-  get stillSentTo(): number {
-    let count = 0;
+  /** The streams of {@link waitingPurges} that still get events, whatever else they wait for. */
+  get stillSentTo(): readonly Incarnation[] {
+    const streams: Incarnation[] = [];
     for (const [incarnation, waiting] of this.#waiting)
-      if (this.#naming(incarnation, waiting).some(({ isUndrained }) => isUndrained !== true)) count += 1;
-    return count;
+      if (this.#naming(incarnation, waiting).some(({ isUndrained }) => isUndrained !== true))
+        streams.push(incarnation);
+    return streams;
   }
 
   /** The number of purges that wait for a session: it has not drained them, or it names their streams. */

@@ -44,6 +44,12 @@ interface Tracked {
   pendingSinceMs: number | undefined;
 }
 
+/** The work of one node that is overdue or cannot proceed. */
+interface Stuck {
+  readonly text: string;
+  readonly incarnations: readonly Incarnation[];
+}
+
 export class HoldConfirmations implements LeaderRetentions {
   readonly #storage: Pick<NodeStorage, 'catalog' | 'iterateCatalog'>;
   readonly #clock: Clock;
@@ -133,36 +139,41 @@ export class HoldConfirmations implements LeaderRetentions {
 
   alarms(): readonly AlarmView[] {
     const alarms: AlarmView[] = [];
-    const raise = (kind: AlarmView['kind'], message: string): void =>
-      void alarms.push({ kind, memberId: undefined, message, raisedMs: undefined });
+    const raise = (kind: AlarmView['kind'], stuck: readonly Stuck[], message: string): void => {
+      const subjects = stuck.flatMap(({ incarnations }) => incarnations);
+      alarms.push({ kind, memberId: undefined, message, raisedMs: undefined, subjects });
+    };
+    const textOf = (stuck: readonly Stuck[]): string => some(stuck.map(({ text }) => text));
     const [held, released] = [this.#stuck(true, 'held stream'), this.#stuck(false, 'released stream')];
     if (held.length > 0)
       raise(
         'RETENTION_NOT_SUSPENDED',
-        `the helper has not confirmed that Parseable's retention spares ${some(held)}. ` +
+        held,
+        `the helper has not confirmed that Parseable's retention spares ${textOf(held)}. ` +
           `A node runs its retention at midnight and as soon as it starts, so before you start one, see ${ADVICE}`,
       );
     if (released.length > 0)
       raise(
         'RETENTION_NOT_RESTORED',
-        `the helper has not confirmed that Parseable's retention is restored for ${some(released)}. Until then no day of such a stream expires`,
+        released,
+        `the helper has not confirmed that Parseable's retention is restored for ${textOf(released)}. Until then no day of such a stream expires`,
       );
     return alarms;
   }
 
-  /** One text for each node whose work is overdue or cannot proceed. */
-  #stuck(isHeld: boolean, noun: string): string[] {
+  #stuck(isHeld: boolean, noun: string): Stuck[] {
     const nowMs = this.#nowMs();
     const streams = [...this.#streams.values()].filter((tracked) => tracked.isHeld === isHeld);
     return [...this.#sessions.values()].flatMap((session) => {
       const cause = obstacleOf(session, isHeld, nowMs);
-      const { length } = streams.filter(
+      const late = streams.filter(
         (tracked) =>
           isPending(tracked, session) &&
           (cause !== undefined || nowMs >= (tracked.pendingSinceMs ?? nowMs) + OVERDUE_MS),
       );
-      if (length === 0) return [];
-      return `${counted(length, noun)} on ${session.nodeId}${cause === undefined ? '' : ` (${cause})`}`;
+      if (late.length === 0) return [];
+      const text = `${counted(late.length, noun)} on ${session.nodeId}${cause === undefined ? '' : ` (${cause})`}`;
+      return { text, incarnations: late.map(({ incarnation }) => incarnation) };
     });
   }
 

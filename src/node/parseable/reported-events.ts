@@ -31,7 +31,7 @@ const RECORD_EVERY_MS = MINUTE_MS;
 const UPLOADED_AFTER_MS = 5 * MINUTE_MS;
 /** For an objection that no session has made. */
 const NO_SESSION = 0;
-/** It is stored, and identifies the pause that stands for a report until a record replaces it. */
+/** It is stored, and identifies the pause that stands for a report until a record or a discard replaces it. */
 const PAUSE_REASON = 'it has received events since its delete, and a purge would remove those too';
 
 interface Unrecorded {
@@ -114,7 +114,10 @@ export class ReportedEvents {
         if (ok && this.#unrecorded.get(incarnation) === events) this.#unrecorded.delete(incarnation);
       } else if (!stream.purge.paused) await propose(pause(stream, true));
       const now = this.#stream(incarnation);
-      if (now?.lateEvents !== undefined && now.purge.pause?.reason === PAUSE_REASON)
+      if (
+        now?.purge.pause?.reason === PAUSE_REASON &&
+        (now.lateEvents !== undefined || now.purge.discardNewWrites)
+      )
         await propose(pause(now, false));
     }
   }
@@ -145,7 +148,7 @@ export class ReportedEvents {
       const stream = this.#stream(incarnation);
       if (stream === undefined || !lacksRecord(stream, events)) return [];
       const message = `stream ${qualifiedName(stream)} stays DELETED, and is not purged: ${inUseText(stream, events)}`;
-      return alarm('PURGE_BLOCKED', message);
+      return alarm('PURGE_BLOCKED', message, [incarnation]);
     });
   }
 
@@ -162,7 +165,13 @@ export class ReportedEvents {
       `a gateway has refused the events of ${some(streams, ', of ')}. Shippers keep them until their buffers are full, and then stall. ` +
       `The next stream of the name gets them when the purge has ended: \`sexton purge list ${quoted(streamWord(first.stream))}\` shows what it waits for. ` +
       'If the stream should not return, stop its shippers';
-    return [alarm('CLIENTS_STILL_SENDING', message)];
+    return [
+      alarm(
+        'CLIENTS_STILL_SENDING',
+        message,
+        longest.map(({ stream }) => stream.incarnation),
+      ),
+    ];
   }
 
   #stream(incarnation: Incarnation): StreamRecord | undefined {
@@ -192,6 +201,6 @@ function inUseText(stream: StreamRecord, { latestTimeMs }: Unrecorded): string {
   return `it ${stillInUseText(stream, { latestTimeMs, sender: '' })}`;
 }
 
-function alarm(kind: AlarmView['kind'], message: string): AlarmView {
-  return { kind, memberId: undefined, message, raisedMs: undefined };
+function alarm(kind: AlarmView['kind'], message: string, subjects: readonly Incarnation[]): AlarmView {
+  return { kind, memberId: undefined, message, raisedMs: undefined, subjects };
 }

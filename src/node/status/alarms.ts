@@ -1,5 +1,6 @@
 /** Alarms about links, clocks, disks, the store and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
+import type { Revision } from '../../catalog/types.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MarkedStream, PurgeStatus } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
@@ -149,7 +150,8 @@ export function markerAlarms({ markedStreams: marked, markersProblem }: PurgeSta
     message,
     raisedMs: undefined,
   });
-  const alarms = messages.map((message) => alarm('DELETE_PENDING', message));
+  const subjects = marked.map(({ key }) => key);
+  const alarms = messages.map((message) => ({ ...alarm('DELETE_PENDING', message), subjects }));
   if (markersProblem === undefined) return alarms;
   const unseen = 'A stream that Parseable is erasing may go unnoticed, and purges of its streams may wait';
   return [...alarms, alarm('SCAN_FAILING', `${markersProblem}. ${unseen}`)];
@@ -187,22 +189,29 @@ function seconds(ms: number): string {
  */
 export function guardAlarms(
   { awaitingApproval, gracePeriodRaised }: Guards,
-  pending?: Pick<PendingPurges, 'shortGrace' | 'held'>,
+  pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones'>,
 ): AlarmView[] {
-  const { shortGrace = [], held } = pending ?? {};
+  const { shortGrace = [], held, tombstones } = pending ?? {};
   return [
     ...alarmAbout(
       'PURGES_AWAIT_APPROVAL',
       totalOf(awaitingApproval) === held?.awaitingApproval ? [] : awaitingApproval,
+      tombstones?.awaitingApproval,
       "over the policy's budget, and not purged until approved",
       '. Earlier deletes were within the budget, and are purged without approval',
     ),
     ...alarmAbout(
       'GRACE_PERIOD_RAISED',
       totalOf(gracePeriodRaised) === held?.gracePeriodRaised ? [] : gracePeriodRaised,
+      tombstones?.gracePeriodRaised,
       "deleted with a grace period below the policy's minimum, which applies instead",
     ),
-    ...alarmAbout('GRACE_PERIOD_SHORT', shortGrace, "deleted with a grace period below the policy's default"),
+    ...alarmAbout(
+      'GRACE_PERIOD_SHORT',
+      shortGrace,
+      tombstones?.shortGrace,
+      "deleted with a grace period below the policy's default",
+    ),
   ];
 }
 
@@ -213,6 +222,7 @@ function totalOf(counts: readonly PrincipalCount[]): number {
 function alarmAbout(
   kind: AlarmKind,
   counts: readonly PrincipalCount[],
+  tombstones: readonly Revision[] | undefined,
   what: string,
   more = '',
 ): AlarmView[] {
@@ -227,5 +237,5 @@ function alarmAbout(
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
     `run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
-  return [{ kind, memberId: undefined, message, raisedMs: undefined, streamCount: total }];
+  return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones ?? [] }];
 }

@@ -9,7 +9,7 @@ import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/k
 import { COUNTED_PRINCIPALS_MAX } from '../../catalog/limits.js';
 import { decodeStream, readSummary } from '../../catalog/queries.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { Revision, StreamRecord } from '../../catalog/types.js';
+import type { Incarnation, Revision, StreamRecord } from '../../catalog/types.js';
 import type { Term } from '../../raft/types.js';
 import { assertDefined } from '../../shared/assert.js';
 import type { Clock } from '../../shared/clock.js';
@@ -29,6 +29,12 @@ export interface PendingPurges extends NextPurge {
   readonly shortGrace: readonly PrincipalCount[];
   /** How many of the streams that the guards count are held. */
   readonly held?: { readonly awaitingApproval: number; readonly gracePeriodRaised: number };
+  /** The tombstones of the streams that each guard counts, without the held ones. A repeated delete has another tombstone. */
+  readonly tombstones?: Readonly<
+    Record<'awaitingApproval' | 'gracePeriodRaised' | 'shortGrace', readonly Revision[]>
+  >;
+  /** The streams whose purge has begun, and is blocked. */
+  readonly blocked?: readonly Incarnation[];
   /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. It is absent without such deletes. */
   readonly undecided?: { readonly first: StreamRecord; readonly count: number } | undefined;
 }
@@ -112,20 +118,31 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   const defaultMs = readGuards(view).policy?.defaultGracePeriodMs ?? 0;
   const shortGrace = new Map<string, number>();
   const held = { awaitingApproval: 0, gracePeriodRaised: 0 };
+  const tombstones = {
+    awaitingApproval: [] as Revision[],
+    gracePeriodRaised: [] as Revision[],
+    shortGrace: [] as Revision[],
+  };
+  const blocked: Incarnation[] = [];
   const deleted: StreamRecord[] = [];
   const purging: StreamRecord[] = [];
   let streamCount = 0;
   let undecided: PendingPurges['undecided'];
   for await (const streams of queuePages(view)) {
     for (const stream of streams) {
+      const revision = assertDefined(stream.tombstoneRevision, 'a queued stream has no tombstone');
       if (hasShortGrace(stream, defaultMs)) {
+        tombstones.shortGrace.push(revision);
         const { deletedBy = '' } = stream;
         const principal =
           shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
         shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
       }
-      if (stream.hold !== undefined && stream.awaitsApproval === true) held.awaitingApproval++;
-      if (stream.hold !== undefined && hasUnapprovedShortGrace(stream)) held.gracePeriodRaised++;
+      const note = (guard: keyof typeof held): number =>
+        stream.hold === undefined ? tombstones[guard].push(revision) : held[guard]++;
+      if (stream.awaitsApproval === true) note('awaitingApproval');
+      if (hasUnapprovedShortGrace(stream)) note('gracePeriodRaised');
+      if (stream.purge.phase === 'BLOCKED') blocked.push(stream.incarnation);
       if (isUndecided(stream))
         undecided = { first: undecided?.first ?? stream, count: (undecided?.count ?? 0) + 1 };
       if (purgeObstacleOf(withRecoveryPause(view, stream)) !== undefined) continue;
@@ -139,6 +156,8 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
     streamCount,
     undecided,
     held,
+    tombstones,
+    blocked,
     shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),
   };
 }

@@ -2,6 +2,7 @@
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
 import { readSummary } from '../../catalog/queries.js';
+import type { Incarnation } from '../../catalog/types.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
@@ -111,7 +112,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
   const summary = readSummary(storage.catalog);
   const purge = sources.purgeStatus();
   const { sessions } = engine.leadership;
-  const clientsStillSending = sessions?.totals().stillSentTo ?? 0;
+  const stillSentTo = sessions?.totals().stillSentTo ?? [];
   const leaderSinceMs = engine.leadership.leaderSinceMs ?? 0;
   const facts: AlarmFacts = {
     voters: peers.filter(({ role }) => role === 'voter'),
@@ -132,7 +133,8 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       engine.agreement.bucketDoubt?.isShown !== true,
     isNewLeader: Math.abs(engine.clusterClock.wallMs() - leaderSinceMs) < NEW_LEADER_MS,
     blockedPurges: summary.purges.BLOCKED + purge.blockedChecks,
-    clientsStillSending,
+    blockedAfterBegin: pending?.blocked ?? [],
+    stillSentTo,
     purge,
   };
   const { ownOffsetMs, committedAheadMs } = engine.clusterClock;
@@ -152,7 +154,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     digestIndex: storage.appliedIndex,
     purge,
     nextPurge: pending && { stream: pending.stream, streamCount: pending.streamCount },
-    clientsStillSending,
+    clientsStillSending: stillSentTo.length,
     objectStore: sources.objectStoreDescription,
     membershipChangePending: engine.core.configurationIndex > status.commitIndex,
     featureLevel: engine.featureLevels.level,
@@ -283,13 +285,15 @@ interface AlarmFacts {
   /** Another voter can serve, and has the same bucket as far as is known. */
   readonly mayHandOver: boolean;
   readonly blockedPurges: number;
-  readonly clientsStillSending: number;
+  /** Those of {@link blockedPurges} that have begun. With a long queue, this list lags behind that number. */
+  readonly blockedAfterBegin: readonly Incarnation[];
+  readonly stillSentTo: readonly Incarnation[];
   readonly purge: PurgeStatus;
 }
 
 /** Conditions that need an operator, worst first. */
 function alarms(facts: AlarmFacts): AlarmView[] {
-  const { voters, learners, contactWith, disks, isNewLeader, clientsStillSending, purge } = facts;
+  const { voters, learners, contactWith, disks, isNewLeader, stillSentTo, purge } = facts;
   const isAway = (voter: PeerView): boolean => ['stuck', 'silent'].includes(contactWith(voter));
   const canStore = (voter: PeerView): boolean => contactWith(voter) === 'answers' && facts.canStore(voter);
   const found: AlarmView[] = [];
@@ -297,14 +301,14 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     kind: AlarmView['kind'],
     memberId: MemberId | undefined,
     message: string,
-    streamCount?: number,
+    subjects?: readonly Incarnation[],
   ): void => {
     found.push({
       kind,
       memberId,
       message,
       raisedMs: undefined,
-      ...(streamCount !== undefined && { streamCount }),
+      ...(subjects && { subjects }),
     });
   };
   const away = voters.filter(isAway);
@@ -357,30 +361,31 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   // The purger waits for the backups, which are often on the same server, and cannot report the store meanwhile.
   if (purge.stopKind === 'starting' && !isNewLeader && facts.storeProblem !== undefined)
     add('STORAGE_NOT_READY', undefined, `nothing is purged: ${facts.storeProblem}`);
-  const heldBack = [...purge.heldBack.values()]
-    .filter(({ blockedReason }) => blockedReason !== 'NONE')
-    .slice(0, HELD_BACK_ALARMS_MAX);
-  for (const { tenant, name, lastError } of heldBack) {
+  const heldBack = [...purge.heldBack].filter(([, { blockedReason }]) => blockedReason !== 'NONE');
+  const named = heldBack.slice(0, HELD_BACK_ALARMS_MAX);
+  for (const [incarnation, { tenant, name, lastError }] of named) {
     const stream = qualifiedName({ tenant, name });
-    add('PURGE_BLOCKED', undefined, `stream ${stream} stays DELETED, and is not purged: ${lastError}`);
+    add('PURGE_BLOCKED', undefined, `stream ${stream} stays DELETED, and is not purged: ${lastError}`, [
+      incarnation,
+    ]);
   }
-  const blockedPurges = facts.blockedPurges - heldBack.length;
+  const blockedPurges = facts.blockedPurges - named.length;
   if (blockedPurges > 0) {
     add(
       'PURGE_BLOCKED',
       undefined,
       `${blockedPurges} ${blockedPurges === 1 ? 'purge is blocked and needs' : 'purges are blocked and need'} an operator: 'sexton purge list NAME' has the cause and the remedy`,
-      blockedPurges,
+      [...heldBack.map(([incarnation]) => incarnation), ...facts.blockedAfterBegin],
     );
   }
-  if (clientsStillSending > 0) {
+  if (stillSentTo.length > 0) {
     add(
       'CLIENTS_STILL_SENDING',
       undefined,
-      `${counted(clientsStillSending, 'purge waits', 'purges wait')} because clients still send to deleted streams, or a node has restarted twice. Stop the clients ` +
+      `${counted(stillSentTo.length, 'purge waits', 'purges wait')} because clients still send to deleted streams, or a node has restarted twice. Stop the clients ` +
         `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
         'This alarm ends one upload deadline after the last event',
-      clientsStillSending,
+      stillSentTo,
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));

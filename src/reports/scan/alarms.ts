@@ -8,7 +8,8 @@ import type { ScanState } from './state.js';
 export interface ScanAlarm {
   readonly kind: 'STREAMS_DAMAGED' | 'RESIDUE_FOUND' | 'SCAN_FAILING' | 'STREAMS_UNCHECKED';
   readonly message: string;
-  readonly streamCount?: number;
+  /** The prefixes of the damaged streams. */
+  readonly subjects?: readonly string[];
 }
 
 export interface AlarmFacts {
@@ -42,7 +43,11 @@ export function scanAlarms(facts: AlarmFacts): ScanAlarm[] {
   return messages.flatMap(([kind, message]) =>
     message === undefined
       ? []
-      : { kind, message, ...(kind === 'STREAMS_DAMAGED' && { streamCount: facts.damaged.length }) },
+      : {
+          kind,
+          message,
+          ...(kind === 'STREAMS_DAMAGED' && { subjects: facts.damaged.map(({ prefix }) => prefix) }),
+        },
   );
 }
 

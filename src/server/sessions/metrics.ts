@@ -28,6 +28,6 @@ export function sessionGauges(now: SampledGauges<NodeGauges>): void {
   now.gauge(
     'sexton_purges_clients_still_sending',
     'Purges that wait because clients still send to the deleted stream; leader only.',
-    ({ sessions }) => sessions?.stillSentTo,
+    ({ sessions }) => sessions?.stillSentTo.length,
   );
 }

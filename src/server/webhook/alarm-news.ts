@@ -2,7 +2,7 @@
  * Decides what the webhook has to say. There is no queue: the news is the difference between the alarms and what the receiver has
  * accepted, so a storm and a long outage of the receiver both end in one message. Pure: the monotonic time is an argument.
  */
-import type { AlarmView } from '../../node/api/alarm.js';
+import type { AlarmSubject, AlarmView } from '../../node/api/alarm.js';
 import { describeAlarm, NO_LEADER, OVERDUE_FOUND_AFTER_MS } from '../../shared/alarm-table.js';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 
@@ -11,6 +11,7 @@ const GATHER_MS = 15 * SECOND_MS;
 /** An alarm that returns within this time has not ended. */
 const ENDED_AFTER_MS = MINUTE_MS;
 const REMIND_EVERY_MS = DAY_MS;
+const NO_SUBJECTS: ReadonlySet<AlarmSubject> = new Set();
 
 /** What a member knows at one moment. */
 export type Observation =
@@ -27,15 +28,15 @@ export interface NewsItem {
 }
 
 interface Found extends Omit<NewsItem, 'state'> {
-  /** The streams or other causes that it is about. */
-  readonly count: number;
+  /** An alarm that names none is one subject itself, known by its position. */
+  readonly subjects: ReadonlySet<AlarmSubject>;
 }
 
 interface Tracked extends Found {
-  /** When it began. After a post: when its count rose, and undefined until then. */
+  /** When it began. After a post: when it got a further subject, and undefined until then. */
   readonly sinceMs: number | undefined;
-  /** The lowest count since its last post. */
-  readonly postedCount: number;
+  /** The subjects of its last post that it still has. */
+  readonly postedSubjects: ReadonlySet<AlarmSubject>;
   readonly endsAtMs: number;
   /** waiting: it has not lasted yet. due: it has, and is posted even if it ends first. */
   readonly stage: 'waiting' | 'due' | 'posted';
@@ -90,7 +91,7 @@ export class AlarmNews {
         this.#tracked.set(key, {
           ...tracked,
           stage: 'posted',
-          postedCount: tracked.count,
+          postedSubjects: tracked.subjects,
           sinceMs: undefined,
         });
     }
@@ -102,17 +103,18 @@ export class AlarmNews {
     if (seen.role === 'leader') {
       const serious = seen.alarms.filter(({ kind }) => describeAlarm(kind).severity !== 'info');
       const found = new Map<string, Found>();
-      for (const { kind, memberId, message, streamCount = 1 } of serious) {
+      for (const { kind, memberId, message, subjects } of serious) {
         const key = keyOf({ kind, memberId });
-        const { causes = [], count = 0 } = found.get(key) ?? {};
-        found.set(key, { kind, memberId, causes: [...causes, message], count: count + streamCount });
+        const { causes = [], subjects: others = [] } = found.get(key) ?? {};
+        const all = new Set([...others, ...(subjects ?? [`cause ${causes.length}`])]);
+        found.set(key, { kind, memberId, causes: [...causes, message], subjects: all });
       }
       return found;
     }
     if (seen.role === 'follower') return new Map();
     const memberId = this.#memberId;
     const cause = `member ${memberId} knows no leader: most members are down, or it cannot reach them. Start the missing members, or check the network`;
-    const alarm = { kind: NO_LEADER.kind, memberId, causes: [cause], count: 1 };
+    const alarm = { kind: NO_LEADER.kind, memberId, causes: [cause], subjects: NO_SUBJECTS };
     return new Map([[keyOf(alarm), alarm]]);
   }
 
@@ -132,14 +134,18 @@ export class AlarmNews {
         this.#tracked.set(key, { ...tracked, endsAtMs: nowMs + OVERDUE_FOUND_AFTER_MS });
     }
     for (const [key, alarm] of found) {
-      const { sinceMs = nowMs, stage = 'waiting', postedCount = 0 } = this.#tracked.get(key) ?? {};
+      const {
+        sinceMs = nowMs,
+        stage = 'waiting',
+        postedSubjects = NO_SUBJECTS,
+      } = this.#tracked.get(key) ?? {};
       const { waitMs = 0 } = describeNews(alarm.kind);
       // A further stream is news too, because its purge may come long before the next reminder.
-      const isNews = alarm.count > postedCount;
+      const isNews = stage === 'waiting' || !alarm.subjects.isSubsetOf(postedSubjects);
       this.#tracked.set(key, {
         ...alarm,
         sinceMs: isNews ? sinceMs : undefined,
-        postedCount: Math.min(postedCount, alarm.count),
+        postedSubjects: postedSubjects.intersection(alarm.subjects),
         endsAtMs: nowMs + ENDED_AFTER_MS,
         stage: isNews && nowMs - sinceMs >= waitMs ? 'due' : stage,
       });

@@ -92,7 +92,9 @@ function paragraphOf({ kind, state, memberId, causes }: NewsItem): string {
   if (state === 'ended') return `ENDED \`${kind}\`. Its last message was:\n${block(shown)}`;
   const lines = advice === undefined ? [shown] : [shown, advice(`member ${memberId}`)];
   const label = `${severity.toUpperCase()}${state === 'lasting' ? ', still' : ''}`;
-  return `${label} \`${kind}\`: ${title}\n${block(...lines)}\nNext: \`${next}\``;
+  const isChanged = causes.some((cause) => inert(cause) !== printable(cause));
+  const note = isChanged ? 'Some signs were replaced above, so copy commands from `sexton status`.\n' : '';
+  return `${label} \`${kind}\`: ${title}\n${block(...lines)}\n${note}Next: \`${next}\``;
 }
 
 /** Both services read `<…>` even in code. Mattermost would show Slack's entities there as they are written, so none is used. */
@@ -109,7 +111,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 /** The first alternative keeps the pages of the manual readable. The last one is the dot of a host name. */
 const ACTIVE = /\bdocs\/[a-z/-]+\.md\b|[`<>&@]|:\/\/|(?<=[\p{L}\p{N}])\.(?=\p{L})/gu;
 
-/** One line that cannot leave its code block, mention anybody or become a link. The changes are visible, for those who copy a command. */
+/** One line that cannot leave its code block, mention anybody or become a link. */
 function inert(text: string): string {
   return printable(text).replace(ACTIVE, (found) => REPLACEMENTS[found] ?? found);
 }

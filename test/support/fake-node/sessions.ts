@@ -35,7 +35,7 @@ export class FakeSessions implements SessionsApi {
   }
 
   get clientsStillSending(): number {
-    return this.#sessions?.totals().stillSentTo ?? 0;
+    return this.#sessions?.totals().stillSentTo.length ?? 0;
   }
 
   /** Serves sessions as the leader until the signal fires. */

@@ -57,7 +57,7 @@ export async function exportedSeries(): Promise<Series[]> {
       digestMismatches: 0,
       lostEntriesMembers: 0,
       links: LINKS,
-      sessions: { lagMax: 0, awaited: 0, waitingPurges: 0, stillSentTo: 0 },
+      sessions: { lagMax: 0, awaited: 0, waitingPurges: 0, stillSentTo: [] },
       purge: CALM_PURGES,
     }),
     alarms: async () => ALARM_KINDS.map((kind) => ({ kind, memberId: 2, message: '', raisedMs: undefined })),

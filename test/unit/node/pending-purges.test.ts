@@ -40,6 +40,9 @@ async function remove(name: string, days: number, by = 'bob'): Promise<void> {
 /** As the metrics get it. */
 const alarm = async () => (await leader.alarms()).find(({ kind }) => kind === 'GRACE_PERIOD_SHORT')?.message;
 
+const subjectsOf = async (wanted: string) =>
+  (await leader.alarms()).find(({ kind }) => kind === wanted)?.subjects;
+
 async function next(): Promise<unknown> {
   const { stream, streamCount } = (await leader.cluster.leaderView())?.nextPurge ?? {};
   return [stream?.name, streamCount];
@@ -76,6 +79,21 @@ it('a hold of all their streams ends the alarms about the budget and a raised gr
   expect(await kinds()).toEqual(['PURGES_AWAIT_APPROVAL', 'GRACE_PERIOD_RAISED']);
 });
 
+it.each([
+  ['GRACE_PERIOD_SHORT', { defaultGracePeriodMs: 7 * DAY_MS }],
+  ['GRACE_PERIOD_RAISED', { minGracePeriodMs: 2 * DAY_MS }],
+  ['PURGES_AWAIT_APPROVAL', { purgesPerHourMax: 0 }],
+])('%s has another subject for each delete, also of the same stream', async (kind, policy) => {
+  await propose(setPolicy(policy));
+  await remove('a', 1);
+  const first = await subjectsOf(kind);
+  await propose(undelete('a'));
+  const { stream } = await propose(markDeleted('a', { gracePeriodMs: DAY_MS }));
+  expect(first).toHaveLength(1);
+  expect(first).not.toEqual([stream!.tombstoneRevision]);
+  expect(await subjectsOf(kind)).toEqual([stream!.tombstoneRevision]);
+});
+
 it('the next purge is the first one that nothing stops and that can still be undone', async () => {
   expect(await next()).toEqual([undefined, 0]);
   await remove('begun', 0);
@@ -103,10 +121,12 @@ it('a blocked purge is next only if no other is pending', async () => {
     return incarnation;
   };
   const failure = { blockedReason: 'OBJECT_LOCKED', lastError: 'locked', nextAttemptTimeMs: 1 } as const;
-  await propose(progress(await begin('blocked'), { phase: 'BLOCKED', attempts: 1, ...failure }));
+  const blocked = await begin('blocked');
+  await propose(progress(blocked, { phase: 'BLOCKED', attempts: 1, ...failure }));
   expect(await next()).toEqual(['blocked', 1]);
   await begin('running');
   expect(await next()).toEqual(['running', 2]);
+  expect(await subjectsOf('PURGE_BLOCKED')).toEqual([blocked]);
 });
 
 it('a due purge that a finished recovery has left paused raises an alarm until somebody decides', async () => {

@@ -145,7 +145,10 @@ describe('a purge', () => {
     await untilPurged(nodes, calm);
     expect([incarnationOf(nodes, busy), store.residue(busy.prefix)]).toEqual(['DRAINING', 1]);
     const leader = await leading(nodes);
-    expect(leader.sessions.asLeader()?.totals()).toMatchObject({ waitingPurges: 1, stillSentTo: 1 });
+    expect(leader.sessions.asLeader()?.totals()).toMatchObject({
+      waitingPurges: 1,
+      stillSentTo: [expect.any(Number)],
+    });
     await propose(nodes, {
       kind: 'retryPurge',
       tenant: '',

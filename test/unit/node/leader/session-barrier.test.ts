@@ -191,12 +191,12 @@ describe('a stream that a node has taken up again', () => {
     barrier.readyToBegin(stream(1, 30));
     barrier.readyToBegin(stream(2, 50));
     barrier.readyToBegin(stream(3, 60));
-    expect([barrier.waitingPurges, barrier.stillSentTo]).toEqual([3, 2]);
+    expect([barrier.waitingPurges, barrier.stillSentTo]).toEqual([3, [1, 2]]);
     barrier.set(session(10, 'a'), 55, [named(1), named(2)]);
-    expect(barrier.stillSentTo).toBe(2);
+    expect(barrier.stillSentTo).toEqual([1, 2]);
     barrier.streamChanged(stream(1, 30, true));
     expect(barrier.readyToBegin(stream(1, 30, true))).toBe(true);
-    expect(barrier.stillSentTo).toBe(1);
+    expect(barrier.stillSentTo).toEqual([2]);
   });
 
   it('shows at most twenty nodes, the latest first', () => {

@@ -327,7 +327,11 @@ describe('a report of streams that a node has taken up again', () => {
         { nodeId: 'a', lastSeenTimeMs: 5_000 },
       ],
     });
-    expect(service.totals()).toMatchObject({ waitingPurges: 1, stillSentTo: 1, awaited: 0 });
+    expect(service.totals()).toMatchObject({
+      waitingPurges: 1,
+      stillSentTo: [expect.any(Number)],
+      awaited: 0,
+    });
     expect(service.list()).toMatchObject([
       { takenUpStreams: 1, waitingPurges: 1 },
       { takenUpStreams: 1, waitingPurges: 1 },
@@ -462,7 +466,7 @@ describe('the list', () => {
       lagMax: revision - 1,
       awaited: 2,
       waitingPurges: 1,
-      stillSentTo: 0,
+      stillSentTo: [],
     });
   });
 });

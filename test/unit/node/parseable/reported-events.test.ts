@@ -83,6 +83,19 @@ it('pauses only a stream in use while the level allows no record, so that a rest
   expect(readStreamByIncarnation(world.catalog.store, idle.incarnation)?.purge.paused).toBe(false);
 });
 
+it.each([
+  ['its own pause', false],
+  ["no person's pause", true],
+])('ends %s after a discard', async (_what, isPausedByPerson) => {
+  if (isPausedByPerson) world.apply(pause('web', true));
+  await report({ incarnation, agoMs: 0 });
+  await world.clock.advance(1_000);
+  expect(stream().purge.paused).toBe(true);
+  world.apply({ kind: 'retryPurge', tenant: '', name: 'web', incarnation, discardNewWrites: true });
+  await world.clock.advance(1_000);
+  expect(stream().purge.paused).toBe(isPausedByPerson);
+});
+
 it("leaves a person's pause when it records the events", async () => {
   world.apply(pause('web', true));
   await report({ incarnation, agoMs: 0 });

@@ -289,7 +289,7 @@ describe('alarms', () => {
     expect([discarding, api].map((stream) => world.mayProceed(stream))).toEqual([false, true]);
     expect(world.service.waitingFor(web)).toMatchObject({ count: 1, nodeIds: [NODE], takenUp: [] });
     await reportFor(50_000, id, revision, failing);
-    expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], 0]);
+    expect([alarms(), world.service.totals().stillSentTo]).toEqual([[], []]);
     await reportFor(10_000, id, revision, failing);
     expect(alarms()).toEqual([
       `PURGE_OVERDUE: the purge of web has waited at least 1 min for ${NODE}: answered 500`,

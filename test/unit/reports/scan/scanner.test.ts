@@ -257,7 +257,7 @@ describe('the alarms', () => {
       {
         kind: 'STREAMS_DAMAGED',
         message: expect.stringContaining('in 1 stream (web: CORRUPT_METADATA)') as string,
-        streamCount: 1,
+        subjects: ['web/'],
       },
       {
         kind: 'RESIDUE_FOUND',

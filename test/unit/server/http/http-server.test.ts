@@ -7,6 +7,7 @@ import type { LinkView } from '../../../../src/node/api/cluster-api.js';
 import { createHttpServer, type HttpServer } from '../../../../src/server/http/http-server.js';
 import { createMetrics, type Metrics } from '../../../../src/server/metrics.js';
 import { SextonError } from '../../../../src/shared/errors.js';
+import { asIncarnation } from '../../../../src/shared/ids.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { CALM_PURGES } from '../../../support/fake-node/status.js';
@@ -166,7 +167,7 @@ describe('/metrics', () => {
         digestMismatches: 1,
         lostEntriesMembers: 1,
         links: LINKS,
-        sessions: { lagMax: 12, awaited: 2, waitingPurges: 5, stillSentTo: 2 },
+        sessions: { lagMax: 12, awaited: 2, waitingPurges: 5, stillSentTo: [7, 8].map(asIncarnation) },
         purge: { ...CALM_PURGES, stopKind: 'stateInDoubt', oldestPendingAgeMs: 90_000 },
       }),
       alarms: async () => ALARMS,

@@ -67,6 +67,7 @@ describe('a message of the webhook', () => {
     const { text, alarms } = messageOf(blocked(cause));
     expect(text).toContain(`\n\`\`\`\n${shown}\n\`\`\`\n`);
     expect(alarms[0]?.cause).toBe(cause);
+    expect(text.includes('copy commands from `sexton status`')).toBe(shown !== cause);
   });
 
   it('fits into one post, with whole code blocks, however many alarms there are', () => {

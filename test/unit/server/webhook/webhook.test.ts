@@ -19,6 +19,7 @@ const alarm = (kind: AlarmView['kind'], memberId?: number): AlarmView => ({
 const leading = (...alarms: AlarmView[]): Observation => ({ role: 'leader', term: 1, alarms });
 const MEMBER_DOWN = [alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', 3)];
 const URGENT = alarm('GRACE_PERIOD_SHORT');
+const about = (...subjects: number[]): Observation => leading({ ...URGENT, subjects });
 
 function start() {
   const clock = new VirtualClock();
@@ -96,11 +97,23 @@ describe('the webhook', () => {
 
   it('posts a further stream of an alarm that lasts, but not the end of one', async () => {
     const { during } = start();
-    const about = (streamCount: number) => leading({ ...URGENT, streamCount });
-    expect(await during(HOUR_MS, about(2))).toEqual(['raised GRACE_PERIOD_SHORT']);
+    expect(await during(HOUR_MS, about(1, 2))).toEqual(['raised GRACE_PERIOD_SHORT']);
     expect(await during(HOUR_MS, about(1))).toEqual([]);
+    expect(await during(40 * SECOND_MS, about(1, 2))).toEqual(['raised GRACE_PERIOD_SHORT']);
+    expect(await during(HOUR_MS, about(2, 1))).toEqual([]);
+  });
+
+  it.each([0, 30 * SECOND_MS])('posts a stream that replaces another after %i ms', async (gapMs) => {
+    const { during } = start();
+    await during(HOUR_MS, about(1));
+    expect(await during(gapMs, leading())).toEqual([]);
     expect(await during(40 * SECOND_MS, about(2))).toEqual(['raised GRACE_PERIOD_SHORT']);
+    expect(await during(30 * SECOND_MS, leading())).toEqual([]);
     expect(await during(HOUR_MS, about(2))).toEqual([]);
+  });
+
+  it('posts an alarm whose streams are not known yet', async () => {
+    expect(await start().during(HOUR_MS, about())).toEqual(['raised GRACE_PERIOD_SHORT']);
   });
 
   it('lets a further cause last as long as the first', async () => {
