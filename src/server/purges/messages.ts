@@ -168,11 +168,11 @@ function objectionTo(record: StreamRecord, live: LivePurgeView | undefined): str
   return live.objectionTo(record);
 }
 
-/** The leader cannot tell an outage from a clock that was wrong at its start, so the text names both. */
+/** The leader cannot tell an outage from its own restart, or from a clock that was wrong at its start, so the text names all three. */
 function extensionText(record: StreamRecord): string | undefined {
   if (record.deleteLagMs === undefined || record.awaitsApproval || !reliesOnClock(record)) return undefined;
   const until = timeText(tombstoneOf(record).purgeAfterMs);
-  return `the grace period is extended until ${until}, because the cluster was down or a clock was wrong`;
+  return `the grace period is extended until ${until}, because the cluster was down, its leader has restarted, or a clock was wrong`;
 }
 
 function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
