@@ -8,6 +8,8 @@ import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 
 /** News waits this long for the other alarms of the same incident. */
 const GATHER_MS = 15 * SECOND_MS;
+/** A younger alarm may be the effect of a routine restart. */
+const JOINS_AFTER_MS = MINUTE_MS;
 /** An alarm that returns within this time has not ended. */
 const ENDED_AFTER_MS = MINUTE_MS;
 const REMIND_EVERY_MS = DAY_MS;
@@ -56,7 +58,7 @@ export class AlarmNews {
     this.#memberId = memberId;
   }
 
-  /** Returns the items of the message that is due now, with every alarm that lasts. Empty: there is nothing to say. */
+  /** Returns the items of the message that is due now, with the alarms that last. Empty: there is nothing to say. */
   observe(seen: Observation, nowMs: number): readonly NewsItem[] {
     const term = seen.role === 'leader' ? seen.term : undefined;
     this.#track(this.#foundIn(seen), seen.role, term === undefined || term !== this.#term, nowMs);
@@ -68,7 +70,10 @@ export class AlarmNews {
     // An alarm that has not lasted yet joins a new one, so that it needs no message of its own a little later.
     const hasRaised = known.some(({ stage }) => stage === 'due');
     const items = known
-      .filter(({ stage }) => stage !== 'waiting' || hasRaised)
+      .filter(
+        ({ stage, sinceMs = nowMs }) =>
+          stage !== 'waiting' || (hasRaised && nowMs - sinceMs >= JOINS_AFTER_MS),
+      )
       .map(({ kind, memberId, causes, stage, endsAtMs }): NewsItem => {
         const state = nowMs >= endsAtMs ? 'ended' : stage === 'posted' ? 'lasting' : 'raised';
         return { kind, memberId, causes, state };

@@ -81,6 +81,14 @@ describe('the webhook', () => {
     for (const [durationMs, seen] of routine) expect(await during(durationMs, seen)).toEqual([]);
   });
 
+  it('does not add the alarms of a rolling restart to an urgent one that a new leader repeats', async () => {
+    const { during } = start();
+    expect(await during(50 * SECOND_MS, leading(URGENT, ...MEMBER_DOWN))).toEqual([
+      'raised GRACE_PERIOD_SHORT',
+    ]);
+    expect(await during(HOUR_MS, leading(URGENT))).toEqual([]);
+  });
+
   it('makes one message of a storm, and keeps a minute between two', async () => {
     const { during } = start();
     const storm = [URGENT, alarm('PURGES_AWAIT_APPROVAL')];
