@@ -31,7 +31,7 @@ const RECORD_EVERY_MS = MINUTE_MS;
 const UPLOADED_AFTER_MS = 5 * MINUTE_MS;
 /** For an objection that no session has made. */
 const NO_SESSION = 0;
-/** It is stored, and identifies the pause that stands for a report until a record or a discard replaces it. */
+/** It is stored, and identifies the pause that stands for a report until a record replaces it. */
 const PAUSE_REASON = 'it has received events since its delete, and a purge would remove those too';
 
 interface Unrecorded {
@@ -114,10 +114,8 @@ export class ReportedEvents {
         if (ok && this.#unrecorded.get(incarnation) === events) this.#unrecorded.delete(incarnation);
       } else if (!stream.purge.paused) await propose(pause(stream, true));
       const now = this.#stream(incarnation);
-      if (
-        now?.purge.pause?.reason === PAUSE_REASON &&
-        (now.lateEvents !== undefined || now.purge.discardNewWrites)
-      )
+      // A discard does not end the pause, because a person's later pause is not stored beside it.
+      if (now?.lateEvents !== undefined && now.purge.pause?.reason === PAUSE_REASON)
         await propose(pause(now, false));
     }
   }

@@ -83,17 +83,13 @@ it('pauses only a stream in use while the level allows no record, so that a rest
   expect(readStreamByIncarnation(world.catalog.store, idle.incarnation)?.purge.paused).toBe(false);
 });
 
-it.each([
-  ['its own pause', false],
-  ["no person's pause", true],
-])('ends %s after a discard', async (_what, isPausedByPerson) => {
-  if (isPausedByPerson) world.apply(pause('web', true));
+it("keeps its pause after a discard, because it may stand for a person's pause too", async () => {
   await report({ incarnation, agoMs: 0 });
   await world.clock.advance(1_000);
-  expect(stream().purge.paused).toBe(true);
+  world.apply(pause('web', true));
   world.apply({ kind: 'retryPurge', tenant: '', name: 'web', incarnation, discardNewWrites: true });
   await world.clock.advance(1_000);
-  expect(stream().purge.paused).toBe(isPausedByPerson);
+  expect(stream().purge.paused).toBe(true);
 });
 
 it("leaves a person's pause when it records the events", async () => {
