@@ -138,8 +138,10 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
           shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
         shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
       }
-      const note = (guard: keyof typeof held): number =>
-        stream.hold === undefined ? tombstones[guard].push(revision) : held[guard]++;
+      const note = (guard: keyof typeof held): void => {
+        if (stream.hold === undefined) tombstones[guard].push(revision);
+        else held[guard]++;
+      };
       if (stream.awaitsApproval === true) note('awaitingApproval');
       if (hasUnapprovedShortGrace(stream)) note('gracePeriodRaised');
       if (stream.purge.phase === 'BLOCKED') blocked.push(stream.incarnation);
