@@ -152,6 +152,7 @@ export class SessionKeeper {
   #hasBegun = false;
   #confirmedRevision = 0;
   #awaitedRevision = 0;
+  #hurriedRevision = 0;
   /** From the latest answer: see `ConfirmedReport`. Before the first one, every delete is in doubt. */
   inheritedRevision = Infinity;
   #held: HeldSession | undefined;
@@ -207,6 +208,11 @@ export class SessionKeeper {
     this.#nudgeIfWorthIt();
   }
 
+  /** A purge waits for this revision, although the leader's answers do not say so. It takes effect at the next {@link notify}. */
+  hurryUpTo(revision: number): void {
+    this.#hurriedRevision = revision;
+  }
+
   #nudgeIfWorthIt(): void {
     // Only a change that a purge waits for gets a report of its own. Others wait for the next regular report.
     if (this.#held === undefined) return;
@@ -215,7 +221,7 @@ export class SessionKeeper {
       this.#held.nudge();
     const report = this.#deps.report(this.#reportedRevision);
     if (report === undefined) return;
-    const isAwaited = this.#awaitedRevision > this.#confirmedRevision;
+    const isAwaited = Math.max(this.#awaitedRevision, this.#hurriedRevision) > this.#confirmedRevision;
     const hasDrained = isAwaited && report.drainedRevision > this.#confirmedRevision;
     if (hasDrained || !isSame(report.takenUp, this.#report?.takenUp ?? [])) this.#held.nudge();
     else if (!isDeepStrictEqual(report.confirmations ?? NO_CONFIRMATIONS, this.#sentConfirmations))
@@ -273,6 +279,7 @@ export class SessionKeeper {
     this.#reportedRevision = 0;
     this.#confirmedRevision = 0;
     this.#awaitedRevision = 0;
+    this.#hurriedRevision = 0;
     this.#report = undefined;
     node?.sessionEnded();
     return end;

@@ -350,8 +350,9 @@ export class CatalogLink {
       this.#writes.closed(key, revision);
       this.lateEvents.hurryIfMissed(key);
     }
-    // The purge waits for this report.
-    if (closed.length > 0) this.#held?.nudge();
+    // The purge waits for a report that covers these.
+    if (closed.length > 0)
+      this.#keeper.hurryUpTo(closed.reduce((latest, { revision }) => Math.max(latest, revision), 0));
     if (nowMs - this.#prunedMs >= PRUNE_EVERY_MS) {
       this.#prunedMs = nowMs;
       this.states.prune();
