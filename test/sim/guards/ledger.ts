@@ -121,7 +121,13 @@ export class Ledger {
       ...fresh,
     };
     this.#account.incarnations.set(incarnation, record);
-    const role = ROLE_FOR[command.kind];
+    // The leader itself adopts a new stream that a sweep finds below a purged prefix.
+    const isOwnAdoption =
+      command.kind === 'adoptStream' &&
+      command.state === 'ACTIVE' &&
+      by === undefined &&
+      this.incarnations.some((each) => each.prefix === prefix && each.state === 'PURGED');
+    const role = isOwnAdoption ? undefined : ROLE_FOR[command.kind];
     if (role !== undefined && !hasRight(by, role, tenant)) return `${by} has no right to it`;
     return this.#incarnationChanged(record, command, stream, trueMs);
   }
