@@ -1,6 +1,6 @@
 /** What the earlier checks of a world could see, and so which losses a later one may and must report. */
 import type { StreamCheck } from '../../../src/reports/check/findings.js';
-import { dayOfKey } from './files.js';
+import { dayOfKey, HOUR_MS } from './files.js';
 import { POLICY_KEY, PREFIX, type StreamState } from './stream-state.js';
 
 /** The stream during one check. */
@@ -32,17 +32,19 @@ export class Losses {
 
   /** `mayBeExpired`: some policy of this world covers the day. */
   observe(add: AddFact, rememberedDays: number | undefined, mayBeExpired: (day: string) => boolean): void {
-    const { data, snapshots, writtenMs, expired, policy } = this.#state;
+    const { data, snapshots, writtenMs, expired, policy, deletedData, snapshotLossesMs } = this.#state;
     this.#look();
     for (const [key, days] of expired) if ((rememberedDays ?? Infinity) <= days) this.#explained.add(key);
     // A stated limit: a policy that was in force only between two checks explains nothing.
-    const isLost = (key: string): boolean =>
-      !data.has(key) &&
-      !this.#explained.has(key) &&
-      !(typeof policy === 'number' && policy <= (expired.get(key) ?? 0));
+    const isGoneWithoutPolicy = (key: string): boolean =>
+      !data.has(key) && !(typeof policy === 'number' && policy <= (expired.get(key) ?? 0));
+    const isLost = (key: string): boolean => isGoneWithoutPolicy(key) && !this.#explained.has(key);
     const due = new Map<string, boolean>();
-    if (this.#state.hasLostSnapshot)
-      for (const key of this.#state.deletedData) if (isLost(key)) due.set(dayOfKey(key), false);
+    for (const [key, deletedMs] of snapshotLossesMs.length > 0 ? deletedData : []) {
+      // Another one: once its policy is gone, a day that expired within an hour of the stream's delete looks like a part of that.
+      const isNearLoss = snapshotLossesMs.some((lostMs) => Math.abs(lostMs - deletedMs) < HOUR_MS);
+      if (isLost(key) || (isNearLoss && isGoneWithoutPolicy(key))) due.set(dayOfKey(key), false);
+    }
     for (const sight of this.#earlier) {
       for (const day of new Set([...sight.ever].filter(isLost).map(dayOfKey))) {
         const always = sight.always.filter((key) => dayOfKey(key) === day);

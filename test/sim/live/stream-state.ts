@@ -22,9 +22,10 @@ export class StreamState {
   readonly replaced: string[] = [];
   /** Data files that retention has deleted, with the days of its policy. */
   readonly expired = new Map<string, number>();
-  /** Data files that were deleted at some time. A bucket with versions shows that, even if no check saw them. */
-  readonly deletedData = new Set<string>();
-  hasLostSnapshot = false;
+  /** Data files that were deleted, with the time. A bucket with versions shows that, even if no check saw them. */
+  readonly deletedData = new Map<string, number>();
+  /** When snapshots were deleted. */
+  readonly snapshotLossesMs: number[] = [];
   /** Snapshots and manifests whose paths lead to another folder. */
   readonly misleading = new Set<string>();
   /** What the paths in metadata have before the key. A local disk has its directory there. */
@@ -108,8 +109,8 @@ export class StreamState {
   remove(key: string): void {
     if (!this.writtenMs.has(key)) return;
     this.#bucket.remove(key);
-    if (this.data.has(key)) this.deletedData.add(key);
-    this.hasLostSnapshot ||= this.snapshots.has(key);
+    if (this.data.has(key)) this.deletedData.set(key, this.#timeline.nowMs);
+    if (this.snapshots.has(key)) this.snapshotLossesMs.push(this.#timeline.nowMs);
     for (const kept of [
       this.writtenMs,
       this.data,
