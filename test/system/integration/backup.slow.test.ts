@@ -27,7 +27,7 @@ async function started(options: Parameters<typeof testCluster>[0] = {}): Promise
 
 async function run(...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runProgram(args);
-  expect([args[0], code, stderr]).toEqual([args[0], EXIT_STATUS.OK, expect.any(String)]);
+  expect([args[0], code, stderr], stdout).toEqual([args[0], EXIT_STATUS.OK, expect.any(String)]);
   return stdout;
 }
 
@@ -77,6 +77,8 @@ it('restores every write that was acknowledged before the backup, and purges not
   };
   expect(streamCounts).toMatchObject({ ACTIVE: acknowledged.size + 1, DELETED: 1 });
   for (const { options } of old.cluster.members) await rm(options.dataDirectory, { recursive: true });
+  // After 10 s the leader saves a newer backup of its own, which would block the end of the recovery.
+  await rm(join(bucket, '.sexton', 'backups'), { recursive: true, force: true });
 
   const restored = await started({
     clusterId: 'restored',
