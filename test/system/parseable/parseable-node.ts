@@ -58,16 +58,6 @@ export class ParseableNode {
     return (JSON.parse(text) as readonly { readonly number: number }[]).map(({ number }) => number);
   }
 
-  /** Sends an OTLP request without events. The open-source 2.9.5 refuses it. */
-  async acceptsProtobuf(): Promise<boolean> {
-    const headers = {
-      'content-type': 'application/x-protobuf',
-      'x-p-stream': 'probe',
-      'x-p-log-source': 'otel-logs',
-    };
-    return (await this.#call('POST', '/v1/logs', undefined, headers)).status === 200;
-  }
-
   /** `spans`: an OTLP request in JSON. The answer's status. */
   async trace(stream: string, spans: object): Promise<number> {
     const headers = { 'x-p-stream': stream, 'x-p-log-source': 'otel-traces' };

@@ -1,4 +1,5 @@
 /** Plays the incidents inside the namespaces that `main.ts` has made. Each gets a fresh deployment. */
+import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,7 +12,7 @@ import { USUAL } from '../parseable/settings.js';
 import { say } from '../parseable/waiting.js';
 import { World } from '../parseable/world.js';
 import { type Incident, INCIDENTS, LONG_OUTAGE, type Outcome } from './incidents.js';
-import { type Shipper, SHIPPERS } from './shippers.js';
+import { SHIPPERS } from './shippers.js';
 import { type Sender, sendersOf, Traffic } from './traffic.js';
 import { countOf, hasFailed, type Row, tableOf } from './verdict.js';
 
@@ -31,17 +32,12 @@ const CALM_MS = 5_000;
 
 if (process.pid !== 1) throw new Error('run.ts changes the network and the mounts; start it through main.ts');
 const options = JSON.parse(process.argv[2] ?? '') as RunOptions;
-const skipped = new Set<Shipper>();
+const shippers = SHIPPERS.filter(({ variable }) => variable in options.programs);
 
-async function usableShippers({ ingest }: World, credentials: Credentials): Promise<readonly Shipper[]> {
-  // Each node now remembers the login. Otherwise it would hash the password for all shippers at once, and answer some too late.
-  const [acceptsProtobuf] = await Promise.all(
-    ingest.map(({ url }) => new ParseableNode(url, credentials).acceptsProtobuf()),
-  );
-  const present = SHIPPERS.filter(({ variable }) => variable in options.programs);
-  if (acceptsProtobuf !== true)
-    for (const shipper of present) if (shipper.protocol === 'otlp-protobuf') skipped.add(shipper);
-  return present.filter((shipper) => !skipped.has(shipper));
+/** Otherwise a node would hash the password for all shippers at once, and answer some too late. */
+async function logInOnce({ ingest }: World, credentials: Credentials): Promise<void> {
+  for (const { url } of ingest)
+    assert.equal(await new ParseableNode(url, credentials).ingest('probe', [{ number: 0 }]), 200);
 }
 
 function rowsOf(
@@ -84,11 +80,8 @@ async function play(network: Network, incident: Incident): Promise<readonly Row[
   const deployment = await createDeployment(group, network, options.parseable, directory);
   const world = await World.open(USUAL, deployment, directory);
   const credentials = await world.query.createShipper('shipper');
-  const senders = sendersOf(
-    await usableShippers(world, credentials),
-    isHeavy ? ['gateway'] : ['direct', 'gateway'],
-    deletes !== undefined,
-  );
+  await logInOnce(world, credentials);
+  const senders = sendersOf(shippers, isHeavy ? ['gateway'] : ['direct', 'gateway'], deletes !== undefined);
   const deleted = senders.flatMap(({ route, streams }) => (route === 'gateway' ? streams.slice(1) : []));
   const traffic = new Traffic(world, senders, directory);
   try {
@@ -131,7 +124,6 @@ await store.kill();
 
 const rows = incidents.flatMap((incident) => results.get(incident) ?? []);
 const passed = [...results.values()].filter((each) => !each.some(hasFailed)).length;
-const skips = [...skipped].map(({ name }) => `NOT RUN: ${name}, because this Parseable refuses protobuf\n`);
-const report = `\n${tableOf(rows)}${skips.join('')}${passed} passed, ${incidents.length - passed} failed\n`;
+const report = `\n${tableOf(rows)}${passed} passed, ${incidents.length - passed} failed\n`;
 // A failed incident may have left timers and processes, which must not keep the run alive.
 process.stdout.write(report, () => process.exit(passed === incidents.length ? 0 : 1));

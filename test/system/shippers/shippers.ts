@@ -24,7 +24,7 @@ export interface Shipper {
   readonly heading: string;
   /** It has the path of the program. */
   readonly variable: string;
-  readonly protocol: 'json' | 'otlp-json' | 'otlp-protobuf';
+  readonly protocol: 'json' | 'otlp-json';
   /** Where Parseable puts the line. */
   readonly column: string;
   /** With default settings, it loses nothing in an outage up to this long. */
@@ -73,13 +73,6 @@ const yamlOf = (title: string, tuning: Tuning, target: Target): unknown =>
   blocksOf(title, tuning, target)
     .map((block): unknown => parse(block))
     .reduce(merged);
-
-const FLUENT_BIT = {
-  variable: 'SEXTON_TEST_FLUENT_BIT',
-  retriesForMs: 5_000,
-  settingsFile: 'fluent-bit.yaml',
-  args: (settingsFile: string) => ['--config', settingsFile],
-};
 
 export const SHIPPERS: readonly Shipper[] = [
   {
@@ -132,23 +125,14 @@ export const SHIPPERS: readonly Shipper[] = [
     args: (settingsFile) => [`--config=${settingsFile}`],
   },
   {
-    ...FLUENT_BIT,
-    name: 'fluent-bit-http',
+    name: 'fluent-bit',
     heading: 'Fluent Bit',
+    variable: 'SEXTON_TEST_FLUENT_BIT',
     protocol: 'json',
     column: 'log',
+    retriesForMs: 5_000,
+    settingsFile: 'fluent-bit.yaml',
     settings: (tuning, target) => stringify(yamlOf('Fluent Bit', tuning, target)),
-  },
-  {
-    ...FLUENT_BIT,
-    name: 'fluent-bit-otlp',
-    heading: 'Fluent Bit, OTLP',
-    protocol: 'otlp-protobuf',
-    column: 'body',
-    settings: (tuning, target) => {
-      const settings = yamlOf('Fluent Bit', tuning, target) as { pipeline: { outputs: unknown } };
-      settings.pipeline.outputs = yamlOf('Its OpenTelemetry output', tuning, target);
-      return stringify(settings);
-    },
+    args: (settingsFile) => ['--config', settingsFile],
   },
 ];

@@ -17,10 +17,9 @@ export interface Stream {
 
 const MOVED = '/moved';
 
-/** The lines are readable in JSON and protobuf alike. */
 function numbersIn({ headers }: IncomingMessage, body: Buffer): number[] {
   const text = String(headers['content-encoding'] === 'gzip' ? gunzipSync(body) : body);
-  if (headers['content-type'] !== 'application/x-protobuf') assert.equal(typeof JSON.parse(text), 'object');
+  assert.equal(typeof JSON.parse(text), 'object');
   return [...text.matchAll(/event (\d+) /g)].map(([, number]) => Number(number));
 }
 
