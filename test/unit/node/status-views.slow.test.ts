@@ -291,7 +291,13 @@ describe('the leader, of streams that live on', () => {
       { ...call(), requestId: undefined },
     );
     const marked = { tenant: '', name: 'web', stream, key: '.tombstones/web/.tombstone' };
-    const markedStreams = [marked, ...Array.from({ length: 21 }, () => ({ ...marked, stream: undefined }))];
+    const others = Array.from({ length: 21 }, (_, at) => ({
+      tenant: '',
+      name: `s${at}`,
+      stream: undefined,
+      key: `.tombstones/s${at}/.tombstone`,
+    }));
+    const markedStreams = [marked, ...others];
     purges = { ...purges, markedStreams: markedStreams.toReversed(), markersProblem: 'cannot list' };
     const view = await leader.cluster.leaderView();
     const alarms = view?.alarms.filter(({ kind }) => kind === 'DELETE_PENDING') ?? [];
@@ -301,6 +307,10 @@ describe('the leader, of streams that live on', () => {
     );
     expect(alarms[1]?.message).toContain('not adopted');
     expect(alarms[20]?.message).toContain('the other 2');
+    // The webhook must notice each new marker, also beyond the limit.
+    expect(new Set(alarms.flatMap(({ subjects }) => subjects))).toEqual(
+      new Set(markedStreams.map(({ key }) => key)),
+    );
     expect(view?.alarms.find(({ kind }) => kind === 'SCAN_FAILING')?.message).toMatch(/^cannot list/);
   });
 

@@ -79,6 +79,19 @@ describe('a hold', () => {
     expect(alarms()).toContain('1 held stream on http://node:8000 (the helper is silent)');
   });
 
+  it('is a new subject of the alarm when it replaces another', async () => {
+    const subjects = () =>
+      world.service.nodes.alarms().find(({ kind }) => kind === 'RETENTION_NOT_SUSPENDED')?.subjects;
+    const id = await open('STANDALONE');
+    const retentionProblem = 'answered 500';
+    world.apply(hold('web'));
+    await report(id, { retentionProblem });
+    expect(subjects()).toEqual([web]);
+    world.apply(hold('api'));
+    await report(id, { retentionProblem, safeHolds: [web] });
+    expect(subjects()).toEqual([web + 1]);
+  });
+
   it('is not confirmed by a report about an earlier hold', async () => {
     const id = await open('STANDALONE');
     world.apply(hold('web'));
