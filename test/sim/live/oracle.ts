@@ -53,7 +53,8 @@ export class Oracle {
   readonly #entriesBefore: ReadonlySet<Entry>;
   #alwaysDue: Set<string> | undefined;
   #revision = -1;
-  #oldestDayEver = '9';
+  /** Each day that was the oldest one with an entry at some moment. */
+  readonly #oldestDays = new Set<string>();
 
   constructor(scene: Scene, policySeen: PolicySeen) {
     this.#scene = scene;
@@ -202,7 +203,7 @@ export class Oracle {
     const isMoving = (key: string): boolean =>
       expiring.includes(dayOfKey(key)) || (isUploading(key) && !this.#isSettled(key));
     const oldestDay = entered.map(dayOfKey).sort()[0] ?? '9';
-    if (oldestDay < this.#oldestDayEver) this.#oldestDayEver = oldestDay;
+    this.#oldestDays.add(oldestDay);
     const visible = new Map<string, DataFile[]>();
     const invisible = new Map<string, DataFile>();
     for (const [snapshot, entries] of state.snapshots) {
@@ -237,12 +238,14 @@ export class Oracle {
         else if (twice !== undefined) add('DUPLICATE_FILE', file.rows);
       } else if (!isMoving(key)) {
         const day = dayOfKey(key);
-        const isOldFormat =
-          day < oldestDay && ![...state.manifests.keys()].some((one) => dayOfKey(one) === day);
+        const hasManifest = [...state.manifests.keys()].some((one) => dayOfKey(one) === day);
+        const kindBeside = (oldest: string): string =>
+          day < oldest && !hasManifest ? 'DAY_WITHOUT_MANIFESTS' : 'FILE_IN_NO_MANIFEST';
         if (invisible.has(key)) add('MANIFEST_IN_NO_SNAPSHOT', invisible.get(key)?.rows);
-        else add(isOldFormat ? 'DAY_WITHOUT_MANIFESTS' : 'FILE_IN_NO_MANIFEST');
+        else add(kindBeside(oldestDay));
         // The check compares the day with the entries that it read first.
-        if (isOldFormat && day >= this.#oldestDayEver) facts.set(fact('FILE_IN_NO_MANIFEST', key), false);
+        for (const earlier of this.#oldestDays)
+          if (kindBeside(earlier) !== kindBeside(oldestDay)) facts.set(fact(kindBeside(earlier), key), false);
       }
     }
     for (const [manifest, files] of state.manifests) {

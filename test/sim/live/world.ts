@@ -27,9 +27,12 @@ export interface WorldResult {
 
 export async function runWorld(seed: number): Promise<WorldResult> {
   const world = new World(new Prng(seed).fork('live'));
+  // As one accident among many, this hardly ever comes between a check and a run of retention.
+  const losesPolicy = seed % 20 === 10;
   const violations: string[] = [];
   const checks: StreamCheck[] = [];
   for (let round = 0; round < CHECKS && checks.at(-1)?.scope !== 'GONE'; round++) {
+    if (losesPolicy && round === 1) world.losePolicy();
     world.live(round === 0 ? 16 : 3);
     checks.push(await world.check(checks.at(-1)?.memo, violations));
   }
@@ -79,6 +82,10 @@ class World {
     const toMidnightMs = prng.pick([0, this.#writer.msToMidnight, DAY_MS - (timeline.nowMs % DAY_MS)]);
     timeline.advance(Math.max(0, toMidnightMs + prng.between(-10_000, 10_000)));
     if (prng.chance(0.3)) this.#act();
+  }
+
+  losePolicy(): void {
+    this.#setPolicy('absent');
   }
 
   async check(previous: CheckMemo | undefined, violations: string[]): Promise<StreamCheck> {
@@ -281,7 +288,7 @@ class World {
       withOne(state.data.keys(), (key) => this.#beginWipe(dayOfKey(key))),
       () => prng.chance(0.3) && state.put(BLOCKER_KEY, 1),
       () => state.putData(dataKey(PREFIX, '2026-01-31', 'old'), 500),
-      () => this.#setPolicy('absent'),
+      () => this.losePolicy(),
       () => this.#abandonUpload(),
       withOne([...state.manifests.keys(), ...state.snapshots.keys()], (key) => state.mislead(key)),
       withOne(state.data.keys(), (key) => this.#removeAll(`${PREFIX}date=${dayOfKey(key)}/`)),
