@@ -15,7 +15,7 @@ import { counted, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
 import { asListed, changeEach, confirmMany, isYes, previewOf, selectStreams } from './many-streams.js';
-import { hasDefaultPrefix, purgedBeforeNote } from './newer-stream.js';
+import { hasDefaultPrefix, purgedBeforeNote, withAdoption } from './newer-stream.js';
 import { printChange } from './other-incarnations.js';
 import { requireOneOrMany, selectedStream, ETAG, incarnationFlag } from './selection.js';
 
@@ -54,7 +54,13 @@ export const deleteCommand = clientCommand({
   validate: (command, _flags, name: string | undefined) =>
     requireOneOrMany(command, name, ['namePrefix'], ['tenant']),
   run: (io, flags, client, name) =>
-    name === undefined ? deleteMany(io, flags, client) : deleteOne(io, name, flags, client),
+    name === undefined
+      ? deleteMany(io, flags, client)
+      : deleteOne(io, name, flags, client).catch((error: unknown) => {
+          throw flags.incarnation === undefined
+            ? withAdoption(error, selectedStream(name, flags), 'delete')
+            : error;
+        }),
 });
 
 async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: SextonClient): Promise<number> {

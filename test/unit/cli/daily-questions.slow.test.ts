@@ -180,7 +180,10 @@ it('an advised command runs for a name that looks like a flag', async () => {
   });
 });
 
-it('a hold of an unknown name says how to adopt the stream', async () => {
+it('a hold or a delete of an unknown name says how to adopt the stream', async () => {
+  expect((await sexton('stream delete fresh')).stderr).toMatch(
+    /'sexton adopt fresh --yes', and repeat the delete/,
+  );
   expect((await sexton('stream hold fresh --reason x')).stderr).toMatch(
     /'sexton adopt fresh --yes', and repeat the hold/,
   );
