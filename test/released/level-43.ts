@@ -3,11 +3,14 @@ import { cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { witnessesOf } from '../../src/backup/backup-names.js';
 import { fillLevel44, hasLevel44 } from './level-44.js';
+import { hasLevel46 } from './level-46.js';
 import { memberRunner, type Run, until } from './program.js';
 import { listStreams, pack, type Stored } from './recording.js';
 import type { Release } from './releases.js';
 
 export const hasLevel43 = ({ featureLevel = 0 }: Release): boolean => featureLevel >= 43;
+/** From level 46 on, the witnesses have this hold of `web` in their record of protections. */
+export const RECORDED_HOLD = 'case-in-the-record';
 
 /** Replaces the data directory with its earlier copy. */
 export async function rollBack(directory: string): Promise<void> {
@@ -27,9 +30,15 @@ export async function recordWitnesses(
   const withMember = memberRunner(checkout, directory);
   const backupTo = [`--backup-to=${backups}`];
 
+  const latestGeneration = async (): Promise<number> =>
+    witnessesOf('released', await readdir(backups)).at(-1)?.generation ?? 0;
+
   async function runUntilWitnessed(run: Run, line: string): Promise<void> {
+    const generation = await latestGeneration();
     const { revision } = JSON.parse(await run(`${line} --output=json`)) as { revision: number };
     await until(`'${line}' has a witness`, async () => {
+      // From level 46 on, a witness follows no backup, and has no revision.
+      if (hasLevel46(release)) return (await latestGeneration()) > generation;
       const names = await readdir(backups);
       return witnessesOf('released', names).some(({ follows }) => (follows?.revision ?? 0) >= revision);
     });
@@ -45,6 +54,7 @@ export async function recordWitnesses(
     );
     await run('purge resume --all --yes');
     await runUntilWitnessed(run, 'stream delete web --grace-period=3650d --yes');
+    if (hasLevel46(release)) await run(`stream hold web --reason=${RECORDED_HOLD}`);
     return listStreams(checkout, member);
   });
   if (hasLevel44(release)) streams = await fillLevel44(checkout, directory);

@@ -8,6 +8,7 @@ import { buildRelease } from './build.js';
 import { hasIncidents, recordIncidents } from './incidents.js';
 import { hasLevel42, recordRecovery } from './level-42.js';
 import { hasLevel43, recordWitnesses } from './level-43.js';
+import { fillLevel46, hasLevel46 } from './level-46.js';
 import {
   fillLevels30To33,
   hasLevels30To33,
@@ -109,6 +110,7 @@ async function recordMember(release: Release, checkout: string, directory: strin
   try {
     await levelAgreed(client, release);
     if (isRecent) await fillLevels30To33(release, client, run);
+    if (hasLevel46(release)) await fillLevel46(client, run, TEN_YEARS_MS);
     await fill(client, join(directory, 'bucket'));
     // Level 34: the decision to discard new writes, for a stream that no restore has touched.
     if ((release.featureLevel ?? 0) >= 34) await run('purge retry deleted --discard-new-writes');

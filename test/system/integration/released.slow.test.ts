@@ -1,8 +1,9 @@
 /** The two promises to users, against the recordings of a release: what it stored opens whole, and what the last one's user pages show still exists. */
 import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { witnessesOf } from '../../../src/backup/backup-names.js';
 import { readGeneration } from '../../../src/catalog/cluster/generation.js';
 import { isInherited, isPausedInRecovery, readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
@@ -12,6 +13,7 @@ import { SextonClient, type Stream } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { parseOwnerMarker } from '../../../src/objectstore/owner-marker.js';
 import { assertDefined } from '../../../src/shared/assert.js';
+import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { asIncarnation } from '../../../src/shared/ids.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
@@ -19,8 +21,9 @@ import { REPOSITORY } from '../../released/build.js';
 import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';
 import { hasLevel42, QUERY_NODE } from '../../released/level-42.js';
-import { hasLevel43, rollBack } from '../../released/level-43.js';
+import { hasLevel43, RECORDED_HOLD, rollBack } from '../../released/level-43.js';
 import { hasLevel44, OCCUPIED_FOLDERS } from '../../released/level-44.js';
+import { DELETE_NOTE, hasLevel46, SENDER } from '../../released/level-46.js';
 import { hasLevels30To33 } from '../../released/levels-30-to-33.js';
 import { command, createCluster, MEMBER_FLAGS, startMember } from '../../released/program.js';
 import { recordedSurface } from '../../released/recorded-surface.js';
@@ -191,7 +194,7 @@ it.each(OPENED.filter(hasIncidents))(
     expect(readMeta(catalog)).toMatchObject({
       purgesPaused: true,
       pausedByRestore: true,
-      outdatedBecause: expect.stringMatching(/released-\w+\.backup/),
+      outdatedBecause: expect.stringMatching(/released-\w+\.backup|shows changes up to 20/),
       pause: { reason: 'ticket-40' },
     });
     expect(recordOf(findStream(streams, 'behind')).deleteLagMs).toBeGreaterThan(CLOCK_ERROR_MS / 2);
@@ -223,8 +226,11 @@ describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
     expect(await listStreams(REPOSITORY, member)).toMatchObject(streams);
 
     const { catalog, recordOf } = await catalogOf(member, 'released');
-    const witnessed = Object.keys(files).flatMap((name) => /\.(\d+)\.\d+\.witness$/.exec(name)?.[1] ?? []);
-    expect(readGeneration(catalog)).toBe(Math.max(...witnessed.map(Number)));
+    const witnesses = witnessesOf(
+      'released',
+      Object.keys(files).map((path) => basename(path)),
+    );
+    expect(readGeneration(catalog)).toBe(witnesses.at(-1)?.generation);
     expect(isPausedInRecovery(recordOf(findStream(streams, 'web')))).toBe(true);
   });
 
@@ -259,6 +265,40 @@ it.each(OPENED.filter(hasLevel44))(
     expect(isPausedInRecovery(recordOf(skipping))).toBe(true);
   },
 );
+
+describe.each(OPENED.filter(hasLevel46))('release $name', (release) => {
+  it('stored the note of a delete, late events, a released hold and an empty default prefix, which open whole', async () => {
+    const { streams } = await unpack(release, directory);
+    member = await startMember(REPOSITORY, directory);
+    const { receipts } = await showGuards(REPOSITORY, member);
+    expect(receipts).toContainEqual(expect.objectContaining({ name: 'noted', deleteNote: DELETE_NOTE }));
+
+    const { recordOf } = await catalogOf(member, 'released');
+    expect(recordOf(findStream(streams, 'late'))).toMatchObject({
+      deleteNote: DELETE_NOTE,
+      lateEvents: { sender: SENDER },
+      wasHeld: true,
+      origin: 'CREATED_EMPTY',
+    });
+  });
+
+  it('left a record that names a hold which a rollback has lost', async () => {
+    await unpack(release, directory, 'witnesses.json');
+    await rollBack(directory);
+    const backups = join(directory, 'backups');
+    for (const name of await readdir(backups)) if (!name.endsWith('.witness')) await rm(join(backups, name));
+    member = await startMember(REPOSITORY, directory, 'released', [`--backup-to=${backups}`]);
+    const endpoints = `--endpoints=${member.endpoint}`;
+    await expect.poll(() => command(REPOSITORY, ['status', endpoints])).toContain('PAUSED_AFTER_RESTORE');
+    await command(REPOSITORY, ['purge', 'resume', '--all', '--yes', endpoints]);
+    const blockers = await command(
+      REPOSITORY,
+      ['purge', 'finish-recovery', endpoints],
+      [EXIT_STATUS.REFUSED],
+    );
+    expect(blockers).toContain(RECORDED_HOLD);
+  });
+});
 
 it("every command, field, metric and route that the last release's user pages show still exists", async () => {
   const { shown = {} } = await unpack(RELEASES.at(-1)!, directory);
