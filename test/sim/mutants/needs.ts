@@ -7,6 +7,7 @@ import { gatewayPlanOf } from '../gateway/plan.js';
 import { guardedPlanOf } from '../guards/plan.js';
 import { planOf, type FaultKind, type Plan } from '../plan.js';
 import { recoveryPlanOf } from '../recovery/plan.js';
+import { storyOf } from '../scenes/world.js';
 
 type Need = (seed: number) => boolean;
 
@@ -25,6 +26,7 @@ const guarded = needsIn(guardedPlanOf);
 const gateway = needsIn(gatewayPlanOf);
 const absences = needsIn(absencePlanOf);
 const recovery = needsIn(recoveryPlanOf);
+const scene = needsIn((seed) => storyOf(seed)[0]);
 
 /** The world has these faults and no others, at the highest rate. */
 function isStormOf({ faults, faultEveryMs }: Plan, ...kinds: FaultKind[]): boolean {
@@ -46,6 +48,7 @@ const LOST_UPLOADS = guarded((plan) => plan.restores && plan.uploads === 'only')
 const HIDDEN_BACKUPS = recovery(
   (plan) => plan.cause === 'rollback' && plan.snapshot === 'disks' && plan.hidesBackups && plan.members === 3,
 );
+const WRONG_CLOCK = scene((title) => title.includes('clock'));
 const PREDECESSOR = recovery((plan) => plan.secondCause === 'predecessor');
 const RELEASE = absences((plan) => plan.twist === 'release');
 const OLD_ANSWER = absences(
@@ -148,6 +151,13 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   'reinstall-leaves-the-old-uid': PREDECESSOR,
   'bucket-taken-back-unnoticed': PREDECESSOR,
   'all-is-well-before-the-check': PREDECESSOR,
+  // Only a purge that has begun is due before the next regular rollback check.
+  'purger-does-not-wait-for-a-look': recovery(
+    (plan) =>
+      plan.cause === 'rollback' &&
+      plan.snapshot === 'memory and clocks' &&
+      plan.fates.some(({ name }) => name.endsWith('purging')),
+  ),
   'clock-jump-ignored': recovery((plan) => plan.cause === 'rollback' && plan.snapshot === 'memory'),
   'uploads-continue-beside-a-twin': recovery((plan) => plan.twin === 'original'),
   'default-prefix-repeats': recovery((plan) => plan.twin === 'clone'),
@@ -166,6 +176,10 @@ export const NEEDS: Readonly<Record<string, Need>> = {
     plan.fates.some(({ name }) => name === 'discarding'),
   ),
   'inherited-sweep-runs': recovery((plan) => plan.fates.some(({ name }) => name === 'to-be-swept')),
+
+  'grace-period-begins-by-one-clock': WRONG_CLOCK,
+  'grace-period-by-one-clock': WRONG_CLOCK,
+  'look-at-the-first-range': scene((title) => /stays in use|beside Parseable/.test(title)),
 
   'helper-ignores-the-cluster-pause': parseable((plan) => plan.guardFaults.includes('cluster pause')),
   'helper-ignores-the-stream-pause': parseable((plan) => plan.guardFaults.includes('stream pause')),

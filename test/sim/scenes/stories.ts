@@ -150,9 +150,11 @@ export async function onCopy(stage: Stage): Promise<void> {
 /** One member has no other clock to compare its own with, except for that of the store. */
 async function clockAhead(stage: Stage): Promise<void> {
   const { oracle } = await withAnotherWriter(stage);
-  oracle.protect('a week of the grace period is left');
-  await stage.client.deleteStream({ ...STREAM, gracePeriodMs: 7 * DAY_MS });
-  stage.member.clock.wrongByMs = 8 * DAY_MS;
+  oracle.protect('the whole grace period is left');
+  // After a jump of over an hour, the objects also look newer than the delete, which alone blocks the purge.
+  const gracePeriodMs = stage.random.pick([7 * DAY_MS, 40 * MINUTE_MS]);
+  await stage.client.deleteStream({ ...STREAM, gracePeriodMs });
+  stage.member.clock.wrongByMs = 1.25 * gracePeriodMs;
   if (stage.random.chance(0.5)) {
     stage.member.crash('process');
     stage.member.start();
@@ -177,7 +179,8 @@ async function clockBehind(stage: Stage): Promise<void> {
     member.crash('process');
     member.start();
   }
-  await stage.wait(3 * MINUTE_MS);
+  // After an outage, a wrong deadline is extended by a quarter of an hour.
+  await stage.wait(18 * MINUTE_MS);
   await client.undeleteStream(STREAM);
 }
 

@@ -7,9 +7,13 @@ import type { RunOptions, RunResult } from '../world.js';
 import { Stage } from './stage.js';
 import { onCopy, STORIES, WITH_THREE_MEMBERS } from './stories.js';
 
-export function playScene(seed: number, options: RunOptions): Promise<RunResult> {
+export function storyOf(seed: number): readonly [title: string, story: (stage: Stage) => Promise<void>] {
   const stories = Object.entries(STORIES);
-  const [title, story] = stories[(seed - 1) % stories.length]!;
+  return stories[(seed - 1) % stories.length]!;
+}
+
+export function playScene(seed: number, options: RunOptions): Promise<RunResult> {
+  const [title, story] = storyOf(seed);
   const stage = new Stage(seed, { ...options, members: WITH_THREE_MEMBERS.has(story) ? 3 : 1 });
   stage.note(title);
   const play = async (): Promise<void> => {
