@@ -51,6 +51,8 @@ class LateEvent {
       'missed delete': () => this.#missedDelete(),
       'earlier request': () => this.#earlierRequest(),
       discard: () => this.#discard(),
+      'discard in flight': () => this.#discardInFlight(),
+      'discard while away': () => this.#discardWhileAway(),
     }[story]();
     network.healAll();
     while (!this.#gateway.isStateKnown) await delay(clock, 500);
@@ -127,6 +129,31 @@ class LateEvent {
     await insist(clock, () => admin.retryPurge({ ...this.#stream, discardNewWrites: true }));
     await delay(clock, 3_000);
     this.#demand((await this.#send()) !== 'forwarded', 'a stream gets no events after a discard');
+  }
+
+  /** Events block the purge of their stream. Only a discard can therefore begin it while they are in flight. */
+  async #discardInFlight(): Promise<void> {
+    const { admin, clock } = this.#deps;
+    await this.#delete(1_500);
+    await delay(clock, 1_000);
+    for (let sent = 0; sent < 10; sent++) await this.#send();
+    await insist(clock, () => admin.retryPurge({ ...this.#stream, discardNewWrites: true }));
+    await delay(clock, SLACK_MS);
+  }
+
+  /** The gateway keeps its session, and forwards unchecked events until it hears of the delete. */
+  async #discardWhileAway(): Promise<void> {
+    const { admin, clock, network } = this.#deps;
+    this.#isolate();
+    await this.#delete(0);
+    await insist(clock, () => admin.retryPurge({ ...this.#stream, discardNewWrites: true }));
+    while (this.#gateway.isStateKnown) await delay(clock, 500);
+    network.healAll();
+    while (!this.#gateway.isStateKnown) {
+      await this.#send();
+      await delay(clock, 100);
+    }
+    await delay(clock, SLACK_MS);
   }
 
   #record(): StreamRecord | undefined {

@@ -24,6 +24,8 @@ const LATE_EVENT_STORIES = [
   'missed delete',
   'earlier request',
   'discard',
+  'discard in flight',
+  'discard while away',
 ] as const;
 export type LateEventStory = (typeof LATE_EVENT_STORIES)[number];
 

@@ -130,7 +130,8 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
       {
         file: DECIDE,
         find: 'const refused = unwritable(stream, knowledge);',
-        replace: 'const refused = stale === undefined ? unwritable(stream, knowledge) : undefined;',
+        replace:
+          'const refused = knowledge.unknownBecause === undefined ? unwritable(stream, knowledge) : undefined;',
       },
     ],
   },

@@ -49,6 +49,7 @@ const HIDDEN_BACKUPS = recovery(
   (plan) => plan.cause === 'rollback' && plan.snapshot === 'disks' && plan.hidesBackups && plan.members === 3,
 );
 const WRONG_CLOCK = scene((title) => title.includes('clock'));
+const DISCARD_WHILE_AWAY = gateway((plan) => plan.lateEvent === 'discard while away');
 const PREDECESSOR = recovery((plan) => plan.secondCause === 'predecessor');
 const RELEASE = absences((plan) => plan.twist === 'release');
 const OLD_ANSWER = absences(
@@ -204,6 +205,9 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   'drain-overtakes-the-record-of-events': gateway((plan) => plan.lateEvent === 'race'),
   'undelete-keeps-the-record-of-events': gateway((plan) => plan.lateEvent === 'second delete'),
   'gateway-trusts-an-old-grace-period': gateway((plan) => plan.outage !== undefined),
+  'gateway-reports-deletes-as-drained': gateway((plan) => plan.lateEvent === 'discard in flight'),
+  'gateway-does-not-wait-for-events': DISCARD_WHILE_AWAY,
+  'gateway-does-not-wait-for-unchecked-events': DISCARD_WHILE_AWAY,
   'gateway-misses-a-discard': gateway((plan) => plan.lateEvent === 'discard'),
   'gateway-ends-a-fence-early-without-the-catalog': gateway((plan) => plan.outage !== undefined),
 
