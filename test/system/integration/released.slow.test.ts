@@ -230,7 +230,10 @@ describe.each(OPENED.filter(hasLevel43))('release $name', (release) => {
       'released',
       Object.keys(files).map((path) => basename(path)),
     );
-    expect(readGeneration(catalog)).toBe(witnesses.at(-1)?.generation);
+    const { generation } = assertDefined(witnesses.at(-1), 'a witness');
+    // From level 46 on, each change raises the generation, so a kill can come before its file.
+    if (hasLevel46(release)) expect(readGeneration(catalog)).toBeGreaterThanOrEqual(generation);
+    else expect(readGeneration(catalog)).toBe(generation);
     expect(isPausedInRecovery(recordOf(findStream(streams, 'web')))).toBe(true);
   });
 
