@@ -19,7 +19,8 @@ async function untilRefused(stage: Stage, client: SextonClient, owner: string): 
 }
 
 async function run(stage: Stage): Promise<void> {
-  const first = await stage.cluster({ clusterId: FIRST, members: 1 });
+  // A backup that happens to have its stream would rightly block the recovery of the second cluster.
+  const first = await stage.cluster({ clusterId: FIRST, members: 1, serveArguments: ['--backup-to=off'] });
   const mine = await first.client.createStream({ name: 'web' });
   await stage.fill(mine.prefix, OBJECTS);
   await first.client.deleteStream({ name: 'web', gracePeriodMs: 0 });
