@@ -8,7 +8,6 @@ import { readSummary } from '../../src/catalog/queries.js';
 import type { StreamRecord } from '../../src/catalog/types.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
-import { HOUR_MS } from '../../src/shared/time-units.js';
 import { checkStreamHistory, type StreamCall } from '../support/linearizability/index.js';
 import type { CommittedLog } from './committed-log.js';
 import type { CommitWatch } from './commit-watch.js';
@@ -33,8 +32,6 @@ export interface DemandsDeps extends CutOffMemberDeps {
   readonly clock: Clock;
   /** True if an incarnation that the catalog cannot assign to a stream uses the prefix. Sweeps never delete anything below it. */
   readonly isHeld: (prefix: string) => boolean;
-  /** True if the purge cannot continue at the cluster's feature level. */
-  readonly needsHigherLevel: (stream: StreamRecord) => boolean;
   /** Checks the contents of the bucket at the end. Default: compares them with the upload log and the catalog. */
   readonly checkBucket?: () => void;
   /** True if the nemesis leaves the machine down until the end of the run. */
@@ -58,8 +55,6 @@ export class Demands {
   /** Number of histories for which the search reached its limit. */
   undecided = 0;
   #isWatched = false;
-  /** The incarnations whose purges wait for the feature level to rise. */
-  readonly #awaitsLevel = new Set<number>();
 
   constructor(deps: DemandsDeps) {
     this.#deps = deps;
@@ -126,20 +121,12 @@ export class Demands {
     }
   }
 
-  /**
-   * An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. A member that was lost or
-   * restarted early holds the feature level back. If a purge needs that level, the operator removes members that never return, and waits for the others.
-   */
+  /** An earlier call to pause, whose caller has given up, may still be executed. Therefore this checks again. */
   async #stayResumed(): Promise<void> {
-    const { clock, committed, operator, needsHigherLevel } = this.#deps;
-    const healedMs = clock.monotonicMs();
+    const { clock, committed } = this.#deps;
     for (;;) {
       await delay(clock, 5_000);
       if (readSummary(committed).purgesPaused) await this.#resumePurges();
-      const isLate = clock.monotonicMs() - healedMs > PURGED_WITHIN_MS / 2;
-      const waiting = isLate ? this.#streams.filter(isPending).filter(needsHigherLevel) : [];
-      for (const { incarnation } of waiting) this.#awaitsLevel.add(incarnation);
-      if (waiting.length > 0) await operator.removeLost(this.#deps.isLeftDown);
     }
   }
 
@@ -151,14 +138,7 @@ export class Demands {
     const pending = (): StreamRecord[] =>
       this.#streams.filter((stream) => isPending(stream) && concerns(stream));
     const what = (): string => `every tombstoned stream PURGED, not ${pending().map(describe).join(', ')}`;
-    const { loop } = this.#deps;
-    await loop.until(
-      () => pending().every(({ incarnation }) => this.#awaitsLevel.has(incarnation)),
-      PURGED_WITHIN_MS,
-      what,
-    );
-    // Members that have restarted accept the level only after their rollback window.
-    await loop.until(() => pending().length === 0, HOUR_MS + PURGED_WITHIN_MS, what);
+    await this.#deps.loop.until(() => pending().length === 0, PURGED_WITHIN_MS, what);
   }
 
   /** P8: waits until all sweeps are done and all streams are forgotten, except for those with a permanent fence. */

@@ -5,7 +5,6 @@
  * The worlds in `recovery/` continue from there.
  */
 import { describe, expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import type { SextonNode } from '../../src/node/node.js';
 import { caseSeeds } from '../support/suite/random-cases.js';
 import type { Machine } from './machine.js';
@@ -31,8 +30,6 @@ describe.each(caseSeeds(5))('disks that are set back (seed %i)', (seed) => {
   it('one disk, while another member is down: the last member with the acknowledged write keeps it and reports it', async () => {
     await Trio.play(seed, async (trio) => {
       const [l, a, b] = (await trio.led()) as [Machine, Machine, Machine];
-      // A new cluster that has not agreed on a level yet can only pause its purges, and cannot mark its catalog as outdated.
-      await trio.until(() => l.node?.engine?.featureLevels.level === NEWEST_LEVEL, 'the feature level');
       await trio.propose(l, create('base'));
       await trio.caughtUp(a, l);
       a.crash('process');

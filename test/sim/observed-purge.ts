@@ -84,7 +84,6 @@ export class ObservedPurge {
       isNameInUse: (stream) => cluster.isNameInUse(stream),
       ownerOf: (prefix) => cluster.ownerOf(prefix),
       servesParseable: () => cluster.servesParseable(),
-      hasFeature: (feature) => cluster.hasFeature(feature),
       receiptOf: (stream) => cluster.receiptOf(stream),
       lostRevisions: () => cluster.lostRevisions(),
       onStreamChanged: (listener) => cluster.onStreamChanged(listener),

@@ -153,15 +153,6 @@ export class Operator {
     }
   }
 
-  /** Also after {@link stop}. */
-  async removeLost(staysAway: (machine: Machine) => boolean): Promise<void> {
-    for (const { member } of this.voters.filter((machine) => this.isLost(machine) || staysAway(machine))) {
-      const leader = this.#leader()?.node;
-      if (leader !== undefined)
-        await this.#tolerate(`remove ${member}`, leader.cluster.removeMember(member, CALL));
-    }
-  }
-
   async #bringIn(machine: Machine): Promise<boolean> {
     const { member, host } = machine;
     this.#used.add(machine);

@@ -4,9 +4,7 @@
  * cluster must now answer, agree, and purge until nothing is left. Some runs repeat both phases after the prefixes of the
  * first phase can be reused.
  */
-import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { readSummary } from '../../src/catalog/queries.js';
-import type { StreamRecord } from '../../src/catalog/types.js';
 import type { DeleteTarget } from '../../src/objectstore/object-store.js';
 import type { StreamCall } from '../support/linearizability/index.js';
 import { Adoptions } from './adoptions.js';
@@ -215,7 +213,6 @@ export class World {
       names: this.#names,
       ...(plan.parseable === undefined ? {} : { checkBucket: () => this.#checkParseable() }),
       isHeld: (prefix) => this.#deployment?.isHeld(prefix) ?? false,
-      needsHigherLevel: (stream) => this.#needsHigherLevel(stream),
       sweeps: plan.sweepAfterMs !== undefined,
       clock: this.#cast.clock(new ProcessScope('demands')),
       isLeftDown: (machine) => this.nemesis.isLeftDown(machine),
@@ -335,13 +332,6 @@ export class World {
   #checkParseable(): void {
     this.#deployment?.oracle.checkAcknowledged();
     if (this.#loop.violation === undefined) this.#deployment?.oracle.checkNothingLeft();
-  }
-
-  /** The helper of a distributed Parseable lets no purge begin below `markEmptied`. Below `lastLook`, nobody can answer a failed look. */
-  #needsHigherLevel({ incarnation, purge }: StreamRecord): boolean {
-    const isDistributed = (this.plan.parseable?.ingestNodes ?? 0) > 0;
-    if (isDistributed && !hasFeature(this.committed, 'markEmptied')) return purge.beginTimeMs === undefined;
-    return !hasFeature(this.committed, 'lastLook') && this.#leader()?.holdsBack(incarnation) === true;
   }
 
   #leader(): Machine | undefined {

@@ -29,10 +29,6 @@ it.each([
   expect(await failuresIn(simulator, seedsFrom(FIRST_SEED, count), world)).toBeUndefined();
 });
 
-it('gives the helper its sessions in a cluster that cannot agree on a feature level', async () => {
-  expect(await failuresIn(simulator, [9_103_152])).toBeUndefined();
-});
-
 it('takes no overtaken report from a member whose clock has just been set', async () => {
   expect(await failuresIn(simulator, [105_000_141], 'relay')).toBeUndefined();
 });

@@ -9,9 +9,8 @@ import {
   writesAfterRestore,
   type LostRevisions,
 } from '../../src/catalog/cluster/after-restore.js';
-import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import { type Feature, forLevel, NEWEST_LEVEL } from '../../src/catalog/features.js';
+import { NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
@@ -38,7 +37,7 @@ export class FakeCatalog {
   readonly events: StreamEvent[] = [];
   /** The leader that a majority recognises. */
   term = 0;
-  index = 10;
+  index = 9;
   /** S7: the result of a leader's digest monitor. */
   inDoubt = false;
   /** P3: the answer of a leader's session barrier. */
@@ -54,8 +53,21 @@ export class FakeCatalog {
   readonly #state = new Map<string, Uint8Array>();
   readonly reader: CatalogReader = { get: (key) => this.#state.get(textOf(key)) };
 
-  constructor(clock: Clock) {
+  /** A lower `level` makes the records of an earlier release. */
+  constructor(clock: Clock, level = NEWEST_LEVEL) {
     this.clock = clock;
+    this.raiseLevel(level);
+    this.log.length = 0;
+  }
+
+  raiseLevel(level = NEWEST_LEVEL): void {
+    this.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+  }
+
+  /** Resumes a restored cluster, and releases its inherited deletes. */
+  recover(): void {
+    this.pause(undefined, false);
+    this.apply({ kind: 'finishRecovery', inheritedUpTo: this.summary().revision });
   }
 
   apply(command: Command): CommandResult {
@@ -117,11 +129,6 @@ export class FakeCatalog {
 
   pause(name: string | undefined, paused: boolean): void {
     this.apply({ kind: 'setPurgePaused', tenant: '', name, incarnation: undefined, paused });
-  }
-
-  /** Enables holds, the policy and receipts. */
-  enableGuards(): void {
-    this.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: '0.0.0' });
   }
 
   hold(name: string): StreamRecord {
@@ -273,10 +280,6 @@ export class FakeLeader implements CheckedCluster {
     return this.#catalog.servesParseable;
   }
 
-  hasFeature(feature: Feature): boolean {
-    return hasFeature(this.#catalog.reader, feature);
-  }
-
   receiptOf(stream: StreamRecord): PurgeReceipt | undefined {
     return readReceiptOf(this.#catalog.reader, stream);
   }
@@ -291,10 +294,7 @@ export class FakeLeader implements CheckedCluster {
   }
 
   propose(command: Command): Promise<CommandResult> {
-    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () => {
-      const proposable = forLevel(command, (feature) => this.hasFeature(feature));
-      return proposable.ok ? this.#catalog.apply(proposable.command) : proposable;
-    });
+    return this.#whileLeading(this.proposeMs, 'OUTCOME_UNKNOWN', () => this.#catalog.apply(command));
   }
 
   confirmLeadership(): Promise<void> {

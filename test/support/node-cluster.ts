@@ -156,7 +156,7 @@ export class NodeCluster {
     return this.until(async () => {
       for (const node of this.nodes.values()) {
         const view = await node.cluster.leaderView().catch(() => undefined);
-        if (view !== undefined) return node;
+        if (view !== undefined && node.engine?.leadership.isServing === true) return node;
       }
       return undefined;
     });

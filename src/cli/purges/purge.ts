@@ -244,9 +244,7 @@ function warnOfLostReason(io: CliIo, reason: string, { stream, summary }: PauseA
   const pause = stream === undefined ? summary.clusterPause : stream.purge?.pause;
   if (pause?.reason === reason) return;
   const cause =
-    pause === undefined
-      ? "a reason is stored only with a new pause, and only from feature level 33 on; 'sexton status' shows the level"
-      : `the earlier pause stays, of ${pauseText(pause)}`;
+    pause === undefined ? 'the purge was paused already' : `the earlier pause stays, of ${pauseText(pause)}`;
   io.stderr(`warning: the reason was not kept: ${printable(cause)}\n`);
 }
 

@@ -200,7 +200,7 @@ export class HistoryCheck {
   async #run(cluster: PurgeCluster, term: Term, look: Look): Promise<void> {
     const { clock } = this.#deps;
     const { leading: signal } = term;
-    // A rollback check has work to do after a resume, and at a new feature level.
+    // A rollback check has work to do after a resume, and when the cluster gets its uid.
     let hasClusterChanged = false;
     const unsubscribe = cluster.onStreamChanged((stream) => {
       if (stream !== undefined) return;

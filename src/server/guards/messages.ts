@@ -113,7 +113,6 @@ export function fromAmendReceipt(request: AmendReceiptRequest__Output): WriteReq
     ),
   };
   const violations = new Violations();
-  // Only the sweep checks the feature level that this kind needs.
   if (command.mayRemain.includes('LATE_OBJECTS_KEPT'))
     violations.add('may_remain', 'must not contain LATE_OBJECTS_KEPT, which only a sweep sets');
   return toWrite(command, request, violations);

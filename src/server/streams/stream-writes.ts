@@ -99,7 +99,7 @@ async function createInEmptyFolder(
   for (let skipsLeft = numbers.length; ; skipsLeft--) {
     try {
       const record = await write(streams, { ...create, command }, caller);
-      // Below level 44, the catalog cannot avoid a folder. A repeated request finds the folder of its own stream.
+      // A repeated request finds the folder of its own stream.
       const isOccupied = record !== undefined && numbers.includes(record.incarnation);
       const occupiedNote = isOccupied
         ? `objects already exist below ${JSON.stringify(record.prefix)}: this stream owns them, and they are purged with it`

@@ -2,7 +2,6 @@
  * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
  * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
  */
-import { levelOf } from '../../../src/catalog/features.js';
 import type { LifecycleState } from '../../../src/catalog/lifecycle.js';
 import type {
   Policy,
@@ -57,9 +56,8 @@ interface Account {
   policy: Policy | undefined;
   pause: 'none' | 'ordered' | 'restore';
   pauseNote?: Pause | undefined;
-  featureLevel?: number;
-  /** From the resume of a restored cluster to the finish: the incarnations from before the resume. */
-  refillable?: readonly number[];
+  /** From the resume of a restored cluster to the finish. */
+  isRecovering?: true;
   /** Points of no return without approval while there was a budget. No run lasts an hour. */
   passed: number;
   nowMs: number;
@@ -89,7 +87,7 @@ export class Ledger {
 
   /** The account of a cluster that is restored from a backup of this moment. */
   restored(): Ledger {
-    return new Ledger({ ...structuredClone(this.#account), pause: 'restore', refillable: [] });
+    return new Ledger({ ...structuredClone(this.#account), pause: 'restore', isRecovering: true });
   }
 
   /** Called for every committed command, before {@link changed}. */
@@ -138,33 +136,27 @@ export class Ledger {
       account.policy = command.policy;
       return hasRight(command.by, 'admin', undefined) ? undefined : `${command.by} has no right to it`;
     }
-    if (command.kind === 'raiseFeatureLevel') account.featureLevel = command.level;
-    if (command.kind === 'finishRecovery') delete account.refillable;
+    if (command.kind === 'finishRecovery') delete account.isRecovering;
     if (command.kind !== 'setPurgePaused') return undefined;
     const endsRestore = account.pause === 'restore' && !command.paused;
-    if (endsRestore && (account.featureLevel ?? 0) >= levelOf('finishRecovery'))
-      account.refillable = [...account.incarnations.keys()];
+    if (endsRestore) account.isRecovering = true;
     const role = endsRestore && account.policy !== undefined ? 'admin' : 'operator';
     // The end of a restore leaves a person's pause, and such a pause does not end the restore.
-    if (!endsRestore || (account.featureLevel ?? 0) < levelOf('outdatedCatalog'))
-      account.pauseNote = this.#noteOf(command);
+    if (!endsRestore) account.pauseNote = this.#noteOf(command);
     if (endsRestore || account.pause !== 'restore')
       account.pause = command.paused || account.pauseNote !== undefined ? 'ordered' : 'none';
     return hasRight(command.by, role, undefined) ? undefined : `${command.by} has no right to it`;
   }
 
   #noteOf({ paused, by, reason = '' }: SetPurgePaused): Pause | undefined {
-    const { featureLevel = 0, nowMs } = this.#account;
-    if (!paused || featureLevel < levelOf('pauseReason')) return undefined;
+    const { nowMs } = this.#account;
+    if (!paused) return undefined;
     return { reason, ...(by === undefined ? {} : { by }), timeMs: nowMs };
   }
 
-  #isPausedByRecovery({ incarnation }: Incarnation, { kind }: Command): boolean {
-    const { pause, refillable, featureLevel = 0 } = this.#account;
-    if (featureLevel >= levelOf('allPausedInRecovery'))
-      return pause === 'restore' || refillable !== undefined;
-    const isEarlier = pause === 'restore' || refillable?.includes(incarnation) === true;
-    return kind === 'markDeleted' && isEarlier && featureLevel >= levelOf('pausedInRecovery');
+  #isPausedByRecovery(): boolean {
+    const { pause, isRecovering } = this.#account;
+    return pause === 'restore' || isRecovering === true;
   }
 
   #incarnationChanged(
@@ -179,7 +171,7 @@ export class Ledger {
       case 'adoptStream':
       case 'markDeleted':
         if (command.kind === 'adoptStream' && command.state !== 'DELETED') return undefined;
-        if (this.#isPausedByRecovery(incarnation, command)) {
+        if (this.#isPausedByRecovery()) {
           const reason =
             'it was deleted during a recovery, and may have data that is newer than the lost delete';
           Object.assign(incarnation, { isPaused: true, pauseNote: { reason, timeMs: nowMs } });

@@ -9,6 +9,7 @@ import { configurationFollowsLog } from './configuration-follows-log.js';
 import { durability } from './durability.js';
 import { electionSafety } from './election-safety.js';
 import { emptyBeforePurged } from './empty-before-purged.js';
+import { floorComesFirst } from './floor-comes-first.js';
 import { guardedUploadsLandFirst } from './guarded-uploads-land-first.js';
 import { honestCounts } from './honest-counts.js';
 import { leaderCompleteness } from './leader-completeness.js';
@@ -44,6 +45,7 @@ export const INVARIANTS: readonly Invariant[] = [
   configurationFollowsLog,
   catalogIntegrity,
   catalogLifecycle,
+  floorComesFirst,
   noEarlyDelete,
   quorumBeforeDelete,
   beginAfterDeadline,

@@ -2,6 +2,17 @@ import type { Mutant } from './mutant.js';
 
 export const NODE_MUTANTS: readonly Mutant[] = [
   {
+    name: 'call-ahead-of-the-floor',
+    about: 'A call is proposed before the first leader has raised the feature level (S9).',
+    edits: [
+      {
+        file: 'src/node/calls/command-calls.ts',
+        find: 'await this.#awaitFloor(options);',
+        replace: 'void 0;',
+      },
+    ],
+  },
+  {
     name: 'acknowledged-before-the-fsync',
     about: 'Entries count as durable when their write begins (NATS JetStream, Jepsen 2025).',
     edits: [

@@ -3,7 +3,6 @@
  * exact count below what a node deleted. No ingest node keeps the purged stream in its memory, and no marker of a
  * node's own delete is left.
  */
-import { hasFeature } from '../../../src/catalog/cluster/feature-level.js';
 import { readReceipt } from '../../../src/catalog/purges/receipts.js';
 import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/catalog/types.js';
 import type { Committed } from '../committed-log.js';
@@ -105,11 +104,7 @@ export class AftermathOracle {
     if (session === undefined) return;
     this.#known.add(session.nodeId);
     if (session.id === entry.index) this.#givenUpAt.delete(session.nodeId);
-    else if (
-      this.#open.has(session.id) &&
-      session.state === 'EXPIRED' &&
-      hasFeature(this.#deps.catalog, 'amendReceipt')
-    )
+    else if (this.#open.has(session.id) && session.state === 'EXPIRED')
       this.#givenUpAt.set(session.nodeId, entry.index);
     if (session.id === entry.index) this.#open.add(session.id);
     else this.#open.delete(session.id);

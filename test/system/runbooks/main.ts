@@ -7,7 +7,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { FLOOR_LEVEL } from '../../../src/catalog/features.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { buildRelease, isInHistory, REPOSITORY } from '../../released/build.js';
 import { RELEASES } from '../../released/releases.js';
@@ -16,10 +16,10 @@ import type { RunOptions } from './run.js';
 
 const TOOLS = ['bash', 'chroot', 'curl', 'ip', 'nsenter', 'openssl', 'setpriv', 'unshare', 'useradd'];
 const NAMESPACES = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc'];
-/** The procedures for upgrades need a feature level that can rise. */
+/** A rolling upgrade works only from the floor. */
 const RELEASE = assertDefined(
-  RELEASES.findLast(({ featureLevel = 0 }) => featureLevel < NEWEST_LEVEL),
-  'an earlier release',
+  RELEASES.findLast(({ featureLevel }) => featureLevel === FLOOR_LEVEL),
+  'the previous release',
 );
 
 const { values: flags } = parseArgs({

@@ -4,8 +4,7 @@
  */
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { PEER_LEVEL_MIN } from '../../../src/catalog/cluster/feature-level.js';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { FLOOR_LEVEL, NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
@@ -114,7 +113,7 @@ for (const release of chosenReleases(OLDEST_AND_NEWEST)) {
       await expectUpgraded();
     });
 
-    if (featureLevel < PEER_LEVEL_MIN)
+    if (featureLevel < FLOOR_LEVEL)
       it('old and new members refuse each other with the cause, and the majority keeps serving', async () => {
         const refusal = /is too old for a rolling upgrade.*stop all members/;
         // The old members are the majority, even after an election.

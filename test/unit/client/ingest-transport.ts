@@ -51,7 +51,6 @@ export class FakeLink {
       drainedRevision: 0,
       awaitedRevision: 0,
       revision: 0,
-      knowsNodeKinds: true,
       inheritedRevision: 0,
       s3Bucket: this.#s3Bucket(),
       ...fields,

@@ -29,16 +29,15 @@ describe('the uid of a cluster', () => {
     expect(uids()).toEqual([uid, uid, uid]);
   });
 
-  it('is proposed by a leader that serves, once every member can apply it, and until it is committed', async () => {
+  it('is proposed by a leader that serves until it is committed', async () => {
     const catalog = new TestCatalog();
     const proposed: Command[] = [];
-    const now = { isServing: false, everyoneCanApply: false, hasMajority: false };
+    const now = { isServing: false, hasMajority: false };
     const assigner = new ClusterUidAssigner({
       storage: { catalog: catalog.store },
       random: systemRandom,
       logger: silentLogger,
       isServing: () => now.isServing,
-      everyoneCanApply: () => now.everyoneCanApply,
       propose: async (command) => {
         proposed.push(command);
         await Promise.resolve();
@@ -54,8 +53,6 @@ describe('the uid of a cluster', () => {
     };
     expect(await tick()).toBe(0);
     now.isServing = true;
-    expect(await tick()).toBe(0);
-    now.everyoneCanApply = true;
     expect([await tick(), assigner.clusterUid]).toEqual([1, undefined]);
     now.hasMajority = true;
     expect(await tick()).toBe(2);

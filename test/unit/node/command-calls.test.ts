@@ -1,10 +1,10 @@
-/** What a node proposes before it has applied the feature level that the other members have. */
+/** What a member does to a command before it proposes it. */
 import { expect, it } from 'vitest';
 import { decodeCommand } from '../../../src/catalog/codec.js';
-import { levelOf } from '../../../src/catalog/features.js';
-import type { Command } from '../../../src/catalog/types.js';
+import { FLOOR_LEVEL } from '../../../src/catalog/features.js';
 import { resolveNodeOptions } from '../../../src/node/api/options.js';
 import { CommandCalls, type RunningCatalog } from '../../../src/node/calls/command-calls.js';
+import { VirtualClock } from '../../support/clocks.js';
 import { FakeReplica } from '../../support/fake-node/replica.js';
 import { create, markDeleted } from '../catalog/support/memory-catalog.js';
 
@@ -23,39 +23,11 @@ function callsOn(running: RunningCatalog): CommandCalls {
   });
 }
 
-it('keeps the principal of a delete, so that it cannot approve its own delete', async () => {
-  const proposed: Command[] = [];
-  const behind = {
-    driver: {},
-    catalogReads: { current: { get: () => undefined } },
-    proposals: {
-      submit: ({ commandBytes }: { commandBytes: Uint8Array }) => {
-        proposed.push(decodeCommand(commandBytes));
-        return Promise.resolve({ result: { ok: true }, index: 1 });
-      },
-    },
-  } as unknown as RunningCatalog;
-  const calls = callsOn(behind);
-  await calls.propose(
-    {
-      kind: 'markDeleted',
-      tenant: '',
-      name: 'web',
-      incarnation: 1,
-      gracePeriodMs: 0,
-      ifRevision: undefined,
-      allowMissing: false,
-      by: 'alice',
-    },
-    OPTIONS,
-  );
-  expect(proposed).toMatchObject([{ kind: 'markDeleted', by: 'alice' }]);
-});
+const RAISE_TO_FLOOR = { kind: 'raiseFeatureLevel', level: FLOOR_LEVEL, programVersion: '0.0.0' } as const;
 
 /** A member with the stream `web`, beside one whose default grace period is 5 s. */
-function member(): CommandCalls {
-  const replica = new FakeReplica();
-  replica.apply({ kind: 'raiseFeatureLevel', level: levelOf('severalHolds') - 1, programVersion: '0.0.0' });
+function member(replica = new FakeReplica(), level = FLOOR_LEVEL): CommandCalls {
+  replica.apply({ ...RAISE_TO_FLOOR, level });
   replica.apply(create('web'));
   return callsOn({
     driver: {},
@@ -70,16 +42,28 @@ function member(): CommandCalls {
   } as unknown as RunningCatalog);
 }
 
-it('refuses a second hold, and a release with a reason, below their level', async () => {
-  const calls = member();
-  const first = { kind: 'holdStream', tenant: '', name: 'web', incarnation: undefined, reason: 'A' } as const;
-  const refusal = { reason: 'FEATURE_NOT_ENABLED' };
-  await calls.propose(first, OPTIONS);
-  await expect(calls.propose({ ...first, reason: 'B' }, OPTIONS)).rejects.toMatchObject(refusal);
-  await expect(calls.validate({ ...first, reason: 'B' }, OPTIONS)).rejects.toMatchObject(refusal);
-  await expect(calls.propose({ ...first, kind: 'releaseHold' }, OPTIONS)).rejects.toMatchObject(refusal);
-  expect((await calls.propose(first, OPTIONS)).stream?.hold?.reason).toBe('A');
+it('proposes nothing until the floor is applied, and then all fields', async () => {
+  const clock = new VirtualClock();
+  const replica = new FakeReplica({ clock });
+  const answer = member(replica, FLOOR_LEVEL - 1).propose(markDeleted('web', { note: 'for bob' }), OPTIONS);
+  const { index } = replica;
+  await clock.advance(1_000);
+  expect(replica.index).toBe(index);
+  replica.apply(RAISE_TO_FLOOR);
+  await clock.advance(100);
+  expect((await answer).stream?.deleteNote).toBe('for bob');
 });
+
+it.each(['propose', 'validate'] as const)(
+  '%s gives up in time if no leader commits the floor',
+  async (call) => {
+    const clock = new VirtualClock();
+    const calls = member(new FakeReplica({ clock }), FLOOR_LEVEL - 1);
+    const error = calls[call](markDeleted('web'), OPTIONS).catch((cause: unknown) => cause);
+    await clock.advance(OPTIONS.deadlineMs);
+    expect(await error).toMatchObject({ reason: 'NO_LEADER', advice: 'other-node' });
+  },
+);
 
 it.each([
   [1_000, true, 5_000],

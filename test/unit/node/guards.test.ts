@@ -1,23 +1,8 @@
-/** The guards on real consensus: the first start, the alarms, and a cluster whose upgrade has not finished. */
+/** The guards on real consensus: the first start, the alarms, and a cluster that lacks a member from its beginning. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { encodeCommand } from '../../../src/catalog/codec.js';
 import type { Command } from '../../../src/catalog/types.js';
-import { forAgreedLevel } from '../catalog/support/for-agreed-level.js';
 import { NodeCluster } from '../../support/node-cluster.js';
-import {
-  adopt,
-  create,
-  markDeleted,
-  markPurged,
-  openSession,
-  pause,
-  progress,
-  recordSweep,
-  retryPurge,
-  setPolicy,
-  TestCatalog,
-  undelete,
-} from '../catalog/support/memory-catalog.js';
+import { create, markDeleted, openSession, setPolicy, undelete } from '../catalog/support/memory-catalog.js';
 
 const CALL = { requestId: undefined, deadlineMs: 10_000, signal: new AbortController().signal };
 
@@ -53,34 +38,15 @@ describe('a stolen token that deletes everything without a grace period', () => 
   });
 });
 
-describe('below the feature level of the guards', () => {
-  it.each([
-    [markDeleted('a', { by: 'ci' }), { usesDefaultGrace: true }],
-    [adopt('a'), { usesDefaultGrace: true }],
-    [openSession('a'), { by: 'ci', scope: { tenants: ['acme'] } }],
-    [progress(1), { versionsDeleted: 1 }],
-    [markPurged(1), { versionsDeleted: 0, countsExact: false, mayRemain: [] }],
-    [recordSweep(1), { countsExact: true }],
-    [undelete('a'), { by: 'ci' }],
-    [retryPurge('a'), { by: 'ci' }],
-    [pause('a', true), { by: 'ci' }],
-  ])('$kind is proposed without its new fields', (old, added) => {
-    const command = { ...old, ...added } as Command;
-    expect(encodeCommand(forAgreedLevel(command, new TestCatalog().store))).toEqual(encodeCommand(old));
-    expect(forAgreedLevel(command, TestCatalog.guarded().store)).toBe(command);
+it('works in a new cluster whose third member stays away', async () => {
+  cluster = await NodeCluster.start(3, { tickMs: 1_000 });
+  await cluster.stopAll();
+  await Promise.all([cluster.startNode(1), cluster.startNode(2)]);
+  await cluster.makeLeader(1);
+  const leader = cluster.node(1);
+  expect(await leader.purges.propose(setPolicy({ purgesPerHourMax: 2 }), CALL)).toMatchObject({
+    changed: true,
   });
-
-  it('a guard command is refused, and a session opens without its scope', async () => {
-    // No tick raises the level before the first stop, and afterwards a member is missing.
-    cluster = await NodeCluster.start(3, { tickMs: 1_000 });
-    await cluster.stopAll();
-    await Promise.all([cluster.startNode(1), cluster.startNode(2)]);
-    await cluster.makeLeader(1);
-    const leader = cluster.node(1);
-    await expect(leader.purges.propose(setPolicy({}), CALL)).rejects.toMatchObject({
-      reason: 'FEATURE_NOT_ENABLED',
-    });
-    const { session } = await leader.sessions.propose(openSession('a', { scope: { tenants: [] } }), CALL);
-    expect(session).not.toHaveProperty('scope');
-  });
+  const { session } = await leader.sessions.propose(openSession('a', { scope: { tenants: ['acme'] } }), CALL);
+  expect(session?.scope).toMatchObject({ tenants: ['acme'] });
 });

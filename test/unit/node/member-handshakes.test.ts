@@ -1,5 +1,6 @@
 /** What is asked by handshake, of whom and when, and what is made of each answer. */
 import { describe, expect, it } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { DirectoryBinding } from '../../../src/node/membership/binding.js';
 import { MemberDiscovery } from '../../../src/node/membership/discovery.js';
 import { joinCluster } from '../../../src/node/membership/join.js';
@@ -22,7 +23,7 @@ const info = (from: number, to: number, fields: Partial<HandshakeInfo> = {}): Ha
   directoryId: OWN,
   initialized: true,
   knownDirectories: new Map(),
-  featureLevelMax: 45,
+  featureLevelMax: NEWEST_LEVEL,
   ...fields,
 });
 const answered = (answer: HandshakeInfo): HandshakeOutcome => ({ kind: 'answered', info: answer });

@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { CreateStream } from '../../../src/catalog/types.js';
 import type { ProposeOptions } from '../../../src/node/api/calls.js';
 import type { SextonNode } from '../../../src/node/node.js';
@@ -204,7 +205,7 @@ describe('a new member', () => {
       directoryId: cluster.storage(4).identity.directoryId,
       initialized: true,
       knownDirectories: new Map<number, string>(),
-      featureLevelMax: 45,
+      featureLevelMax: NEWEST_LEVEL,
     };
     const handler = cluster.network.handlerOf(memberId);
     // The stranger even leads: only by answering it can the lagging one learn who it is.

@@ -15,7 +15,6 @@ interface Story {
 async function afterOutage({ graceMs = DAY_MS, downMs = 2 * DAY_MS, before }: Story) {
   const world = new PurgeWorld();
   const { catalog, clock } = world;
-  catalog.enableGuards();
   const stream = world.stream('web', 1);
   catalog.markDeleted('web', graceMs);
   before?.(world);

@@ -5,7 +5,6 @@ import { markOutdated } from '../../../src/catalog/cluster/recovery.js';
 import { readPrefix } from '../../../src/catalog/streams/ownership.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import { forAgreedLevel } from '../catalog/support/for-agreed-level.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld } from './purge-world.js';
 
@@ -33,9 +32,9 @@ describe('a cluster restored from a backup (P10)', () => {
       ifRevision: undefined,
     });
     const dead = world.stream('dead', 10);
-    world.catalog.markDeleted('dead');
     const { purger } = world.lead();
-    world.catalog.pause(undefined, false);
+    world.catalog.recover();
+    world.catalog.markDeleted('dead');
     await world.until(dead, 'PURGED');
     expect(purger.status()).toMatchObject({ running: true, stopKind: undefined });
     expect(world.store.keys(undeletedSince.prefix)).toHaveLength(12);
@@ -58,7 +57,7 @@ describe('a cluster restored from a backup (P10)', () => {
     world.lead();
     await world.clock.advance(7_200_000);
     expect(world.store.requestsOf('delete')).toHaveLength(sent);
-    world.catalog.pause(undefined, false);
+    world.catalog.recover();
     await world.until(begun, 'PURGED');
     await world.clock.runUntil(() => world.store.keys('purged/').length === 0, 60_000);
     await world.assertClean();
@@ -84,7 +83,6 @@ describe("an outdated catalog and a person's pause", () => {
     ['evidence', 'pause'],
   ] as const)('%s, then %s: the first resume leaves the pause', (first, second) => {
     const { catalog } = new PurgeWorld();
-    catalog.apply({ kind: 'raiseFeatureLevel', level: 40, programVersion: '0.0.0' });
     const steps = {
       pause: () => catalog.apply({ ...markOutdated('case 88'), isOutdated: undefined }),
       restore: () => catalog.restored(),
@@ -98,27 +96,19 @@ describe("an outdated catalog and a person's pause", () => {
       purgesPaused: true,
       pause: { reason: 'case 88' },
       pausedByRestore: false,
-      outdatedBecause: undefined,
     });
     catalog.pause(undefined, false);
     expect(catalog.summary().purgesPaused).toBe(false);
   });
 
-  it('let an audit take any numbered folder for a lost stream, until the resume', () => {
+  it('let an audit take any numbered folder for a lost stream, until the recovery is finished', () => {
     const { catalog } = new PurgeWorld();
-    catalog.apply({ kind: 'raiseFeatureLevel', level: 40, programVersion: '0.0.0' });
     const isLost = () =>
       isLostPrefix('new/8/', { ...readPrefix(catalog.reader, 'new/8/'), revision: 2, anyBelow: false });
     catalog.apply(markOutdated('a newer backup'));
     expect(isLost()).toBe(true);
-    catalog.pause(undefined, false);
+    catalog.recover();
     expect(isLost()).toBe(false);
-  });
-
-  it('are one ordinary pause while older members may return', () => {
-    expect(forAgreedLevel(markOutdated('a newer backup'), { get: () => undefined })).not.toHaveProperty(
-      'isOutdated',
-    );
   });
 });
 
@@ -128,16 +118,14 @@ describe('a stream that is DELETED in the backup', () => {
   const upload: Write = ({ store }, prefix) => store.putUpload(`${prefix}z.log`);
 
   /** `write` happens in the old cluster, an hour into a grace period of a day. */
-  async function restored(prefix: string | undefined, write: Write, hasLevel = true) {
+  async function restored(prefix: string | undefined, write: Write) {
     const world = new PurgeWorld({ pageKeys: 2 });
-    if (hasLevel) world.catalog.enableGuards();
     const stream = world.stream('web', 6, prefix);
     world.catalog.markDeleted('web', DAY_MS);
     await world.clock.advance(HOUR_MS);
     write(world, stream.prefix);
     world.catalog.restored();
-    world.catalog.pause(undefined, false);
-    world.catalog.apply({ kind: 'finishRecovery', inheritedUpTo: world.catalog.summary().revision });
+    world.catalog.recover();
     await world.clock.advance(DAY_MS - HOUR_MS - MINUTE_MS);
     return { world, stream };
   }
@@ -188,11 +176,10 @@ describe('a stream that is DELETED in the backup', () => {
     await world.assertClean();
   });
 
-  it('is kept below the feature level too, and is purged after a new delete', async () => {
-    const { world, stream } = await restored(undefined, object, false);
+  it('is purged after an undelete and a new delete', async () => {
+    const { world, stream } = await restored(undefined, object);
     world.lead();
     await world.clock.runUntil(() => checkOf(world, stream) !== undefined);
-    expect(world.catalog.retry('web', true).ok).toBe(false);
     world.catalog.must(undelete);
     world.catalog.markDeleted('web');
     await world.until(stream, 'PURGED', MINUTE_MS);

@@ -16,7 +16,6 @@ const isKept = () => world.store.keys('pstats/').includes(CHECKPOINT);
 
 beforeEach(async () => {
   world = new PurgeWorld();
-  world.catalog.enableGuards();
   web = world.stream('web', 3, 'web/');
   for (const key of [CHECKPOINT, ...OTHERS]) world.store.put(key);
   world.catalog.markDeleted('web');

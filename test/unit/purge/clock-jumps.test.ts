@@ -12,7 +12,6 @@ const JUMP_MS = 8 * DAY_MS;
 async function halfway(kind: 'directory' | 'server without a clock' = 'directory') {
   const world = new PurgeWorld();
   const { catalog, clock } = world;
-  catalog.enableGuards();
   const clusterClock = new ClusterClock(clock);
   catalog.listeners.add(() => clusterClock.committed(catalog.summary().committedTimeMs));
   const restart = async () => {

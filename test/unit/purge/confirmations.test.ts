@@ -30,7 +30,6 @@ async function purgedAfter(verdict: NodesVerdict) {
 
 beforeEach(async () => {
   world = new PurgeWorld();
-  world.catalog.enableGuards();
   world.catalog.nodesVerdict = () => 'awaited';
   dead = world.stream('app', 0, 'app/');
   world.store.put(stagedKey(0));

@@ -8,12 +8,8 @@ import { PurgeWorld } from './purge-world.js';
 const GRACE_MS = 2 * HOUR_MS;
 
 /** `clocks.storeLeadMs` is what the next probe finds. */
-async function led(
-  storeLeadMs: number,
-  { hasLevel = true, directory = undefined as string | undefined } = {},
-) {
+async function led(storeLeadMs: number, { directory = undefined as string | undefined } = {}) {
   const world = new PurgeWorld();
-  if (hasLevel) world.catalog.enableGuards();
   const clocks = { storeLeadMs, committedAheadMs: 0 };
   const stream = world.stream('web', 0, 'web/');
   const failOver = async () => {
@@ -87,17 +83,6 @@ describe('a delete while the members are eight days behind', () => {
     correctClock();
     await world.clock.advance(5_000);
     leader.propose = propose;
-    await expectWholeGracePeriod();
-  });
-
-  it('is corrected only from the feature level on', async () => {
-    const { world, remove, correctClock, expectWholeGracePeriod } = await led(8 * DAY_MS, {
-      hasLevel: false,
-    });
-    await remove();
-    expect(world.catalog.count('correctDeleteTime')).toBe(0);
-    world.catalog.enableGuards();
-    correctClock();
     await expectWholeGracePeriod();
   });
 

@@ -1,5 +1,6 @@
 /** P13: what stops a purge or a sweep at the gate. */
 import { describe, expect, it } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import type { StreamRecord } from '../../../src/catalog/types.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './new-incarnation-scene.js';
 import { PurgeWorld, streamJson } from './purge-world.js';
@@ -38,7 +39,6 @@ describe('a numbered folder that another program has used before', () => {
 describe('a hold', () => {
   it('stops the deletes of a running purge, records what is gone, and lets the purge end after its release', async () => {
     const world = new PurgeWorld({ pageKeys: 10, latencyMs: 50 });
-    world.catalog.enableGuards();
     const stream = world.stream('app', 300);
     world.catalog.markDeleted('app');
     world.lead();
@@ -60,7 +60,6 @@ describe('a hold', () => {
 
   it('on a stream in its grace period does not delay the streams behind it', async () => {
     const world = new PurgeWorld();
-    world.catalog.enableGuards();
     const [held, next] = [world.stream('held', 1), world.stream('next', 1)];
     world.catalog.markDeleted('held', 5_000);
     world.catalog.markDeleted('next', 10_000);
@@ -74,7 +73,6 @@ describe('a hold', () => {
 
 it('streams that wait for approval cost no log entry and two scans a minute, and delay no approved one', async () => {
   const world = new PurgeWorld();
-  world.catalog.enableGuards();
   const policy = {
     defaultGracePeriodMs: undefined,
     minGracePeriodMs: 0,
@@ -112,7 +110,11 @@ describe.each(['never', 'enabled'] as const)("somebody else's data, with version
     ['a dot folder as the prefix', 'web/.stream/', 'web/.stream/.schema'],
     ['a stream above', 'web/date=2026-01-01/', 'web/.stream/.stream.json'],
   ])('blocks the purge before its first delete: %s', async (_, prefix, key) => {
-    const world = new PurgeWorld({ versioning });
+    // Only an earlier release could take a dot folder as a prefix, and its answers promised to spare dot folders.
+    const world = new PurgeWorld({
+      versioning,
+      level: prefix.includes('/.') || key.includes('.users') ? 21 : NEWEST_LEVEL,
+    });
     world.store.put(key);
     await world.clock.advance(MINUTE_MS);
     const stream = plainStream(world, 'mine', prefix);
@@ -166,7 +168,7 @@ describe('after a restore', () => {
     await world.clock.advance(5 * MINUTE_MS);
     write(world, stream.prefix);
     world.catalog.restored();
-    world.catalog.pause(undefined, false);
+    world.catalog.recover();
     const { purger } = world.lead({}, { sweepAfterMs: [5 * MINUTE_MS] });
     return { world, stream, purger };
   }
@@ -192,14 +194,13 @@ describe('after a restore', () => {
 
   it('a hold from the backup, which moves the grace period, does not hide a later incarnation', async () => {
     const world = new PurgeWorld();
-    world.catalog.enableGuards();
     const stream = plainStream(world, 'web', 'web/');
     world.catalog.markDeleted('web', MINUTE_MS);
     world.catalog.hold('web');
     await world.clock.advance(5 * MINUTE_MS);
     world.store.put('web/second.log');
     world.catalog.restored();
-    world.catalog.pause(undefined, false);
+    world.catalog.recover();
     world.catalog.release('web');
     const { purger } = world.lead();
     await world.clock.runUntil(() => purger.status().heldBack.has(stream.incarnation));

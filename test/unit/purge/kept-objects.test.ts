@@ -8,8 +8,7 @@ import { PurgeWorld } from './purge-world.js';
 const LEVEL_BEFORE = levelOf('keptObjects') - 1;
 
 async function deleted(level: number, olderKeys: readonly string[], graceMs: number) {
-  const world = new PurgeWorld();
-  world.catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+  const world = new PurgeWorld({ level });
   for (const key of olderKeys) world.store.put(key);
   await world.clock.advance(DAY_MS);
   const stream = world.stream('web', 2, 'web/');
@@ -42,7 +41,7 @@ describe.each([0, 1_000])(
       const { world, stream } = await deleted(LEVEL_BEFORE, KEYS, graceMs);
       const state = world.state(stream);
       world.catalog.retry('web', true);
-      world.catalog.enableGuards();
+      world.catalog.raiseLevel();
       world.catalog.retry('web');
       await world.clock.advance(HOUR_MS);
       expect([world.state(stream), world.store.requestsOf('delete')]).toEqual([state, []]);
@@ -67,8 +66,8 @@ describe.each([0, 1_000])(
 describe('the receipt', () => {
   const copyBack = (world: PurgeWorld) => world.store.put('web/copy.log', 'x', world.clock.wallMs() - DAY_MS);
 
-  async function swept(level: number, write: (world: PurgeWorld) => unknown) {
-    const { world, record } = await deleted(level, [], 0);
+  async function swept(write: (world: PurgeWorld) => unknown) {
+    const { world, record } = await deleted(NEWEST_LEVEL, [], 0);
     const purged = record();
     write(world);
     await world.clock.advance(2 * HOUR_MS);
@@ -76,7 +75,7 @@ describe('the receipt', () => {
   }
 
   it('says that a sweep has kept objects, until a sweep finds them gone', async () => {
-    const { world, mayRemain } = await swept(NEWEST_LEVEL, copyBack);
+    const { world, mayRemain } = await swept(copyBack);
     expect(mayRemain()).toContain('LATE_OBJECTS_KEPT');
     expect(world.catalog.count('amendReceipt')).toBe(1);
     world.store.remove('web/copy.log');
@@ -85,12 +84,7 @@ describe('the receipt', () => {
   });
 
   it('still says so when the objects have been adopted', async () => {
-    const { mayRemain } = await swept(NEWEST_LEVEL, (world) => world.recreate('web/'));
+    const { mayRemain } = await swept((world) => world.recreate('web/'));
     expect(mayRemain()).toEqual(expect.arrayContaining(['LATE_OBJECTS_KEPT', 'LATE_OBJECTS_NOT_CHECKED']));
-  });
-
-  it('stays readable for older members', async () => {
-    const { mayRemain } = await swept(LEVEL_BEFORE, copyBack);
-    expect(mayRemain()).not.toContain('LATE_OBJECTS_KEPT');
   });
 });

@@ -14,7 +14,6 @@ type Oddity = (options: ListOptions, world: PurgeWorld) => ListOptions | Promise
 
 /** Each day begins and ends with a file of another program. */
 async function look(oddity: Oddity, world = new PurgeWorld({ pageKeys: 10, latencyMs: 100 })) {
-  world.catalog.enableGuards();
   const stream = world.stream('web', 0, 'web/');
   for (const day of DAYS) {
     for (let at = 10; at < 38; at++) world.store.put(`${day}hour=01/minute=${at}/host.data.parquet`);

@@ -12,7 +12,6 @@ const range = (count: number) => Array.from({ length: count }, (_, at) => at);
 /** `web` with Parseable's prefix and files, or with a default prefix. It is deleted now. */
 function deleted(prefix: string | undefined, options: WorldOptions = {}, graceMs = GRACE_MS) {
   const world = new PurgeWorld(options);
-  world.catalog.enableGuards();
   const stream = world.stream('web', 0, prefix);
   const deletedMs = world.clock.wallMs();
   const put = (key: string, body?: string) => world.store.put(stream.prefix + key, body);

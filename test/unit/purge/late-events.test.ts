@@ -5,7 +5,6 @@ import { PurgeWorld } from './purge-world.js';
 
 async function deleted() {
   const world = new PurgeWorld();
-  world.catalog.enableGuards();
   const stream = world.stream('web', 3, 'web/');
   await world.clock.advance(MINUTE_MS);
   world.catalog.markDeleted('web', HOUR_MS);

@@ -17,7 +17,6 @@ async function swept(
   { ageMs = 0, isRestored = false } = {},
 ) {
   const world = new PurgeWorld();
-  world.catalog.enableGuards();
   const stream = world.stream('web', deleted - 2, prefix);
   world.catalog.markDeleted('web');
   const { purger } = world.lead({}, { sweepAfterMs: [5 * MINUTE_MS, 60 * MINUTE_MS] });

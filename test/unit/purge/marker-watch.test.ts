@@ -28,7 +28,6 @@ async function beginPurge(): Promise<void> {
 
 beforeEach(() => {
   world = new PurgeWorld({ versioning: 'enabled' });
-  world.catalog.enableGuards();
   world.catalog.servesParseable = true;
   web = world.stream('web', 3, 'web/');
   requestScan.mockClear();

@@ -29,10 +29,10 @@ interface Story {
 /** Returns when the purge has ended, or the last look has stopped it. */
 async function deleted(story: Story) {
   const { begin = CREATE, level = 45, keys = CONTRACTS, ageMs = DAY_MS, storeLeadMs = 0 } = story;
-  const world = new PurgeWorld(story.isRestorable ? { versioning: 'enabled' } : {});
+  const world = new PurgeWorld({ level, ...(story.isRestorable && { versioning: 'enabled' }) });
   const { catalog, clock } = world;
-  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
   const stream = catalog.must(begin);
+  catalog.raiseLevel();
   for (const key of keys.map((each) => each.replace('app/', stream.prefix))) {
     world.store.put(key, streamJson(clock.wallMs() - ageMs), clock.wallMs() - ageMs);
     if (story.isRestorable && key !== story.current) world.store.remove(key);

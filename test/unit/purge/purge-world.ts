@@ -31,7 +31,10 @@ export function streamJson(createdMs: number, more: object = {}): string {
   return JSON.stringify({ 'created-at': new Date(createdMs).toISOString(), ...more });
 }
 
-export type WorldOptions = Omit<MemoryStoreOptions, 'clock'> & { readonly seed?: number };
+export type WorldOptions = Omit<MemoryStoreOptions, 'clock'> & {
+  readonly seed?: number;
+  readonly level?: number;
+};
 
 export class PurgeWorld {
   readonly clock = new VirtualClock();
@@ -46,7 +49,7 @@ export class PurgeWorld {
 
   constructor(options: WorldOptions = {}) {
     this.store = new MemoryObjectStore({ ...options, clock: this.clock });
-    this.catalog = new FakeCatalog(this.clock);
+    this.catalog = new FakeCatalog(this.clock, options.level);
     this.random = seededRandom(options.seed ?? 1);
     this.store.onSend = ({ caller, preparedSequence, sentSequence, targets }) => {
       const confirmed = this.#leaderOf(caller).confirmations.find(

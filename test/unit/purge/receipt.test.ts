@@ -7,7 +7,6 @@ import { PurgeWorld, type WorldOptions } from './purge-world.js';
 
 function deletedStream(objects: number, options: WorldOptions = {}) {
   const world = new PurgeWorld(options);
-  world.catalog.enableGuards();
   const stream = world.stream('app', objects, 'app/');
   world.catalog.markDeleted('app');
   const receipt = async () => {

@@ -24,7 +24,6 @@ async function confirmWithMarker(): Promise<void> {
 
 beforeEach(() => {
   world = new PurgeWorld({ versioning: 'enabled' });
-  world.catalog.enableGuards();
   web = world.stream('web', 3, 'web/');
   world.lead();
 });

@@ -9,6 +9,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
 import { resolveNodeOptions } from '../../../src/node/api/options.js';
 import { handshakeInfo } from '../../../src/node/membership/bootstrap.js';
 import { SextonNode } from '../../../src/node/node.js';
@@ -195,7 +196,7 @@ export const hello = (overrides: Partial<PeerHello> = {}): Buffer =>
       directoryId: directory(2),
       bootId: 7,
       address: 'peer-2:7401',
-      featureLevelMax: 45,
+      featureLevelMax: NEWEST_LEVEL,
       ...overrides,
     },
   });

@@ -3,11 +3,10 @@ import { describe, expect, it } from 'vitest';
 import {
   assertKnownLevel,
   readFeatureLevel,
-  PEER_LEVEL_MIN,
   whyTooOld,
 } from '../../../../src/catalog/cluster/feature-level.js';
 import { decodeCommand, encodeCommand } from '../../../../src/catalog/codec.js';
-import { COMMAND_TAGS, levelOf, NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import { FLOOR_LEVEL, COMMAND_TAGS, levelOf, NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { readDigest } from '../../../../src/catalog/queries.js';
 import type { RaiseFeatureLevel } from '../../../../src/catalog/types.js';
 import { NewerVersionError } from '../../../../src/shared/binary.js';
@@ -66,8 +65,8 @@ describe('the feature level', () => {
   it.each([undefined, { level: 23, programVersion: '0.1.0' }])(
     'refuses a program that is too old for a rolling upgrade, although it knows the agreed level: %o',
     (agreed) => {
-      expect(whyTooOld(agreed, PEER_LEVEL_MIN, 'it')).toBeUndefined();
-      expect(whyTooOld(agreed, PEER_LEVEL_MIN - 1, 'it')).toMatch(/^it is too old .*: stop all members/);
+      expect(whyTooOld(agreed, FLOOR_LEVEL, 'it')).toBeUndefined();
+      expect(whyTooOld(agreed, FLOOR_LEVEL - 1, 'it')).toMatch(/^it is too old .*: stop all members/);
     },
   );
 

@@ -10,8 +10,7 @@ const REFUSED = { ok: false, refusal: { reason: 'STREAM_HELD' } };
 
 function deleted(level = levelOf('severalHolds')) {
   const clock = new VirtualClock();
-  const catalog = new FakeCatalog(clock);
-  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+  const catalog = new FakeCatalog(clock, level);
   catalog.create('web');
   const { incarnation } = catalog.markDeleted('web', 1_000);
   return {

@@ -1,10 +1,8 @@
 /** What the catalog keeps of a pause: who, why and when. */
 import { describe, expect, it } from 'vitest';
-import { encodeCommand } from '../../../../src/catalog/codec.js';
 import { levelOf } from '../../../../src/catalog/features.js';
 import { readSummary } from '../../../../src/catalog/queries.js';
 import type { Command, Pause } from '../../../../src/catalog/types.js';
-import { forAgreedLevel } from '../support/for-agreed-level.js';
 import { pause, START_MS, TestCatalog } from '../support/memory-catalog.js';
 
 describe.each([
@@ -34,11 +32,9 @@ describe.each([
     expect(storedAfter(catalog, command({}))).toEqual({ reason: '', timeMs: catalog.nowMs });
   });
 
-  it('is proposed and stored in the old bytes below its feature level', () => {
+  it('is stored in the old bytes below its feature level', () => {
     const catalog = atLevel(levelOf('pauseReason') - 1);
-    const proposed = forAgreedLevel(command({ by: 'bob', reason: 'ticket 88' }), catalog.store);
-    expect(encodeCommand(proposed)).toEqual(encodeCommand(command({ by: 'bob' })));
-    expect(storedAfter(catalog, proposed)).toBeUndefined();
+    expect(storedAfter(catalog, command({ by: 'bob' }))).toBeUndefined();
   });
 
   it.each(['é'.repeat(513), 'two\nlines'])(

@@ -217,14 +217,11 @@ describe('purge', () => {
     node
       .on('ListPurges', () => ({
         purges,
-        summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_RESTORED' },
+        summary: { clusterPaused: true, pauseReason: 'PAUSE_REASON_OPERATOR' },
       }))
-      .on('GetLeaderStatus', () => ({ leader: {}, featureLevel: 41 }))
       .on('ResumePurges', () => ({ summary: {} }));
     const ended = await ask([node], ['purge', 'resume', '--all', ...flags], { ask: answer });
-    expect(ended.stderr).toMatch(
-      /^warning: .*below feature level 42.*holds.*\n1 purge is due at once.*\nSTREAM .*\ndue .*\n(?!guarded|later)/,
-    );
+    expect(ended.stderr).toMatch(/^1 purge is due at once.*\nSTREAM .*\ndue .*\n(?!guarded|later)/);
     expect([ended.status, node.requests('ResumePurges').length]).toEqual([status, resumes]);
   });
 

@@ -39,7 +39,6 @@ describe('a purge', () => {
       drainedRevision: dead.drainRevision,
       awaitedRevision: undefined,
       revision: readSummary(world.catalog.store).revision,
-      knowsNodeKinds: false,
     });
     expect(world.freed).toEqual(['app']);
     expect(world.mayProceed(dead)).toBe(true);

@@ -1,6 +1,7 @@
 /** The first start of a directory, when the other members do not answer as expected. */
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
+import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { bootstrap } from '../../../../src/node/membership/bootstrap.js';
 import { joinCluster } from '../../../../src/node/membership/join.js';
 import { FatalError } from '../../../../src/shared/fatal.js';
@@ -39,7 +40,7 @@ function answered(fields: Partial<HandshakeInfo>): HandshakeOutcome {
     directoryId: OTHER,
     initialized: true,
     knownDirectories: new Map(),
-    featureLevelMax: 45,
+    featureLevelMax: NEWEST_LEVEL,
     ...fields,
   };
   return { kind: 'answered', info };
@@ -168,7 +169,7 @@ describe('a disk that fails', () => {
         directoryId: OTHER,
         initialized: false,
         knownDirectories: new Map(),
-        featureLevelMax: 45,
+        featureLevelMax: NEWEST_LEVEL,
       });
       await expect(answer).rejects.toBe(broken);
       expect(failures).toEqual([broken]);

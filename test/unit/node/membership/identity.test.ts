@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FLOOR_LEVEL, NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import { featureLevelWrite } from '../../../../src/catalog/cluster/feature-level.js';
 import { judgePeer, wasRemoved, type MemberKnowledge } from '../../../../src/node/membership/identity.js';
 import type { Configuration, Member } from '../../../../src/raft/types.js';
@@ -40,7 +41,7 @@ const peer = (from: number, fields: Partial<HandshakeInfo> = {}): HandshakeInfo 
   directoryId: directory(from),
   initialized: true,
   knownDirectories: new Map(),
-  featureLevelMax: 45,
+  featureLevelMax: NEWEST_LEVEL,
   ...fields,
 });
 
@@ -62,10 +63,10 @@ describe('a peer', () => {
   const three = knows(configuration(1, 2, 3));
 
   it('must know the feature level that the cluster has agreed on', async () => {
-    const agreed = featureLevelWrite({ level: 45, programVersion: '2.0.0' }).value;
+    const agreed = featureLevelWrite({ level: NEWEST_LEVEL, programVersion: '2.0.0' }).value;
     const here = storage({}, agreed);
-    expect(await judged(peer(2, { featureLevelMax: 45 }), three, here)).toBe('let in');
-    expect(await judged(peer(2, { featureLevelMax: 44 }), three, here)).toBe('PROGRAM_TOO_OLD');
+    expect(await judged(peer(2, { featureLevelMax: NEWEST_LEVEL }), three, here)).toBe('let in');
+    expect(await judged(peer(2, { featureLevelMax: NEWEST_LEVEL - 1 }), three, here)).toBe('PROGRAM_TOO_OLD');
     // A program without levels knows only the older refusal.
     expect(await judgePeer(here, peer(2, { featureLevelMax: undefined }), three)).toEqual({
       refusal: 'PROTOCOL_MISMATCH',
@@ -78,8 +79,10 @@ describe('a peer', () => {
   it('that is too old for a rolling upgrade is refused, but not ended while it knows the agreed level', async () => {
     const here = storage({}, featureLevelWrite({ level: 43, programVersion: '1.1.0' }).value);
     for (const knowledge of [three, { kind: 'firstStart' }, { kind: 'joining' }] as const)
-      expect(await judged(peer(2, { featureLevelMax: 43 }), knowledge, here)).toBe('PROTOCOL_MISMATCH');
-    expect(await judged(peer(2, { featureLevelMax: 44 }), three, here)).toBe('let in');
+      expect(await judged(peer(2, { featureLevelMax: FLOOR_LEVEL - 1 }), knowledge, here)).toBe(
+        'PROTOCOL_MISMATCH',
+      );
+    expect(await judged(peer(2, { featureLevelMax: FLOOR_LEVEL }), three, here)).toBe('let in');
   });
 
   it('of another cluster, or that wanted somebody else, is refused by everyone', async () => {

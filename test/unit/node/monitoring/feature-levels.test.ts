@@ -1,21 +1,17 @@
 /** When a member accepts new features, and when the leader raises the level of the cluster. */
 import { expect, it, onTestFinished } from 'vitest';
-import { LEVEL_BEFORE_AGREEMENT, NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import { FLOOR_LEVEL, LEVEL_BEFORE_AGREEMENT, NEWEST_LEVEL } from '../../../../src/catalog/features.js';
 import type { RaiseFeatureLevel } from '../../../../src/catalog/types.js';
 import { FeatureLevels } from '../../../../src/node/monitoring/feature-levels.js';
 import { SextonError } from '../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { VirtualClock } from '../../../support/clocks.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
-import { TestCatalog } from '../../catalog/support/memory-catalog.js';
+import { create, markDeleted, TestCatalog } from '../../catalog/support/memory-catalog.js';
 
 const WINDOW_MS = 60_000;
 
-function member({
-  isConverted = false,
-  firstStartLevel = undefined as number | undefined,
-  catalog = new TestCatalog(),
-} = {}) {
+function member({ firstStartLevel = undefined as number | undefined, catalog = new TestCatalog() } = {}) {
   const clock = new VirtualClock();
   const proposed: RaiseFeatureLevel[] = [];
   const now = { othersAccept: 0, isCurrent: true, isServing: true, hasMajority: true };
@@ -25,9 +21,7 @@ function member({
     logger: silentLogger,
     programVersion: '1.2.3',
     rollbackWindowMs: WINDOW_MS,
-    isConverted,
     firstStartLevel,
-    lowestLevel: () => Math.min(levels.acceptedLevel, now.othersAccept),
     lowestCurrentLevel: () => (now.isCurrent ? Math.min(levels.acceptedLevel, now.othersAccept) : 0),
     isServing: () => now.isServing,
     propose: async (command) => {
@@ -48,11 +42,11 @@ function member({
 }
 
 it.each([undefined, NEWEST_LEVEL - 1])(
-  'waits for its window after a first start at level %s',
+  'accepts only the floor during its window, after a first start at level %s',
   (firstStartLevel) => {
     const { levels, clock } = member({ firstStartLevel });
     clock.advanceSync(WINDOW_MS - 1);
-    expect(levels.acceptedLevel).toBe(LEVEL_BEFORE_AGREEMENT);
+    expect(levels.acceptedLevel).toBe(FLOOR_LEVEL);
     clock.advanceSync(1);
     expect(levels.acceptedLevel).toBe(NEWEST_LEVEL);
   },
@@ -60,8 +54,6 @@ it.each([undefined, NEWEST_LEVEL - 1])(
 
 it('raises the level when it leads and every member has accepted it, and then keeps it through restarts', async () => {
   const { clock, now, proposed, catalog, tick } = member();
-  now.othersAccept = NEWEST_LEVEL;
-  expect(await tick()).toBe(LEVEL_BEFORE_AGREEMENT);
   clock.advanceSync(WINDOW_MS);
   now.othersAccept = LEVEL_BEFORE_AGREEMENT;
   expect(await tick()).toBe(LEVEL_BEFORE_AGREEMENT);
@@ -86,34 +78,25 @@ it('raises the level when it leads and every member has accepted it, and then ke
   expect([again.levels.level, again.levels.acceptedLevel]).toEqual([NEWEST_LEVEL, NEWEST_LEVEL]);
 });
 
-it.each([{ firstStartLevel: NEWEST_LEVEL }, { isConverted: true }])(
-  'needs no window with %o',
-  async (origin) => {
-    const { now, tick } = member(origin);
-    now.othersAccept = NEWEST_LEVEL;
-    expect(await tick()).toBe(NEWEST_LEVEL);
-  },
-);
-
-it('uses the older features as soon as every member has reported them, and newer ones only after agreement', async () => {
-  const { levels, clock, now, tick } = member();
-  now.othersAccept = LEVEL_BEFORE_AGREEMENT - 1;
-  expect([levels.mayUse('assignClusterUid'), levels.mayUse('by')]).toEqual([true, false]);
-  now.othersAccept = NEWEST_LEVEL;
-  expect([levels.mayUse('by'), levels.mayUse('raiseFeatureLevel')]).toEqual([true, false]);
-  clock.advanceSync(WINDOW_MS);
-  await tick();
-  // A member that is down since this one started no longer matters.
-  now.othersAccept = 0;
-  expect([levels.mayUse('by'), levels.mayUse('raiseFeatureLevel')]).toEqual([true, true]);
+it('needs no window in a cluster that this program has created', () => {
+  expect(member({ firstStartLevel: NEWEST_LEVEL }).levels.acceptedLevel).toBe(NEWEST_LEVEL);
 });
 
-it('needs no window in a new cluster that was restarted before it agreed on a level', async () => {
-  // Without a tick, no level is proposed.
+it('commits the floor before the first call of a new cluster is applied', async () => {
+  // Without a tick, only the start of the leader can raise the level.
+  const cluster = await NodeCluster.start(1, { tickMs: 60_000 });
+  onTestFinished(() => cluster.stop());
+  const leader = await cluster.leader();
+  const call = { requestId: undefined, deadlineMs: 10_000, signal: new AbortController().signal };
+  await leader.streams.propose(create('web'), call);
+  const { stream } = await leader.streams.propose(markDeleted('web', { note: 'for bob' }), call);
+  expect(stream?.deleteNote).toBe('for bob');
+});
+
+it('needs no window in a new cluster that was restarted before it agreed on the newest level', async () => {
   const cluster = await NodeCluster.start(1, { tickMs: 60_000 });
   onTestFinished(() => cluster.stop());
   const level = async () => (await (await cluster.leader()).cluster.leaderView())?.featureLevel;
-  expect(await level()).toBe(LEVEL_BEFORE_AGREEMENT);
   await cluster.stopAll();
   await cluster.startNode(1, { tickMs: 10 });
   cluster.campaign(1);

@@ -373,22 +373,22 @@ describe('the lowest feature level', () => {
   it('is 0 until every member has reported one, and again for a member of an older version', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     const reports = cluster.at(1);
-    expect(reports.lowestLevel).toBe(0);
+    expect(reports.lowestCurrentLevel).toBe(0);
     cluster.run(2 * INTERVAL_MS);
-    expect(reports.lowestLevel).toBe(FEATURE_LEVEL);
+    expect(reports.lowestCurrentLevel).toBe(FEATURE_LEVEL);
     const report = { wallMs: 0, echo: undefined, echoHeldMs: 0, heard: [], featureLevel: undefined };
     reports.receive(3, { sequence: Number.MAX_SAFE_INTEGER, ...report });
-    expect(reports.lowestLevel).toBe(0);
+    expect(reports.lowestCurrentLevel).toBe(0);
   });
 
-  it('is kept for a silent member, but is no longer current', () => {
+  it('is 0 while a member is silent', () => {
     const cluster = new Cluster({ 1: 0, 2: 0, 3: 0 });
     const reports = cluster.at(1);
     cluster.run(2 * INTERVAL_MS);
     expect(reports.lowestCurrentLevel).toBe(FEATURE_LEVEL);
     cluster.delayMs = (from) => (from === 3 ? undefined : 1);
     cluster.run(5 * INTERVAL_MS);
-    expect([reports.lowestLevel, reports.lowestCurrentLevel]).toEqual([FEATURE_LEVEL, 0]);
+    expect(reports.lowestCurrentLevel).toBe(0);
     expect([reports.membersBelow(FEATURE_LEVEL), reports.membersBelow(FEATURE_LEVEL + 1)]).toEqual([
       [3],
       [1, 2, 3],

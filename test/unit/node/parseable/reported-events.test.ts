@@ -1,6 +1,5 @@
 /** What the leader makes of a gateway's reports about the events of deleted streams. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { levelOf } from '../../../../src/catalog/features.js';
 import { readStreamByIncarnation } from '../../../../src/catalog/queries.js';
 import type { Command, Incarnation } from '../../../../src/catalog/types.js';
 import type { ReportedEvent } from '../../../../src/shared/late-events.js';
@@ -21,7 +20,7 @@ const report = (...refusedEvents: ReportedEvent[]) =>
 beforeEach(async () => {
   world = new World();
   await world.lead();
-  world.apply({ kind: 'raiseFeatureLevel', level: levelOf('recordLateEvents') - 1, programVersion: '2.0.0' });
+  world.apply(RAISE_LEVEL);
   session = world.open({ ttlMs: HOUR_MS }, 'gateway a');
   ({ incarnation } = world.deleted('web'));
 });
@@ -35,73 +34,36 @@ it('keeps a stream DELETED until each gateway has heard of the delete, and no lo
   ]);
   await report();
   expect([world.freed, objection(), alarms()]).toEqual([['(any)'], undefined, []]);
-  world.apply(RAISE_LEVEL);
   await world.lead();
   expect(objection()).toContain('waits for a report of gateway a');
 });
 
-it('waits for the uploads of an earlier delete if a restart during an upgrade may have lost its report', async () => {
-  await report();
-  await world.clock.advance(1_000);
-  await world.lead();
-  const later = world.deleted('api');
-  await report();
-  expect([objection(), world.service.objectionTo(later)]).toEqual([
-    expect.stringContaining('until the bucket shows'),
-    undefined,
-  ]);
-  await world.clock.advance(5 * MINUTE_MS);
-  expect(objection()).toBeUndefined();
-});
-
-it('keeps a stream in use beyond the restart of its gateway, and records that when the level has risen', async () => {
+it('keeps a stream in use beyond the restart of its gateway, until it has recorded that', async () => {
   await report({ incarnation, agoMs: 0 });
   world.apply({ kind: 'closeSession', sessionId: session, settled: true });
-  await world.clock.advance(MINUTE_MS);
-  const remedies = /still in use.*stream undelete.*purge now web .*--discard-new-writes/;
-  expect(objection()).toMatch(remedies);
-  expect(alarms()).toMatchObject([{ kind: 'PURGE_BLOCKED', message: expect.stringMatching(remedies) }]);
-  world.apply(RAISE_LEVEL);
+  expect(objection()).toMatch(/still in use.*stream undelete.*purge now web .*--discard-new-writes/);
   await world.clock.advance(1_000);
   expect([stream().lateEvents?.sender, objection(), alarms()]).toEqual(['', undefined, []]);
   expect(stream().purge.paused).toBe(false);
 });
 
-it('pauses only a stream in use while the level allows no record, so that a restart forgets nothing', async () => {
-  const idle = world.deleted('api');
-  await report({ incarnation, agoMs: 0 });
-  await world.clock.advance(1_000);
+it("leaves a pause that 3.0.0 has made for late events, because it may stand for a person's too", async () => {
+  const reason = 'it has received events since its delete, and a purge would remove those too';
+  world.apply({ kind: 'setPurgePaused', tenant: '', name: 'web', incarnation, paused: true, reason });
   await world.lead();
-  await report();
-  await world.clock.advance(10_000);
-  expect(alarms()).toMatchObject([{ kind: 'PURGE_BLOCKED' }]);
-  world.apply(pause('web', false));
-  expect(objection()).toContain('still in use');
-  world.apply(RAISE_LEVEL);
-  await world.clock.advance(1_000);
-  expect(stream()).toMatchObject({ lateEvents: { sender: '' }, purge: { paused: false } });
-  expect(readStreamByIncarnation(world.catalog.store, idle.incarnation)?.purge.paused).toBe(false);
-});
-
-it("keeps its pause after a discard, because it may stand for a person's pause too", async () => {
   await report({ incarnation, agoMs: 0 });
   await world.clock.advance(1_000);
-  world.apply(pause('web', true));
-  world.apply({ kind: 'retryPurge', tenant: '', name: 'web', incarnation, discardNewWrites: true });
-  await world.clock.advance(1_000);
-  expect(stream().purge.paused).toBe(true);
+  expect([stream().lateEvents?.sender, stream().purge.paused]).toEqual(['', true]);
 });
 
 it("leaves a person's pause when it records the events", async () => {
   world.apply(pause('web', true));
   await report({ incarnation, agoMs: 0 });
-  world.apply(RAISE_LEVEL);
   await world.clock.advance(1_000);
   expect([stream().lateEvents?.sender, stream().purge.paused]).toEqual(['', true]);
 });
 
 it('records the reports of a gateway that cannot do so itself, once a minute', async () => {
-  world.apply(RAISE_LEVEL);
   for (let sent = 0; sent < 18; sent++) {
     await report({ incarnation, agoMs: 0 });
     await world.clock.advance(5_000);

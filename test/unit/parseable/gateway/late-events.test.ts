@@ -40,7 +40,7 @@ it('records the first events for a DELETED stream, and none of a stranger or a l
   expect(node.events.map(({ stream }) => stream)).toEqual(['web', 'dead', 'dead']);
 });
 
-it.each(['PURGE_STARTED', 'DEADLINE_EXCEEDED'] as const)(
+it.each(['PURGE_STARTED', 'DEADLINE_EXCEEDED', 'UNIMPLEMENTED'] as const)(
   'lets the client keep its events while their record fails with %s',
   async (reason) => {
     const { node, world, post } = await deployment();
@@ -52,30 +52,6 @@ it.each(['PURGE_STARTED', 'DEADLINE_EXCEEDED'] as const)(
     expect((await post()).status).toBe(200);
   },
 );
-
-it.each(['FEATURE_NOT_ENABLED', 'UNIMPLEMENTED'] as const)(
-  'accepts and reports events while an upgrade answers %s, and records them afterwards',
-  async (reason) => {
-    const { node, world, post, reported } = await deployment();
-    const { catalog, link } = world;
-    const { recordLateEvents } = catalog;
-    catalog.recordLateEvents = () => Promise.reject(new SextonError(reason, 'refused'));
-    expect([(await post()).status, (await post()).status, node.events.length]).toEqual([200, 200, 2]);
-    expect(reported()).toEqual([{ incarnation: 7, agoMs: expect.any(Number) }]);
-    catalog.recordLateEvents = recordLateEvents;
-    await link.lateEvents.record({ tenant: '', name: 'dead' }, { sender: () => 'a round', beganMs: 0 });
-    expect(reported()).toBeUndefined();
-  },
-);
-
-it('does not rely on a report just before the point of no return', async () => {
-  const { world, post, reported } = await deployment();
-  const { catalog, link } = world;
-  catalog.recordLateEvents = () => Promise.reject(new SextonError('FEATURE_NOT_ENABLED', 'refused'));
-  catalog.change('DELETED', { name: 'web', ...DELETED, tombstoneRevision: 91, purgeAfterMs: Date.now() });
-  await until(() => link.states.get({ tenant: '', name: 'web' }) !== undefined);
-  expect([(await post('web')).status, reported()]).toEqual([503, undefined]);
-});
 
 it('reports a delete only after the writes that were in flight, and then names their stream', async () => {
   const { world, reported } = await deployment();

@@ -34,7 +34,6 @@ export class RetentionWorld {
   /** The store has a conditional write, and the cluster may use it. */
   canWriteStore = true;
   graceDays = 7;
-  featureLevel = 46;
   /** The retention in an ingest node's copy of the file, by stream. */
   readonly ingestCopies = new Map<string, RetentionRules>();
   /** The streams that the cluster has read for the helper, in the catalog and in the bucket. */
@@ -180,7 +179,6 @@ export class RetentionWorld {
       getStream: async ({ name }: Stream) => ({ stream: streams.get(name) }),
       listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }),
       leaderStatus: async () => ({
-        featureLevel: this.featureLevel,
         alarms: this.isRecovering ? [{ kind: 'RECOVERY_UNFINISHED' }] : [],
       }),
     } as unknown as RetentionClient;

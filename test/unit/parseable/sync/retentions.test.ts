@@ -323,7 +323,8 @@ describe('a suspended retention', () => {
     const description = `Suspended by Sexton while the stream is held. Afterwards: ${JSON.stringify(rules(7))}`;
     world.create('web', rules(FOR_EVER, description));
     world.create('archive', rules(FOR_EVER));
-    world.featureLevel = 45;
+    world.hold('web');
+    world.release('web');
     await world.startHelper();
     await world.clock.advance(SOON_MS);
     expect([world.stored.get('web'), world.stored.get('archive')]).toEqual([rules(7), rules(FOR_EVER)]);

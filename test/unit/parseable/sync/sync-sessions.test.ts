@@ -7,7 +7,6 @@ import {
   DEADLINE_MS,
   MINUTE_MS,
   node,
-  problemsOf,
   run,
   sessions,
   statusOf,
@@ -123,33 +122,5 @@ describe('a session', () => {
     await ingest.listen();
     await clock.advance(2 * MINUTE_MS);
     expect(statusOf(sync, ingest).session).toBe('OPEN');
-  });
-});
-
-describe('a cluster that cannot record the kinds of nodes yet', () => {
-  it('makes purges wait beside a distributed Parseable, and they continue when it can', async () => {
-    const ingest = await node();
-    sessions.knowsNodeKinds = false;
-    const revision = catalog.drain('web');
-    const sync = run({ ingestNodes: [ingest.url] });
-    await clock.advance(2 * DEADLINE_MS);
-    expect(problemsOf(ingest)).toEqual({ objection: expect.stringContaining('feature level 35') as string });
-    expect(sessions.holdsUp(ingest.url, revision)).toBe(true);
-    sessions.knowsNodeKinds = true;
-    sessions.confirm(ingest.url, catalog.revision);
-    await clock.advance(1_000);
-    catalog.progress();
-    await clock.advance(DEADLINE_MS + MINUTE_MS);
-    expect([problemsOf(ingest), statusOf(sync, ingest).sessionId]).toEqual([{}, '2']);
-    expect(sessions.holdsUp(ingest.url, revision)).toBe(false);
-  });
-
-  it('delays nothing beside a standalone node', async () => {
-    const logs = await node('Standalone');
-    sessions.knowsNodeKinds = false;
-    const revision = catalog.drain('web');
-    run({ standaloneNodes: [logs.url] });
-    await clock.advance(DEADLINE_MS + 1_000);
-    expect([problemsOf(logs), sessions.holdsUp(logs.url, revision)]).toEqual([{}, false]);
   });
 });

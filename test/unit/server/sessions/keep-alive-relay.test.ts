@@ -25,7 +25,7 @@ import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 const { KeepAlive } = ingestServiceDefinition;
 const { RelayKeepAlives } = relayServiceDefinition;
 const LEADER = { id: 1, address: 'leader' };
-const LEASE = { leaseMs: 30_000, drainedRevision: 1, awaitedRevision: 0, revision: 1, knowsNodeKinds: true };
+const LEASE = { leaseMs: 30_000, drainedRevision: 1, awaitedRevision: 0, revision: 1 };
 
 const frameOf = (fields: KeepAliveRequest) =>
   KeepAlive.requestDeserialize(KeepAlive.requestSerialize({ sessionId: '1', sequence: 1, ...fields }));
