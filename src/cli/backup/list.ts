@@ -19,6 +19,7 @@ import { memberStores, STORE_FLAGS } from './store-flags.js';
 
 const HELP = `
 It needs no cluster, and writes nothing. It checks the chosen backup completely, and reads only the beginning of the others.
+It chooses none while the backup location is missing or empty. To choose among the files alone, add --backup-to off.
 
 Marks:
   KEPT          a rollback has lost its changes, or a clone has saved it; it is never removed
@@ -90,6 +91,7 @@ async function read(io: CliIo, stores: MemberStores, files: readonly string[]): 
   const place = await openMemberPlace(stores);
   opened.defer(() => place?.close());
   const found: FoundBackup[] = place === undefined ? [] : [...(await findBackups(place))];
+  const isEmpty = place !== undefined && found.length === 0;
   for (const location of files) {
     const file = await openMemberBackup(location, stores);
     opened.defer(() => file.place.close());
@@ -101,13 +103,17 @@ async function read(io: CliIo, stores: MemberStores, files: readonly string[]): 
     io.stderr(`warning: the owner of the bucket of the logs is unknown: ${printable(errorText(error))}\n`);
     return undefined;
   });
-  return { location: place?.description ?? 'off', ...(await listForRestore(found, marker, io.interrupt)) };
+  const list = await listForRestore(found, marker, io.interrupt);
+  // A volume that is not mounted looks empty, and may have a later backup than any of the files.
+  return { location: place?.description ?? 'off', ...list, restore: isEmpty ? [] : list.restore };
 }
 
-function noneText({ location }: Listing): string {
-  return location === 'off'
-    ? 'scheduled backups are off, and no intact backup was named'
-    : `${location} has no intact backup. Check that these are the members' settings, and that any volume is mounted`;
+function noneText({ location, backups }: Listing): string {
+  if (location === 'off') return 'scheduled backups are off, and no intact backup was named';
+  const check = `${location} has no intact backup. Check that these are the members' settings, and that any volume is mounted`;
+  return backups.length === 0
+    ? check
+    : `${check}. No file is chosen, because a scheduled backup may be newer. Only if those are lost, repeat this command with --backup-to off`;
 }
 
 function listingText({ location, backups, failed, restore }: Listing): string {

@@ -102,6 +102,21 @@ it("chooses among members' files too, and reports one that is missing", async ()
   expect((await listed(['--backup-to', 'off', file])).backups).toHaveLength(1);
 });
 
+it.each([
+  ['missing', '--backup-to', 'unmounted/backups'],
+  ['empty', '--backup-to', '.'],
+  ['the default one, and missing', '--object-store', '.'],
+])('chooses no file while the backup location is %s, until it is given up', async (_, flag, path) => {
+  const file = join(temporary.path, 'last.backup');
+  await writeFile(file, bytesOf('old'));
+  const args = [flag, join(temporary.path, path), file];
+  expect(await listed(args)).toMatchObject({ status: 1, chosen: [], backups: [{ name: file }] });
+  const { stdout, stderr } = await run(['backup', 'list', ...args]);
+  expect(stdout).not.toContain('Restore');
+  expect(stderr).toContain('repeat this command with --backup-to off');
+  expect(await listed([...args, '--backup-to', 'off'])).toMatchObject({ status: 0, chosen: [file] });
+});
+
 it('passes over a backup whose end is damaged, and says that it may have had more', async () => {
   await save(temporary.path, Buffer.alloc(0), 'old', bytesOf('right').subarray(0, -1));
   expect(await listed(['--backup-to', temporary.path])).toMatchObject({
