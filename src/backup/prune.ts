@@ -30,6 +30,14 @@ interface Contents {
   readonly isDamaged: boolean;
 }
 
+/** The result of {@link BackupPruner.makeRoom}. */
+export interface Room {
+  readonly removedCount: number;
+  /** Without those that are known to be damaged or another cluster's. */
+  readonly keptCount: number;
+  readonly isPaused: boolean;
+}
+
 export class BackupPruner {
   readonly #deps: PruneDeps;
   /** Backups of other clusters, and damaged ones. They are read and reported once. */
@@ -39,12 +47,47 @@ export class BackupPruner {
     this.#deps = deps;
   }
 
-  /** `names`: the scheduled backups under this cluster's name, oldest first. */
+  /**
+   * Like {@link prune}, for a location that refuses a new backup. No new backup replaces the removed ones. Only those that prove intact
+   * and this cluster's therefore count as kept.
+   */
+  async makeRoom(names: readonly string[], signal: AbortSignal): Promise<Room> {
+    const { keepCount, clusterUid } = this.#deps;
+    const isPaused = await this.#deps.isPaused();
+    const unread = this.#own(names);
+    const intact: string[] = [];
+    const hasSurplus = (): boolean => unread.length + intact.length > keepCount;
+    const uid = clusterUid();
+    if (isPaused || uid === undefined) return { removedCount: 0, keptCount: unread.length, isPaused };
+    for (const name of unread.toReversed()) {
+      if (intact.length === keepCount || !hasSurplus()) break;
+      unread.pop();
+      const read = await this.#read(name, signal);
+      if (read?.uid === uid) intact.unshift(name);
+      else if (read !== undefined) {
+        this.#foreign.set(name, read);
+        this.#report();
+      }
+    }
+    const removedCount = await this.#removeOldest([...unread, ...intact], signal);
+    return { removedCount, keptCount: this.#own(names).length - removedCount, isPaused };
+  }
+
+  /** `names`: the scheduled backups under this cluster's name, oldest first. The last one has just been saved. */
   async prune(names: readonly string[], signal: AbortSignal): Promise<void> {
-    const { keepCount, clusterUid, isPaused } = this.#deps;
+    await this.#removeOldest(this.#own(names), signal);
+  }
+
+  #own(names: readonly string[]): string[] {
     this.#foreign = new Map([...this.#foreign].filter(([name]) => names.includes(name)));
-    const own = names.filter((name) => !this.#foreign.has(name));
+    return names.filter((name) => !this.#foreign.has(name));
+  }
+
+  /** Resolves to the number of removed backups. */
+  async #removeOldest(own: readonly string[], signal: AbortSignal): Promise<number> {
+    const { keepCount, clusterUid, isPaused } = this.#deps;
     const kept = new Map<string, Contents>();
+    let removedCount = 0;
     let refusals = 0;
     for (const [at, name] of own.slice(0, Math.max(0, own.length - keepCount)).entries()) {
       const read = await this.#read(name, signal);
@@ -60,10 +103,11 @@ export class BackupPruner {
       signal.throwIfAborted();
       if (clearance === 'paused') break;
       if (typeof clearance === 'string') kept.set(name, read);
-      else if (!(await this.#remove(clearance, signal)) && ++refusals === REFUSALS_MAX) break;
+      else if (await this.#remove(clearance, signal)) removedCount++;
+      else if (++refusals === REFUSALS_MAX) break;
     }
     // Without a uid of its own, the cluster must ask again later.
-    if (kept.size === 0 || clusterUid() === undefined) return;
+    if (kept.size === 0 || clusterUid() === undefined) return removedCount;
     // The newest backups of a lost cluster are among those that were not due for removal.
     for (const name of own.slice(-keepCount)) {
       const read = await this.#read(name, signal);
@@ -71,9 +115,10 @@ export class BackupPruner {
     }
     for (const [name, contents] of kept) this.#foreign.set(name, contents);
     this.#report();
+    return removedCount;
   }
 
-  /** False: the backup location has refused. The new backup is complete all the same. */
+  /** False: the backup location has refused. That does not fail a backup. */
   async #remove(clearance: Clearance<'prune'>, signal: AbortSignal): Promise<boolean> {
     const { place, logger } = this.#deps;
     try {

@@ -35,6 +35,7 @@ let clock: VirtualClock;
 let names: string[];
 let refuses: boolean;
 let retains: boolean;
+let filesMax: number;
 let duty: Duty;
 let failures: number;
 let leading: AbortController;
@@ -49,6 +50,7 @@ beforeEach(() => {
   names = [];
   refuses = false;
   retains = false;
+  filesMax = Infinity;
   duty = new Duty(clock);
   failures = 0;
   leading = new AbortController();
@@ -64,6 +66,7 @@ const place: BackupPlace = {
   save: async (name, bytes) => {
     for await (const _ of bytes);
     if (refuses) throw new Error('the place is full');
+    if (names.length >= filesMax) throw Object.assign(new Error('cannot write'), { code: 'ENOSPC' });
     names.push(name);
   },
   async *read(name) {
@@ -274,8 +277,8 @@ describe('scheduled backups', () => {
     expect(names).toHaveLength(1);
   });
 
-  it('remove nothing and are tried again when the place refuses them', async () => {
-    const old = [1, 2, 3, 4, 5].map((day) => backupName('logs', day * 86_400_000));
+  it('remove none of the newest, and are tried again when the place refuses them', async () => {
+    const old = [1, 2, 3].map((day) => backupName('logs', day * 86_400_000));
     names = [...old];
     refuses = true;
     lead();
@@ -286,6 +289,77 @@ describe('scheduled backups', () => {
     await after(HOUR_MS);
     expect(names).toHaveLength(3);
   });
+});
+
+describe.each<[string, typeof runBackupSchedule]>([
+  ['a regular backup', runBackupSchedule],
+  ['a backup of recent changes', runRecentBackups],
+])('a location that is too full for %s', (_, run) => {
+  const ofDay = (day: number): string => backupName('logs', day * 86_400_000);
+  const old = [1, 2, 3, 4, 5, 6].map(ofDay);
+  const fill = (...files: readonly string[]): void => {
+    names = [...files];
+    filesMax = files.length;
+  };
+  const oldOnes = (): readonly string[] => names.filter((name) => old.includes(name));
+
+  it('loses the backups beyond the count, and gets the new one at once', async () => {
+    fill(...old);
+    lead(run);
+    await clock.advance(11_000);
+    expect(failures).toBe(0);
+    expect(oldOnes()).toEqual(old.slice(run === runBackupSchedule ? 4 : 3));
+    expect(names.length).toBe(oldOnes().length + 1);
+  });
+
+  it('names a count that makes room', async () => {
+    fill(...old);
+    lead((deps, signal) => run({ ...deps, keepCount: 28 }, signal));
+    await clock.advance(HOUR_MS);
+    expect(duty.failure).toContain('restart every member with --backup-keep 3,');
+    expect([names, reads]).toEqual([old, []]);
+  });
+
+  it('P13: loses nothing during a pause or a recovery, and says so', async () => {
+    fill(...old);
+    isPaused = true;
+    lead(run);
+    await clock.advance(HOUR_MS);
+    expect(duty.failure).toContain('Old backups are kept while');
+    expect(names).toEqual(old);
+  });
+
+  it('P10: loses nothing while the rollback check cannot mark a newer backup', async () => {
+    fill(...old);
+    const witnesses = { list: () => Promise.reject(new Error('not protected')), saved: () => undefined };
+    lead((deps, signal) => run({ ...deps, witnesses }, signal));
+    await clock.advance(HOUR_MS);
+    expect([duty.failure, names]).toEqual(['not protected', old]);
+  });
+
+  it.each<[string, (name: string) => void]>([
+    ['damaged', (name) => others.set(name, content.own.subarray(0, -1))],
+    ['unreadable', (name) => others.set(name, new Error('access denied'))],
+    ["another cluster's", (name) => others.set(name, content.foreign)],
+    ['marked', (name) => names.push(`${name}.keep`)],
+  ])('P13: keeps three good backups, and those that are %s', async (_, spoil) => {
+    fill(...old, ofDay(7), backupName('logs', clock.wallMs() + 1e10));
+    for (const name of [ofDay(1), ofDay(6), ofDay(7)]) spoil(name);
+    const before = [...names];
+    refuses = true;
+    lead((deps, signal) => run({ ...deps, everyMs: 1 }, signal));
+    await clock.advance(HOUR_MS);
+    expect(names).toEqual(before.filter((name) => name !== ofDay(2)));
+  });
+});
+
+it('a lower count removes nothing from a location with room before the next regular backup', async () => {
+  const old = [5, 4, 3, 2, 1].map((minutes) => backupName('logs', clock.wallMs() - minutes * 60_000));
+  names = [...old];
+  lead();
+  lead(runRecentBackups);
+  await clock.advance(HOUR_MS / 2);
+  expect(names.slice(0, -1)).toEqual(old);
 });
 
 it('a name says when the backup began, and others are not taken for backups', () => {
