@@ -1,4 +1,4 @@
-/** `sexton purge approve`: lets purges beyond the policy's budget begin. */
+/** `sexton purge approve`: lets purges beyond the policy's budget begin, and ends the alarms about short grace periods. */
 import type { SextonClient } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
@@ -28,7 +28,7 @@ Examples:
 const APPROVE_FLAGS = [
   incarnationFlag(),
   ETAG,
-  switchFlag('--all', 'all purges that wait for approval'),
+  switchFlag('--all', "all that 'sexton stream list --awaits-approval' shows"),
   DELETED_BY,
   TENANT,
   NAME_PREFIX,
@@ -40,7 +40,7 @@ type ApproveFlags = ClientFlags<typeof APPROVE_FLAGS>;
 
 export const approveCommand = clientCommand({
   name: 'approve [stream]',
-  description: "approve purges that exceed the policy's hourly budget; for admins",
+  description: "approve deletes over the policy's hourly budget, or with a short grace period; for admins",
   flags: APPROVE_FLAGS,
   help: HELP,
   validate: (command, _flags, name: string | undefined) =>

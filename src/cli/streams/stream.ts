@@ -92,7 +92,10 @@ const LIST_FLAGS = [
   switchFlag('-a, --all', 'also list streams that are not ACTIVE'),
   switchFlag('--held', 'only streams with a hold: since when, by whom and why'),
   switchFlag('--paused', 'only streams whose own purge is paused: since when, by whom and why'),
-  switchFlag('--awaits-approval', 'only streams whose purge waits for approval'),
+  switchFlag(
+    '--awaits-approval',
+    "only unapproved deletes over the policy's budget, or with a short grace period",
+  ),
   DELETED_BY,
   LOCAL,
 ];

@@ -1,7 +1,14 @@
 /** Streams and the prefixes that they own, as any node serves them. */
 import type { StreamScope } from '../../catalog/sessions/scope.js';
 import type { PrefixOwnership } from '../../catalog/streams/ownership.js';
-import type { Incarnation, Revision, StreamEvent, StreamRecord, StreamState } from '../../catalog/types.js';
+import type {
+  Incarnation,
+  Policy,
+  Revision,
+  StreamEvent,
+  StreamRecord,
+  StreamState,
+} from '../../catalog/types.js';
 import type { CallContext, CommandsApi, Consistency } from './calls.js';
 
 export interface StreamSelector {
@@ -21,8 +28,8 @@ export interface ListStreamsQuery {
   readonly states: readonly StreamState[];
   /** The streams that the caller may see. Default: all. */
   readonly scope?: StreamScope | undefined;
-  /** A further filter. Default: none. */
-  readonly select?: ((record: StreamRecord) => boolean) | undefined;
+  /** A further filter. `policy` is from the same revision. Default: none. */
+  readonly select?: ((record: StreamRecord, policy: Policy | undefined) => boolean) | undefined;
   readonly pageSize: number;
   /** The page ends with the stream that reaches this size, about as its messages are encoded. Default: no limit. */
   readonly bytesMax?: number | undefined;

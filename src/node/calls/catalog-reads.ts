@@ -5,6 +5,7 @@
  * between two turns, so that a scan needs a view of the catalog.
  */
 import { withRecoveryPause } from '../../catalog/cluster/recovery.js';
+import { readGuards } from '../../catalog/guards/state.js';
 import {
   type CatalogRange,
   decodePurgeQueueKey,
@@ -148,7 +149,7 @@ export class CatalogReads {
 
   #readPage(query: ListStreamsQuery): Promise<StreamPage> {
     return this.#listed(async (view) => ({
-      ...(await this.#scan(view, streamScan(query))),
+      ...(await this.#scan(view, streamScan(view, query))),
       revision: asRevision(view.appliedIndex),
     }));
   }
@@ -166,7 +167,7 @@ export class CatalogReads {
         do {
           const pageSize = countMax - streams.length;
           const query = { tenant, namePrefix: name, isWholeName: true, states: [], pageSize, after, select };
-          const found = await this.#scan(view, { ...streamScan(query), isAsStored: true });
+          const found = await this.#scan(view, { ...streamScan(view, query), isAsStored: true });
           streams.push(...found.streams);
           after = found.next;
         } while (after !== undefined && streams.length < countMax);
@@ -189,7 +190,7 @@ export class CatalogReads {
         const scan =
           list === 'queue'
             ? { range: purgeQueueRange(after), pageSize: rest, incarnationOf: queuedIncarnation, matches }
-            : streamScan({
+            : streamScan(view, {
                 tenant,
                 namePrefix: '',
                 states: ['PURGED'],
@@ -288,17 +289,11 @@ function queuedIncarnation(key: Uint8Array): Incarnation {
   return decodePurgeQueueKey(key).incarnation;
 }
 
-function streamScan({
-  tenant,
-  namePrefix,
-  isWholeName,
-  states,
-  after,
-  pageSize,
-  bytesMax,
-  scope,
-  select,
-}: ListStreamsQuery): Scan {
+function streamScan(
+  catalog: CatalogReader,
+  { tenant, namePrefix, isWholeName, states, after, pageSize, bytesMax, scope, select }: ListStreamsQuery,
+): Scan {
+  const policy = select && readGuards(catalog).policy;
   return {
     // In a key, a zero byte ends the name.
     range: streamListRange({ tenant, namePrefix: isWholeName ? `${namePrefix}\0` : namePrefix, after }),
@@ -312,6 +307,6 @@ function streamScan({
     matches: (record) =>
       (states.length === 0 || states.includes(record.state)) &&
       isInScope(scope, record) &&
-      (select?.(record) ?? true),
+      (select?.(record, policy) ?? true),
   };
 }

@@ -236,6 +236,6 @@ function alarmAbout(
   // The advice is to undelete by name, because --deleted-by would also bring back what the principal has deleted on purpose.
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
-    `run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
+    `list them with 'sexton stream list --awaits-approval', run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
   return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones ?? [] }];
 }

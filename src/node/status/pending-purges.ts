@@ -4,11 +4,11 @@
  */
 import { NEW_DATA_REASON, withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
+import { hasShortGrace } from '../../catalog/guards/short-grace.js';
 import { hasUnapprovedShortGrace, type PrincipalCount, readGuards } from '../../catalog/guards/state.js';
 import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
 import { COUNTED_PRINCIPALS_MAX } from '../../catalog/limits.js';
 import { decodeStream, readSummary } from '../../catalog/queries.js';
-import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, StreamRecord } from '../../catalog/types.js';
 import type { Term } from '../../raft/types.js';
 import { assertDefined } from '../../shared/assert.js';
@@ -115,7 +115,7 @@ export class PendingPurgeReader {
 }
 
 async function readPendingPurges(view: CatalogView): Promise<Queue> {
-  const defaultMs = readGuards(view).policy?.defaultGracePeriodMs ?? 0;
+  const { policy } = readGuards(view);
   const shortGrace = new Map<string, number>();
   const held = { awaitingApproval: 0, gracePeriodRaised: 0 };
   const tombstones = {
@@ -131,7 +131,7 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   for await (const streams of queuePages(view)) {
     for (const stream of streams) {
       const revision = assertDefined(stream.tombstoneRevision, 'a queued stream has no tombstone');
-      if (hasShortGrace(stream, defaultMs)) {
+      if (hasShortGrace(stream, policy)) {
         tombstones.shortGrace.push(revision);
         const { deletedBy = '' } = stream;
         const principal =
@@ -166,13 +166,6 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
 
 function isUndecided({ purge, hold }: StreamRecord): boolean {
   return purge.paused && purge.pause?.reason === NEW_DATA_REASON && hold === undefined;
-}
-
-/** A grace period that was raised to the minimum has an alarm of its own. */
-function hasShortGrace(stream: StreamRecord, defaultMs: number): boolean {
-  const { state, approval, hold, graceEnd, gracePeriodRaised } = stream;
-  if (state !== 'DELETED' || (approval ?? hold ?? graceEnd ?? gracePeriodRaised) !== undefined) return false;
-  return firstDeadlineOf(stream) - tombstoneOf(stream).deleteTimeMs < defaultMs;
 }
 
 /** The DELETED and PURGING streams, earliest deadline first. */

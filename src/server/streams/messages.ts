@@ -1,5 +1,6 @@
 /** Streams: validates the requests of StreamService, and converts records and events to messages. */
 import { holdsOf } from '../../catalog/guards/holds.js';
+import { asksForApproval } from '../../catalog/guards/short-grace.js';
 import type { BucketLayout } from '../../bucket-layout/bucket-layout.js';
 import { DEFAULT_LAYOUT } from '../../bucket-layout/default-layout.js';
 import { decodeStreamListKey } from '../../catalog/keys.js';
@@ -7,6 +8,7 @@ import { nameViolations, tenantViolations } from '../../catalog/names.js';
 import {
   type CreateStream,
   type MarkDeleted,
+  type Policy,
   type Revision,
   STREAM_STATES,
   type StreamEvent,
@@ -156,7 +158,7 @@ export function fromListStreams(request: ListStreamsRequest__Output): ListStream
       states,
       pageSize,
       after: position?.after,
-      select: filters && ((record) => matches(filters, record)),
+      select: filters && ((record, policy) => matches(filters, record, policy)),
     },
     consistency,
     revision: position?.revision,
@@ -201,12 +203,13 @@ function deletionFiltersOf(
 function matches(
   { deletedBy, deletedSinceMs, held, awaitsApproval }: DeletionFilters,
   record: StreamRecord,
+  policy: Policy | undefined,
 ): boolean {
   return (
     (deletedBy === undefined || record.deletedBy === deletedBy) &&
     (deletedSinceMs === undefined || (record.deleteTimeMs ?? -1) >= deletedSinceMs) &&
     (!held || record.hold !== undefined) &&
-    (!awaitsApproval || record.awaitsApproval === true)
+    (!awaitsApproval || asksForApproval(record, policy))
   );
 }
 

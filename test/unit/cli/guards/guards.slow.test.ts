@@ -309,6 +309,21 @@ it('purge approve lets the purges begin that wait for it', async () => {
   expect(await listed('--awaits-approval')).toEqual([]);
 });
 
+it('lists and approves the deletes with a short grace period, but not usual or held ones', async () => {
+  await sexton('policy set --default-grace-period 7d --min-grace-period 1d');
+  await sexton('stream delete test-a --grace-period 2d');
+  await sexton('stream delete test-b --grace-period 1h');
+  await sexton('stream delete acme/test-c --grace-period 2d');
+  await sexton('stream hold acme/test-c --reason case');
+  await sexton('stream delete web');
+  expect(await listed('--awaits-approval')).toEqual(['test-a', 'test-b']);
+  expect(await sexton('purge approve --all --yes')).toMatchObject({ status: 0 });
+  expect(await listed('--awaits-approval')).toEqual([]);
+  expect(readCurrent(world.node.catalog, '', 'web')?.approval).toBeUndefined();
+  await sexton('stream release acme/test-c');
+  expect(await listed('--awaits-approval')).toEqual(['test-c']);
+});
+
 it('purge history filters receipts, as a table and as CSV', async () => {
   for (const name of ['test-a', 'web']) {
     const { incarnation } = JSON.parse(
