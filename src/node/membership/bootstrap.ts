@@ -9,6 +9,8 @@
  *
  * A member can miss the moment at which all were reachable, while the others begin. If one of those is initialised with the same map,
  * then all have agreed on it. After a wait, that is enough: the cluster may need this member for a majority.
+ *
+ * A node that a running cluster has added is no initial member, whatever its flags say. It must join instead (`join.ts`).
  */
 import { createHash } from 'node:crypto';
 import { clusterUidWrite } from '../../catalog/cluster/identity.js';
@@ -20,7 +22,7 @@ import type { Logger } from '../../shared/logger.js';
 import type { DirectoryOwner } from '../../storage/files/rejoin-advice.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { HandshakeInfo, HandshakeRefusal, Transport } from '../../transport/transport.js';
-import { ANYBODY, judgePeer } from './identity.js';
+import { ANYBODY, hasBegunWithout, judgePeer } from './identity.js';
 import { removedError, tooOldError, wipedError } from './refusals.js';
 
 const ASK_AGAIN_MS = 200;
@@ -43,7 +45,9 @@ const RESTORE_ALL =
   'If only this member was lost, do not restore it, but replace it (docs/operating/members.md#replace-a-member).';
 
 /** `agrees`: the member has a complete map that equals ours. `initialized`: it has also begun with that map. */
-type Agreement = 'unknown' | 'agrees' | 'initialized';
+type Agreement = 'unknown' | 'agrees' | 'initialized' | Standing;
+/** The member runs in a cluster that has begun without this node. `added`: it lists this node as a member now. */
+type Standing = 'added' | 'stranger';
 
 export interface BootstrapDeps {
   readonly storage: NodeStorage;
@@ -82,16 +86,23 @@ export function handshakeInfo(
   };
 }
 
-/** Returns when the directory is initialised. Rejects with FatalError if it must not be initialised. */
-export async function bootstrap(deps: BootstrapDeps): Promise<void> {
+/** Returns when the directory is initialised, or must join a running cluster. Rejects with FatalError if it may do neither. */
+export async function bootstrap(deps: BootstrapDeps): Promise<'initialized' | 'mustJoin'> {
   const { storage, members, clock, logger, signal } = deps;
-  if (storage.membership.initialized) return;
+  if (storage.membership.initialized) return 'initialized';
   const self = storage.identity.memberId;
   let remindAtMs = clock.monotonicMs() + REMIND_MS;
   const insistUntilMs = clock.monotonicMs() + INSIST_MS;
   for (;;) {
     const others = members.filter((member) => member.id !== self);
     const answers = await Promise.all(others.map((member) => agreementOf(deps, member)));
+    // One answer is enough, because the others may lag.
+    if (answers.includes('added')) {
+      logger.info({}, 'first start: a running cluster has added this member, so it joins');
+      return 'mustJoin';
+    }
+    const unaware = others.find((_, at) => answers[at] === 'stranger');
+    if (unaware !== undefined) throw unknownToCluster(unaware, deps.owner);
     const missing = others.filter((_, at) => answers[at] === 'unknown');
     if (missing.length === 0 || (answers.includes('initialized') && clock.monotonicMs() >= insistUntilMs)) {
       const directories = storage.membership.knownDirectories;
@@ -103,7 +114,7 @@ export async function bootstrap(deps: BootstrapDeps): Promise<void> {
         directories,
       );
       logger.info({ members: members.map((member) => member.id) }, 'first start: directory initialised');
-      return;
+      return 'initialized';
     }
     if (clock.monotonicMs() >= remindAtMs) {
       remindAtMs = clock.monotonicMs() + REMIND_MS;
@@ -133,11 +144,13 @@ async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreeme
     return 'unknown';
   }
   if (outcome.kind === 'refused') {
-    if (outcome.refusal === 'WRONG_MEMBER') await askWhoeverIsThere(deps, member);
+    const standing = outcome.refusal === 'WRONG_MEMBER' ? await askWhoeverIsThere(deps, member) : undefined;
+    if (standing !== undefined) return standing;
     throw refusalToStart(deps, outcome.refusal, member, outcome.message);
   }
   const { info } = outcome;
-  mustNotRunWithout(deps, info, member);
+  const standing = standingWith(deps, info, member);
+  if (standing !== undefined) return standing;
   const refusal = await judgePeer(storage, info, { kind: 'firstStart' });
   if (refusal !== undefined) throw refusalToStart(deps, refusal.refusal, member, refusal.message);
   const ours = storage.membership.knownDirectories;
@@ -151,25 +164,23 @@ async function agreementOf(deps: BootstrapDeps, member: Member): Promise<Agreeme
 
 /**
  * `--members` may be outdated, and the member listed there may have been replaced by one at the same address. A node with a
- * wiped directory must then report the loss of its disk (S6), not a wrong address. Returns if there is no such worse error.
+ * wiped directory must then report the loss of its disk (S6), not a wrong address. Undefined: the address is the only error.
  */
-async function askWhoeverIsThere(deps: BootstrapDeps, member: Member): Promise<void> {
+async function askWhoeverIsThere(deps: BootstrapDeps, member: Member): Promise<Standing | undefined> {
   const outcome = await deps.transport.handshake(member, handshakeInfo(deps.storage, ANYBODY));
-  if (outcome.kind === 'answered') mustNotRunWithout(deps, outcome.info, member);
   if (outcome.kind === 'refused') throw refusalToStart(deps, outcome.refusal, member, outcome.message);
+  return outcome.kind === 'answered' ? standingWith(deps, outcome.info, member) : undefined;
 }
 
-/** The cluster already runs: it must know exactly this directory. */
-function mustNotRunWithout(
-  deps: BootstrapDeps,
-  { initialized, knownDirectories }: HandshakeInfo,
-  member: Member,
-): void {
-  if (!initialized) return;
+/** Undefined: the member has not begun, or has begun with this directory. Throws if it knows this node with another directory. */
+function standingWith(deps: BootstrapDeps, info: HandshakeInfo, member: Member): Standing | undefined {
+  const { initialized, knownDirectories, addresses } = info;
+  if (!initialized) return undefined;
   const { memberId, directoryId } = deps.storage.identity;
   const known = knownDirectories.get(memberId);
-  if (known === undefined) throw unknownToCluster(member, deps.owner);
-  if (known === directoryId) return;
+  if (known === undefined) return addresses?.has(memberId) === true ? 'added' : 'stranger';
+  // The leader may have bound this directory already.
+  if (known === directoryId) return hasBegunWithout(deps.storage, info) ? 'added' : undefined;
   const message = `it knows this member with data directory ${known}, this one is ${directoryId}`;
   throw refusalToStart(deps, 'DIRECTORY_MISMATCH', member, message);
 }
@@ -212,7 +223,7 @@ function refusalToStart(
   }
 }
 
-/** The cluster already runs, and this node would start it a second time. The operator probably meant `--join`. */
+/** The cluster already runs, and this node would start it a second time. */
 function unknownToCluster(
   peer: Member,
   { memberId, address = 'THIS_HOST:7401' }: DirectoryOwner,
@@ -220,6 +231,6 @@ function unknownToCluster(
   return new FatalError(
     'CONFIG',
     `member ${peer.id} at ${peer.address} belongs to a running cluster that has no member ${memberId}. Check --member-id. To add ` +
-      `this node to that cluster, run 'sexton member add ${memberId} --address ${address}' and start this node with --join.`,
+      `this node to that cluster, run 'sexton member add ${memberId} --address ${address}' and start this node again.`,
   );
 }

@@ -72,7 +72,8 @@ export async function judgePeer(
     const refusal = isFinal ? 'PROGRAM_TOO_OLD' : 'PROTOCOL_MISMATCH';
     return { refusal, message: tooOld };
   }
-  if (knowledge.kind === 'joining') return undefined;
+  if (knowledge.kind === 'joining' || (knowledge.kind === 'firstStart' && hasBegunWithout(storage, peer)))
+    return undefined;
   // Before the peer's directory is recorded: the operator can still replace it. A recorded one has passed, and its Hello names no backup.
   const isRecorded = storage.membership.knownDirectories.get(peer.from) === peer.directoryId;
   if (
@@ -96,6 +97,16 @@ export async function judgePeer(
     await storage.recordDirectory(peer.from, peer.directoryId);
   }
   return undefined;
+}
+
+/**
+ * Whether the peer runs a cluster that this empty directory can only join. No initial member begins before each of the others has
+ * recorded its directory. Such a peer is never recorded later, so the answer also holds after a restart.
+ */
+export function hasBegunWithout({ membership }: NodeStorage, peer: HandshakeInfo): boolean {
+  return (
+    peer.initialized && membership.restoredFrom === undefined && !membership.knownDirectories.has(peer.from)
+  );
 }
 
 /**

@@ -61,8 +61,8 @@ export async function joinCluster(deps: JoinDeps): Promise<void> {
   if (storage.membership.restoredFrom !== undefined) {
     throw new FatalError(
       'CONFIG',
-      `${owner.directory} was restored from a backup, and can only start a new cluster. Start this node without --join, or ` +
-        'with an empty directory.',
+      `${owner.directory} was restored from a backup, and can only start a new cluster. To join a running cluster, start ` +
+        'this node with an empty directory. To start a new one, restore every member, and start them without --join.',
     );
   }
   let remindAtMs = clock.monotonicMs();

@@ -210,8 +210,13 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       },
       {
         file: 'src/node/membership/bootstrap.ts',
-        find: 'if (known === directoryId) return;',
-        replace: "if (known !== '') return;",
+        find: 'if (known === directoryId) return',
+        replace: "if (known !== '') return",
+      },
+      {
+        file: 'src/node/membership/identity.ts',
+        find: '!membership.knownDirectories.has(peer.from)',
+        replace: 'false',
       },
       {
         file: 'src/node/membership/bootstrap.ts',

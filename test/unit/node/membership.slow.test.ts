@@ -179,7 +179,16 @@ describe('a new member', () => {
     cluster.nodes.delete(4);
   });
 
-  it('that starts without --join gets advice on how to join', async () => {
+  it('joins as a learner without --join', async () => {
+    cluster = await start();
+    await onLeader(cluster, (leader) => leader.cluster.addMember(newcomer(4), call()));
+    const members = [1, 2, 3, 4].map((id) => ({ id, address: `host-${id}:7401`, directoryId: undefined }));
+    await cluster.startNode(4, { initialMembers: members });
+    expect(cluster.storage(4).snapshotMeta.configuration.voters.map(({ id }) => id)).not.toContain(4);
+    await promote(cluster, 4);
+  });
+
+  it('that starts before it was added gets advice on how to join', async () => {
     cluster = await start();
     await cluster.leader();
     const members = [1, 2, 3, 4].map((id) => ({ id, address: `host-${id}:7401`, directoryId: undefined }));

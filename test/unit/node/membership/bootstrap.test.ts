@@ -15,7 +15,7 @@ const OWN = 'a'.repeat(32);
 const OTHER = 'b'.repeat(32);
 const WRONG: HandshakeOutcome = { kind: 'refused', refusal: 'WRONG_MEMBER', message: 'this is member 4' };
 
-function start(whoIsThere: HandshakeOutcome, restoredFrom?: string): Promise<void> {
+function start(whoIsThere: HandshakeOutcome, restoredFrom?: string): Promise<unknown> {
   const storage = {
     identity: { clusterId: 'logs', memberId: 1, directoryId: OWN },
     membership: { initialized: false, knownDirectories: new Map([[1, OWN]]), restoredFrom },
@@ -72,6 +72,43 @@ describe('a first start that meets another member than expected', () => {
       kind: 'CONFIG',
       message: expect.stringContaining('Check the addresses') as string,
     });
+  });
+});
+
+describe('a first start that meets a running cluster', () => {
+  const LISTED = answered({ addresses: new Map([[1, 'n1:7401']]) });
+  const BOUND = answered({ knownDirectories: new Map([[1, OWN]]) });
+  const LAGGING = answered({});
+  const meet = (...answers: readonly HandshakeOutcome[]): Promise<unknown> =>
+    bootstrap({
+      storage: {
+        identity: { clusterId: 'logs', memberId: 1, directoryId: OWN },
+        membership: { initialized: false, knownDirectories: new Map([[1, OWN]]) },
+      } as unknown as NodeStorage,
+      transport: { handshake: ({ id }) => Promise.resolve(answers[id - 2]!) },
+      members: [member(1), ...answers.map((_, at) => member(at + 2))],
+      clock: new VirtualClock(),
+      logger: silentLogger,
+      signal: new AbortController().signal,
+      owner: { directory: '/data', memberId: 1 },
+    });
+
+  it.each([
+    ['lists it', [LISTED]],
+    ['has bound its directory already', [BOUND]],
+    ['lists it, although one member lags', [LAGGING, LISTED]],
+  ])('joins if that %s', async (_, answers) => {
+    expect(await meet(...answers)).toBe('mustJoin');
+  });
+
+  it('joins through a member that has replaced the expected one', async () => {
+    expect(await start(LISTED)).toBe('mustJoin');
+  });
+
+  it('ends if no member lists it, or one knows it with another directory (S6)', async () => {
+    await expect(meet(LAGGING, LAGGING)).rejects.toThrow('sexton member add 1');
+    const wiped = answered({ knownDirectories: new Map([[1, OTHER]]) });
+    await expect(meet(LISTED, wiped)).rejects.toMatchObject({ kind: 'MEMBER_WIPED' });
   });
 });
 

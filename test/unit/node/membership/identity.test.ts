@@ -134,7 +134,8 @@ describe('a peer', () => {
     expect(await judged(peer(2, { restoredFrom: 'b'.repeat(32) }), firstStart, restored)).toBe(
       'BACKUP_MISMATCH',
     );
-    expect(await judged(peer(2, { restoredFrom: 'a'.repeat(32) }), firstStart)).toBe('BACKUP_MISMATCH');
+    const starting = peer(2, { initialized: false, restoredFrom: 'a'.repeat(32) });
+    expect(await judged(starting, firstStart)).toBe('BACKUP_MISMATCH');
     expect([...restored.known]).toEqual([]);
     expect(await judged(peer(2, { restoredFrom: 'a'.repeat(32) }), firstStart, restored)).toBe('let in');
     // The Hello of a peer that has finished its first start names no backup.
@@ -145,13 +146,18 @@ describe('a peer', () => {
 
   it('is recorded only during the first start, and the first directory is kept permanently', async () => {
     const first = storage();
-    expect(await judged(peer(2), { kind: 'firstStart' }, first)).toBe('let in');
+    expect(await judged(peer(2, { initialized: false }), { kind: 'firstStart' }, first)).toBe('let in');
     expect(await judged(peer(2, { directoryId: directory(9) }), { kind: 'firstStart' }, first)).toBe(
       'DIRECTORY_MISMATCH',
     );
     const other = storage();
     await judged(peer(2), { kind: 'joining' }, other);
     await judged(peer(4), three, other);
+    // The leader of a running cluster asks a new member, also if that cluster was restored.
+    expect(await judged(peer(2, { restoredFrom: 'a'.repeat(32) }), { kind: 'firstStart' }, other)).toBe(
+      'let in',
+    );
+    await judged(peer(2), { kind: 'firstStart' }, other);
     expect([...other.known]).toEqual([]);
   });
 });
