@@ -43,6 +43,8 @@ export interface PeerRefusalsDeps {
   readonly logger: Logger;
   readonly isMember: (id: MemberId) => boolean;
   readonly count: (peer: MemberId | undefined, cause: PeerRefusalCause) => void;
+  /** Gets each refusal with the id that the peer claims, which may be anybody's. */
+  readonly note?: (claimed: MemberId, cause: PeerRefusalCause, details: string) => void;
 }
 
 export class PeerRefusals {
@@ -57,6 +59,7 @@ export class PeerRefusals {
   refused(claimed: MemberId | undefined, cause: PeerRefusalCause, details: string): void {
     const peer = claimed !== undefined && this.#deps.isMember(claimed) ? claimed : undefined;
     this.#deps.count(peer, cause);
+    if (claimed !== undefined) this.#deps.note?.(claimed, cause, details);
     const key = `${peer} ${cause}`;
     if (this.#logged.has(key) || this.#logged.size >= LOGGED_MAX) return;
     this.#logged.add(key);

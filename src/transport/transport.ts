@@ -239,6 +239,14 @@ export interface TransportHandler {
   ): Promise<{ readonly term: Term; readonly matchIndex: LogIndex }>;
 }
 
+/** Why this node has no connection to a member. */
+export interface PeerOutage {
+  /** Why the latest attempt failed. */
+  readonly cause: string;
+  /** Why the latest handshake of this outage failed, whichever side began it. A refused node often exits, and then only its port is closed. */
+  readonly handshakeFailure: string | undefined;
+}
+
 export interface Transport {
   /** Must be called before anything is received. Earlier calls from peers are refused as unreachable. */
   start(handler: TransportHandler): void;
@@ -260,6 +268,8 @@ export interface Transport {
   isConnected(member: MemberId): boolean;
   /** A sentence for each member whose last connection failed because of a secret, a certificate or its identity. Only for messages. */
   readonly refusals?: ReadonlyMap<MemberId, string>;
+  /** Undefined: the member is connected, or no attempt has failed yet. Only for messages. */
+  outageOf?(member: MemberId): PeerOutage | undefined;
   close(): Promise<void>;
 }
 

@@ -27,10 +27,16 @@ export class DirectoryBinding {
   readonly #deps: DirectoryBindingDeps;
   readonly #asking = new Set<MemberId>();
   #askAtMs = 0;
-  #lastRefusal: string | undefined;
+  /** Why the node that has last answered at a member's address is not that member. */
+  readonly #objections = new Map<MemberId, string>();
 
   constructor(deps: DirectoryBindingDeps) {
     this.#deps = deps;
+  }
+
+  /** Undefined: the node at its address was not refused. */
+  objectionTo(id: MemberId): string | undefined {
+    return this.#objections.get(id);
   }
 
   /** Called once a tick. */
@@ -39,6 +45,8 @@ export class DirectoryBinding {
     if (!isLeader()) return;
     const { learners, voters } = configuration();
     const unbound = [...learners, ...voters].filter(({ directoryId }) => directoryId === undefined);
+    for (const id of this.#objections.keys())
+      if (!unbound.some((member) => member.id === id)) this.#objections.delete(id);
     if (unbound.length === 0 || clock.monotonicMs() < this.#askAtMs) return;
     this.#askAtMs = clock.monotonicMs() + ASK_AGAIN_MS;
     for (const member of unbound) {
@@ -52,6 +60,7 @@ export class DirectoryBinding {
     const { transport, info, logger, bind } = this.#deps;
     const outcome = await transport.handshake(member, info(member.id));
     if (outcome.kind === 'unreachable') {
+      this.#objections.delete(member.id);
       logger.debug({ aboutMember: member.id, cause: outcome.message }, 'a new member cannot be reached yet');
       return;
     }
@@ -61,6 +70,7 @@ export class DirectoryBinding {
       return;
     }
     if (outcome.kind !== 'answered') return;
+    this.#objections.delete(member.id);
     // Refused while another change is pending, or if this node no longer leads. This node or the next leader tries again.
     const { kind } = bind(member.id, outcome.info.directoryId);
     if (kind === 'appended') {
@@ -72,9 +82,8 @@ export class DirectoryBinding {
   }
 
   #warnOnce(member: Member, cause: string): void {
-    const refusal = `${member.id} ${cause}`;
-    if (refusal === this.#lastRefusal) return;
-    this.#lastRefusal = refusal;
+    if (cause === this.#objections.get(member.id)) return;
+    this.#objections.set(member.id, cause);
     this.#deps.logger.warn(
       { aboutMember: member.id, address: member.address, cause },
       'the node at this address is not the new member',
@@ -87,6 +96,6 @@ function whyNot(answer: HandshakeInfo, asked: HandshakeInfo): string | undefined
   if (answer.clusterId !== asked.clusterId) return `it belongs to cluster '${answer.clusterId}'`;
   if (answer.from !== asked.to) return `it is member ${answer.from}`;
   return answer.initialized
-    ? 'its directory is already in use; start a new member with an empty directory and --join'
+    ? 'its directory is already in use, and a new member needs an empty one'
     : undefined;
 }

@@ -192,11 +192,14 @@ export class MemberServices {
    * choice and advice uses this one test.
    */
   whyCannotServe(id: MemberId): string | undefined {
-    const { core, options, storeProblemOf, bucketRelationTo } = this.#deps;
+    const { core, options, transport, storeProblemOf, bucketRelationTo } = this.#deps;
+    const outage = transport.outageOf?.(id);
+    const cause = this.#binding.objectionTo(id) ?? outage?.handshakeFailure ?? outage?.cause;
+    const because = cause === undefined ? '' : ` (${cause})`;
     const { voters, learners } = core.configuration;
     const learner = learners.find((member) => member.id === id);
     if (learner !== undefined && learner.directoryId === undefined)
-      return `the leader has not reached learner ${id} yet: start it at ${learner.address} with --join`;
+      return `the leader has not reached learner ${id} yet${because}: start it at ${learner.address} with --join`;
     // As a voter it would stop all purges. Between two voters they have stopped already, and the leader may be the wrong side.
     const bucket = learner && bucketRelationTo(id);
     if (bucket === 'other')
@@ -206,7 +209,9 @@ export class MemberServices {
       (voter) => (core.whyUnfit(voter.id) ?? storeProblemOf(voter.id)) === undefined,
     );
     const problem = storeWorks ? storeProblemOf(id) : undefined;
-    const obstacle = core.whyUnfit(id) ?? (problem && `member ${id} cannot use the object store: ${problem}`);
+    const unfit = core.whyUnfit(id);
+    if (unfit !== undefined) return unfit + because;
+    const obstacle = problem && `member ${id} cannot use the object store: ${problem}`;
     const isUntested =
       (bucket === 'awaited' || bucket === 'doubted') && storeProblemOf(options.memberId) === undefined;
     return (

@@ -31,6 +31,7 @@ import {
 import { type Contact, contactOf } from './contact.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms, undecidedDeleteAlarms } from './recovery-alarms.js';
+import { unreachableText } from './unreachable-text.js';
 
 /** Time for a new leader to apply earlier entries and to probe the bucket for the first time. */
 const NEW_LEADER_MS = 10_000;
@@ -39,7 +40,7 @@ export interface ViewSources {
   readonly clock: Clock;
   readonly options: NodeOptions;
   readonly storage: NodeStorage;
-  readonly transport: Pick<Transport, 'refusals'>;
+  readonly transport: Pick<Transport, 'refusals' | 'outageOf'>;
   readonly engine: Engine;
   readonly version: string;
   readonly purgeStatus: () => PurgeStatus;
@@ -125,7 +126,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
         electionTimeoutMs: electionTimeoutMs(options),
       }),
     canStore: ({ id }) => engine.disks.canStore(id),
-    refusals: sources.transport.refusals,
+    transport: sources.transport,
     disks: engine.disks.troubles(),
     storeProblem: sources.storeProblem?.(),
     mayHandOver:
@@ -265,11 +266,6 @@ const PAUSED =
 /** Followers report their problems later than the leader, so their silence proves nothing yet. */
 const HAND_OVER = ". If only the leader's mount or settings are wrong, run 'sexton leader transfer'";
 
-const SILENT =
-  "is unreachable: start it, or if it runs, check its address and the network with 'sexton doctor'";
-const STUCK =
-  "is unreachable, although the leader receives its reports: check its address with 'sexton doctor', and that the link to it is not full and passes large packets (MTU)";
-
 /** So many streams that have failed their last look get an alarm of their own. The others are counted. */
 const HELD_BACK_ALARMS_MAX = 10;
 
@@ -278,7 +274,7 @@ interface AlarmFacts {
   readonly learners: readonly PeerView[];
   readonly contactWith: (peer: PeerView) => Contact;
   readonly canStore: (peer: PeerView) => boolean;
-  readonly refusals: Transport['refusals'];
+  readonly transport: ViewSources['transport'];
   readonly disks: readonly DiskTrouble[];
   readonly isNewLeader: boolean;
   readonly storeProblem: string | undefined;
@@ -332,11 +328,8 @@ function alarms(facts: AlarmFacts): AlarmView[] {
     );
   }
   found.push(...disks.map(slowDiskAlarm));
-  for (const voter of away) {
-    const { id, address } = voter;
-    const observed = contactWith(voter) === 'stuck' ? STUCK : SILENT;
-    add('MEMBER_UNREACHABLE', id, facts.refusals?.get(id) ?? `member ${id} at ${address} ${observed}`);
-  }
+  for (const voter of away)
+    add('MEMBER_UNREACHABLE', voter.id, unreachableText(voter, contactWith(voter), facts.transport));
   for (const voter of voters) {
     const { id, matchIndex, trailingEntries, progress } = voter;
     const isStalled = disks.some((disk) => disk.memberId === id && disk.isStalled);

@@ -73,7 +73,7 @@ describe('a leader binds the directory of a new member', () => {
       await settled();
       clock.advanceSync(500);
     };
-    return { transport, bound, state, tick };
+    return { transport, bound, state, tick, service };
   }
   const unbound = { ...member(4), directoryId: undefined };
   const joining = (fields: Partial<HandshakeInfo> = {}) =>
@@ -102,10 +102,14 @@ describe('a leader binds the directory of a new member', () => {
     ['is another member', { from: 5 }],
     ['has a history of its own', { initialized: true }],
   ])('but none that %s', async (_, fields) => {
-    const { transport, bound, tick } = binding(unbound);
+    const { transport, bound, tick, service } = binding(unbound);
     transport.answers = () => joining(fields);
     await tick();
     expect([transport.asked, bound]).toEqual([[4], []]);
+    expect(service.objectionTo(4)).toMatch(/cluster 'other'|member 5|already in use/);
+    transport.answers = () => joining();
+    await tick();
+    expect(service.objectionTo(4)).toBeUndefined();
   });
 
   it('and asks nobody when it does not lead, or all are bound', async () => {

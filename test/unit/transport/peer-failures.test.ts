@@ -83,3 +83,16 @@ it('says once at the default level why a peer cannot be reached, and warns unles
   expect(info.mock.calls).toEqual([[{ peer: 2, address: 'b:1', cause: closed }, expect.any(String)]]);
   expect(warn.mock.calls).toEqual([[{ peer: 2, address: 'b:1', cause: slow }, expect.any(String)]]);
 });
+
+it('remembers the latest cause and the last failed handshake until the outage is over', () => {
+  const failures = new PeerFailures(silentLogger);
+  const member = { id: 2, address: 'b:1', directoryId: undefined };
+  const [expired, unknown] = ['certificate has expired', 'Name resolution failed for target dns:b:1'];
+  failures.failed(member, expired, status.UNAVAILABLE);
+  failures.failed(member, unknown, status.UNAVAILABLE);
+  expect(failures.outageOf(2)).toEqual({ cause: unknown, handshakeFailure: expired });
+  failures.forget(2);
+  expect(failures.outageOf(2)).toBeUndefined();
+  failures.failed(member, 'x'.repeat(1_000), status.UNAVAILABLE);
+  expect(failures.outageOf(2)).toEqual({ cause: 'x'.repeat(300), handshakeFailure: undefined });
+});

@@ -67,6 +67,19 @@ describe('the webhook', () => {
     expect(await during(DAY_MS + HOUR_MS, leading())).toEqual([]);
   });
 
+  it('posts an absent member once, although the cause keeps changing', async () => {
+    const { during } = start();
+    const posts: string[] = [];
+    for (let minute = 0; minute < 30; minute++)
+      posts.push(
+        ...(await during(
+          MINUTE_MS,
+          leading({ ...alarm('MEMBER_UNREACHABLE', 3), message: `cause ${minute}` }),
+        )),
+      );
+    expect(posts).toEqual(['raised MEMBER_UNREACHABLE']);
+  });
+
   it('is silent during a rolling restart, an election and a hold, and about alarms that can wait', async () => {
     const { during } = start();
     const routine: readonly (readonly [number, Observation])[] = [
