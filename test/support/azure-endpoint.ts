@@ -3,7 +3,7 @@
  * hierarchical accounts. It has one container, and checks the expiry of a SAS but no signature.
  */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
@@ -23,6 +23,7 @@ interface Answer {
   readonly body?: string;
 }
 
+const ARROW = 'application/vnd.apache.arrow.stream';
 const XML = { 'content-type': 'application/xml' };
 
 export function refusal(status: number, code: string): Answer {
@@ -39,6 +40,8 @@ export class AzureEndpoint {
   aheadMs = 0;
   /** Answers a request, or a part of a batch, in place of the store. */
   intercept: (method: string, url: URL) => Answer | undefined = () => undefined;
+  /** Sees each request before it is answered. */
+  onRequest: (request: IncomingMessage, body: string) => void = () => undefined;
   /** Changes the text of a listing. */
   distortListing: (text: string, query: URLSearchParams) => string = (listing) => listing;
   ignoresConditions = false;
@@ -48,6 +51,7 @@ export class AzureEndpoint {
   readonly #server = createServer((request, response) => {
     if (this.connectionsToCut-- > 0) return void request.socket.destroy();
     void text(request).then((body) => {
+      this.onRequest(request, body);
       const answer = this.#answer(
         request.method ?? '',
         request.url ?? '',
@@ -117,6 +121,8 @@ export class AzureEndpoint {
     }
     const [, , container, ...segments] = url.pathname.split('/');
     if (container !== 'logs') return refusal(404, 'ContainerNotFound');
+    // An account that has this format answers in it. The SDK reads an empty body as an empty listing.
+    if (header('accept')?.includes(ARROW)) return { status: 200, headers: { 'content-type': ARROW } };
     if (query.get('comp') === 'list') return this.#list(query);
     if (query.get('comp') === 'batch') return this.#batch(body);
     const name = decodeURIComponent(segments.join('/'));
