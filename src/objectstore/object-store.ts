@@ -205,8 +205,9 @@ export interface ObjectStore {
     call: CallOptions,
   ): Promise<void>;
   /**
-   * Like {@link putObject}, for a file of another program. Throws PRECONDITION_FAILED unless the object still has the etag of its
-   * listing, and UNSUPPORTED if the server would ignore that condition. Absent: the store has no such write.
+   * Like {@link putObject}, for a file of another program. It keeps what that program needs to read the file, such as its key or its
+   * owner. Throws PRECONDITION_FAILED unless the object still has the etag of its listing, and UNSUPPORTED if the server would ignore
+   * that condition. Absent: the store has no such write.
    */
   replaceObject?(listed: ListedObject, body: Uint8Array, call: CallOptions): Promise<void>;
   /** Undefined: no such object. Throws INVALID with the code `EntityTooLarge` above `maxBytes`, without reading the rest. */

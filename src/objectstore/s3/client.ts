@@ -24,6 +24,7 @@ import {
   isStoreError,
   ObjectStoreError,
   type ExpiryRule,
+  type ListedObject,
   type ReadOptions,
   type UploadInfo,
 } from '../object-store.js';
@@ -32,7 +33,7 @@ import type { Encryption, S3Config } from './config.js';
 import { isGone } from './errors.js';
 import type { S3Transport } from './transport.js';
 import { commandToShow } from './vendor-commands.js';
-import { addChecksums, customerKeyHeaders, encryptionInput } from './write-headers.js';
+import { addChecksums, customerKeyHeaders, customerKeyInput, encryptionInput } from './write-headers.js';
 
 /** Markers are smaller. */
 const SMALL_BYTES = 1_024;
@@ -44,6 +45,13 @@ type SendOptions = NonNullable<Parameters<NodeHttpHandler['handle']>[1]>;
 interface Exchange extends SendOptions {
   readonly doing: string;
   readonly call: ReadOptions;
+}
+
+interface StoredObject {
+  readonly body: Uint8Array;
+  readonly cacheControl: string | undefined;
+  /** It was read with the key of SSE-C. Servers refuse that key for an object that was written without one. */
+  readonly hasCustomerKey: boolean;
 }
 
 export class S3Calls {
@@ -105,6 +113,28 @@ export class S3Calls {
     await this.#client.send(new PutObjectCommand(input), exchange);
   }
 
+  /**
+   * Writes the file of another program in the form that it has now, so that the program can still read it. Sexton's own encryption
+   * does not apply, because the program may have no access to that key. Throws PRECONDITION_FAILED if the object has changed.
+   */
+  async replace({ key, etag }: ListedObject, body: Uint8Array, exchange: Exchange): Promise<void> {
+    const stored = await this.#read(key, exchange);
+    if (stored === undefined) {
+      const message = `${exchange.doing} at ${this.#transport.where}: it no longer exists`;
+      throw new ObjectStoreError('PRECONDITION_FAILED', 'PreconditionFailed', message);
+    }
+    const input = {
+      Bucket: this.#bucket,
+      Key: key,
+      Body: body,
+      IfMatch: etag,
+      // Without it, a cache in front of the bucket could keep this content after the program's next write.
+      CacheControl: stored.cacheControl,
+      ...(stored.hasCustomerKey && customerKeyInput(this.#config)),
+    };
+    await this.#client.send(new PutObjectCommand(input), exchange);
+  }
+
   /** Throws what a write would throw, but stores nothing: the server checks the permission first, and then the wrong checksum. */
   async tryPut(key: string, sse: Encryption | undefined, exchange: Exchange): Promise<void> {
     const input = { Bucket: this.#bucket, Key: key, Body: Buffer.from('x'), ContentMD5: WRONG_MD5 };
@@ -120,8 +150,12 @@ export class S3Calls {
 
   /** Undefined: no such object. Throws INVALID if it is larger than the limit of the call. */
   async get(key: string, exchange: Exchange): Promise<Uint8Array | undefined> {
+    return (await this.#read(key, exchange))?.body;
+  }
+
+  async #read(key: string, exchange: Exchange): Promise<StoredObject | undefined> {
     try {
-      return await this.#get(key, customerKeyHeaders(this.#config), exchange);
+      return await this.#get(key, this.#config.customerKey !== undefined, exchange);
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || this.#config.customerKey === undefined) throw error;
       if (error.kind === 'ACCESS_DENIED') {
@@ -133,7 +167,7 @@ export class S3Calls {
       }
       if (error.kind !== 'INVALID' || error.code === 'EntityTooLarge') throw error;
       // The server refuses a key for an object that was written without one. If the object needs a key, ours is the problem.
-      return this.#get(key, {}, exchange).catch((second: unknown) => {
+      return this.#get(key, false, exchange).catch((second: unknown) => {
         const needsKey = isStoreError(second, 'INVALID') && second.code !== 'EntityTooLarge';
         throw needsKey ? error : second;
       });
@@ -143,9 +177,10 @@ export class S3Calls {
   /** Without the SDK's client, which costs several times as much: a purge and a scan read many small objects. */
   async #get(
     key: string,
-    headers: Readonly<Record<string, string>>,
+    hasCustomerKey: boolean,
     { doing, call: { signal, maxBytes = OBJECT_BYTES_MAX } }: Exchange,
-  ): Promise<Uint8Array | undefined> {
+  ): Promise<StoredObject | undefined> {
+    const headers = hasCustomerKey ? customerKeyHeaders(this.#config) : {};
     const response = await this.#transport.tryCall({ method: 'GET', key, headers }, doing, {
       signal,
       maxBytes,
@@ -155,7 +190,8 @@ export class S3Calls {
       if (this.#transport.failureOf(response)?.code === 'NoSuchKey') return undefined;
       this.#transport.throwIfFailed(response, doing);
     }
-    return new Uint8Array(response.body.buffer, response.body.byteOffset, response.body.length);
+    const body = new Uint8Array(response.body.buffer, response.body.byteOffset, response.body.length);
+    return { body, cacheControl: response.headers['cache-control'], hasCustomerKey };
   }
 
   /** Succeeds if the object or version is already gone. */

@@ -70,6 +70,7 @@ export class S3Store implements ObjectStore {
   readonly s3Bucket: string;
   readonly #config: S3Config;
   readonly #deps: S3StoreDeps;
+  readonly #sameKeyWaitMs: number;
   readonly #transport: S3Transport;
   readonly #calls: S3Calls;
   #hiddenPrefixes: HiddenPrefixes;
@@ -83,6 +84,7 @@ export class S3Store implements ObjectStore {
   constructor(config: S3Config, deps: S3StoreDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#sameKeyWaitMs = deps.sameKeyWaitMs ?? SAME_KEY_WAIT_MS;
     this.#transport = new S3Transport(config, deps);
     this.#calls = new S3Calls(config, this.#transport);
     this.#hiddenPrefixes = new HiddenPrefixes(this.#transport, () => this.#newScratch());
@@ -132,7 +134,7 @@ export class S3Store implements ObjectStore {
       transport,
       calls: this.#calls,
       clock: this.#deps.clock,
-      sameKeyWaitMs: this.#deps.sameKeyWaitMs ?? SAME_KEY_WAIT_MS,
+      sameKeyWaitMs: this.#sameKeyWaitMs,
       scratch,
       dialect: { ...this.#dialect, batches: true, checksum: preferredChecksum(this.#config) },
       createOnly: this.#createOnly,
@@ -210,12 +212,17 @@ export class S3Store implements ObjectStore {
     checkKey(key);
     checkObjectSize(body.length, key);
     const doing = `replacing ${JSON.stringify(key)}`;
-    this.#honoursWriteCondition ??= await honoursWriteCondition(this.#calls, this.#newScratch(), call);
+    this.#honoursWriteCondition ??= await honoursWriteCondition(
+      this.#calls,
+      this.#newScratch(),
+      this.#sameKeyWaitMs,
+      call,
+    );
     if (!this.#honoursWriteCondition) {
       const message = `${doing} at ${this.#transport.where}: the store is not known to honour If-Match on writes`;
       throw new ObjectStoreError('UNSUPPORTED', undefined, message);
     }
-    await this.#calls.put(key, body, { createOnly: false, ifMatch: etag }, { doing, call });
+    await this.#calls.replace({ key, etag }, body, { doing, call });
   }
 
   async getObject(key: string, call: ReadOptions): Promise<Uint8Array | undefined> {

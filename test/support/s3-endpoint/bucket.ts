@@ -11,6 +11,7 @@ export interface StoredVersion {
   readonly lastModifiedMs: number;
   /** Object lock: deletes are refused until a test clears it. */
   locked: boolean;
+  cacheControl?: string | undefined;
 }
 
 export interface Upload {

@@ -21,6 +21,7 @@ export function putObject({ bucket, request, quirks }: Context): Answer {
     throw new S3Error(501, 'NotImplemented', 'CopyObject is not implemented.');
   checkDigest(request.headers['content-md5'], request.body);
   const version = bucket.put(request.key, request.body);
+  version.cacheControl = request.headers['cache-control'];
   return { status: 200, headers: { etag: version.etag, ...versionHeader(version.versionId) } };
 }
 
@@ -41,6 +42,7 @@ export function getObject({ bucket, request }: Context, withBody: boolean): Answ
       etag: version.etag,
       'content-length': String(version.body.length),
       'last-modified': new Date(version.lastModifiedMs).toUTCString(),
+      ...(version.cacheControl !== undefined && { 'cache-control': version.cacheControl }),
       ...versionHeader(version.versionId),
     },
     ...(withBody ? { body: version.body } : {}),

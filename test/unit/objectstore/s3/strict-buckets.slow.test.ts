@@ -372,10 +372,11 @@ describe('writes', () => {
     };
     refuse(isTooSoon, 400, 'TooSoon');
     endpoint.quirks = { ignoreBatchConditions: true };
-    expect(await open('', {}, {}).probe(call)).toMatchObject({
-      conditionalCreate: true,
-      conditionalDelete: true,
-    });
+    const store = open('', {}, {});
+    expect(await store.probe(call)).toMatchObject({ conditionalCreate: true, conditionalDelete: true });
+    const { etag } = bucket.put('theirs', Buffer.from('old'));
+    await store.replaceObject({ key: 'theirs', etag }, Buffer.from('new'), call);
+    expect(String(bucket.current('theirs')?.body)).toBe('new');
   });
 });
 
