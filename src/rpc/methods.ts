@@ -1,4 +1,6 @@
-/** The methods of the public services, and the types of their messages. All of it follows from the proto files. */
+/** The methods of the services, and the types of their messages. All of it follows from the proto files. */
+import type { RaftServiceDefinition } from '../generated/sexton/raft/v1/RaftService.js';
+import type { RelayServiceDefinition } from '../generated/sexton/raft/v1/RelayService.js';
 import type { ClusterServiceDefinition } from '../generated/sexton/v1/ClusterService.js';
 import type { IngestServiceDefinition } from '../generated/sexton/v1/IngestService.js';
 import type { StorageServiceDefinition } from '../generated/sexton/v1/StorageService.js';
@@ -14,6 +16,9 @@ type Definitions = Declared<StreamServiceDefinition> &
 
 /** For example `GetStream`. No two services have a method of the same name. */
 export type Method = keyof Definitions;
+
+/** A method that members call on each other. */
+export type PeerMethod = keyof (Declared<RaftServiceDefinition> & Declared<RelayServiceDefinition>);
 
 /** A decoded request. It has every field. */
 export type RequestOf<Name extends Method> = ReturnType<Definitions[Name]['requestDeserialize']>;

@@ -269,6 +269,18 @@ export class ProtoReader {
     return value;
   }
 
+  /** Skips a field of varints, which may be packed. Returns how many it has. */
+  skipNumbers(): number {
+    if (this.#wireType !== LENGTH_DELIMITED) {
+      this.skip();
+      return 1;
+    }
+    const bytes = this.#bytes;
+    let count = 0;
+    for (let at = this.#take(this.#varint()); at < this.#at; at++) if ((bytes[at] as number) < 0x80) count++;
+    return count;
+  }
+
   /** Skips an unknown field. */
   skip(): void {
     switch (this.#wireType) {

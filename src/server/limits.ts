@@ -1,13 +1,11 @@
 /**
- * All limits of the gRPC and HTTP servers, in one place. A request above a limit is refused with an error
- * that names it.
+ * The limits of the gRPC and HTTP servers. `request-sizes.ts` has the size of each method's request. A request above a limit is
+ * refused with an error that names it.
  */
 export interface ServerLimits {
-  /** One request, encoded. Also the size to which a compressed message may expand. Default 4 MiB. */
-  readonly requestBytesMax: number;
-  /** One frame of MutateStreams, encoded. Default 1 MiB, as its proto says. */
-  readonly mutationFrameBytesMax: number;
-  /** Mutations in one frame. Default 1,000, as its proto says. */
+  /** The size to which a compressed message may expand. Default 4 MiB: the largest request of a client. */
+  readonly expandedBytesMax: number;
+  /** Mutations in one frame of MutateStreams. Default 1,000, as its proto says. */
   readonly mutationsPerFrameMax: number;
   /**
    * The maximum message size of gRPC itself, which also applies to frames from peers. Above it gRPC answers
@@ -21,8 +19,6 @@ export interface ServerLimits {
   readonly openCallBytesMax: number;
   /** Unanswered mutations of one call. At this number, no more frames are read. Default 4,096. */
   readonly mutationsInFlightMax: number;
-  /** One message of MultiplexCalls, encoded. Default 1 MiB, as its proto says. */
-  readonly multiplexedBytesMax: number;
   /** Calls in one message of MultiplexCalls. Default 1,000, as its proto says. */
   readonly multiplexedPerMessageMax: number;
   /** Unanswered calls of one MultiplexCalls stream. At this number, no more messages are read. Default 4,096. */
@@ -58,13 +54,11 @@ export const METADATA_BYTES_MAX = 64 * 1024;
 export const OPEN_CALLS_PER_CONNECTION_MAX = 4_096;
 
 export const SERVER_LIMITS: ServerLimits = {
-  requestBytesMax: 4 * 1024 * 1024,
-  mutationFrameBytesMax: 1024 * 1024,
+  expandedBytesMax: 4 * 1024 * 1024,
   mutationsPerFrameMax: 1000,
   transportBytesMax: 8 * 1024 * 1024,
   openCallBytesMax: 80 * 1024 * 1024,
   mutationsInFlightMax: 4096,
-  multiplexedBytesMax: 1024 * 1024,
   multiplexedPerMessageMax: 1000,
   multiplexedInFlightMax: 4096,
   multiplexedInFlightBytesMax: 8 * 1024 * 1024,

@@ -1,7 +1,7 @@
 /**
- * What all handlers share. A request is decoded and authorised before the handler sees it. Deadline and cancellation become
- * a CallContext. Every error becomes a status through `rpc/status.ts`, and an unexpected one also gets a log
- * line with an id. Each call is counted once.
+ * What all handlers share. A request is decoded and authorised before the handler sees it, and a large one is decoded only after the
+ * login. Deadline and cancellation become a CallContext. Every error becomes a status through `rpc/status.ts`, and an unexpected one
+ * also gets a log line with an id. Each call is counted once.
  *
  * Where tracing is on, a call has a span, below the caller's if the call names it.
  */
@@ -32,7 +32,7 @@ import { authorize, SERVED_METHODS, type ServedMethod } from '../methods.js';
 import { CallScope, type SurfaceCall } from './call-scope.js';
 import type { ClusterBinding } from './cluster-binding.js';
 import { ResponseWriter, type Sink } from './response-writer.js';
-import type { Decoded } from './tolerant-definition.js';
+import { decode, type Decoded, type Received } from './tolerant-definition.js';
 
 export interface CallsDeps {
   readonly clock: Clock;
@@ -145,7 +145,7 @@ export class Calls {
   unary(
     method: ServedMethod,
     handle: (request: unknown, call: CallScope) => Promise<unknown>,
-  ): handleUnaryCall<Decoded<unknown>, unknown> {
+  ): handleUnaryCall<Received<unknown>, unknown> {
     return (call, callback) => {
       const scope = new CallScope(call);
       const { cluster, access, admission, tracer } = this.#deps;
@@ -158,7 +158,7 @@ export class Calls {
         scope.principal = principal instanceof Promise ? await principal : principal;
         access.count(scope.principal);
         if (!method.ofAnyCluster) cluster.check(call.metadata);
-        const response = await handle(cluster.request(admit(method, scope, call.request)), scope);
+        const response = await handle(cluster.request(admit(method, scope, call)), scope);
         const { streams } = scope.principal;
         return cluster.response(streams && method.visible ? method.visible(streams, response) : response);
       };
@@ -203,9 +203,9 @@ export class Calls {
   serverStream<Request, Response>(
     method: ServedMethod,
     handle: (request: Request, scope: StreamScope<Response>) => Promise<void>,
-  ): handleServerStreamingCall<Decoded<Request>, Response> {
+  ): handleServerStreamingCall<Received<Request>, Response> {
     return (call) => {
-      this.#runStream(method, call, (scope) => handle(admit(method, scope.call, call.request), scope));
+      this.#runStream(method, call, (scope) => handle(admit(method, scope.call, call), scope));
     };
   }
 
@@ -225,7 +225,7 @@ export class Calls {
     method: ServedMethod,
     call: SurfaceCall &
       Sink<Response> & {
-        readonly request?: Decoded<unknown>;
+        readonly request?: Received<unknown>;
         end(): unknown;
         emit(event: 'error', status: CallStatus): boolean;
       },
@@ -350,7 +350,7 @@ export class Calls {
 function startSpan(
   tracer: Tracer,
   method: ServedMethod,
-  call: SurfaceCall & { readonly request?: Decoded<unknown> },
+  call: SurfaceCall & { readonly request?: Received<unknown> },
 ): Span {
   const traceparent =
     call.traceparent === undefined ? call.metadata.get(TRACEPARENT_HEADER)[0] : call.traceparent();
@@ -359,21 +359,35 @@ function startSpan(
     callSpanOptions('server', `sexton.v1.${method.name}`),
     traceparent?.toString(),
   );
-  const { tenant, name } = (requestOf(call) ?? {}) as Readonly<Record<string, unknown>>;
-  if (typeof tenant === 'string' && tenant !== '') span.set({ 'sexton.tenant': tenant });
-  if (typeof name === 'string' && name !== '') span.set({ 'sexton.stream': name });
+  setSubject(span, requestOf(call));
   return span;
 }
 
-function admit<Request>(method: ServedMethod, { principal }: CallScope, decoded: Decoded<Request>): Request {
+function setSubject(span: Span, request: unknown): void {
+  const { tenant, name } = (request ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof tenant === 'string' && tenant !== '') span.set({ 'sexton.tenant': tenant });
+  if (typeof name === 'string' && name !== '') span.set({ 'sexton.stream': name });
+}
+
+/** After the login. The call keeps its decoded request, for the access log. */
+function admit<Request>(
+  method: ServedMethod,
+  { principal, span }: CallScope,
+  call: { request: Received<Request> },
+): Request {
+  if (call.request instanceof Uint8Array) {
+    call.request = decode(method, call.request) as Decoded<Request>;
+    if (span !== undefined) setSubject(span, requestOf(call));
+  }
+  const decoded = call.request;
   if (!decoded.ok) throw decoded.error;
   authorize(principal, method, decoded.request);
   return decoded.request;
 }
 
-/** Undefined: the call has a stream of requests, or its request did not decode. */
-function requestOf({ request }: { readonly request?: Decoded<unknown> }): unknown {
-  return request?.ok === true ? request.request : undefined;
+/** Undefined: the call has a stream of requests, or its request was not decoded. */
+function requestOf({ request }: { readonly request?: Received<unknown> }): unknown {
+  return request !== undefined && 'ok' in request && request.ok ? request.request : undefined;
 }
 
 /** The error that ends a streaming call of `before`. Undefined: the call may continue. */

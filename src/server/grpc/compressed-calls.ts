@@ -9,7 +9,7 @@ import { type CompressedMessage, ENCODINGS } from '../admission/inflater.js';
 /** The flag and the length before each message. */
 export const MESSAGE_HEADER_BYTES = 5;
 
-interface LibraryCall {
+export interface LibraryCall {
   readonly stream: ServerHttp2Stream;
   /** A rejection ends the call with that status. */
   decompressMessage(message: Buffer, encoding: string): Buffer | Promise<Buffer>;

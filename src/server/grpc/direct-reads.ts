@@ -12,27 +12,25 @@ import type { ConnectedCall } from '../../transport/member-authenticator.js';
 import { SERVED_METHODS } from '../methods.js';
 import type { SurfaceCall } from './call-scope.js';
 import { MESSAGE_HEADER_BYTES } from './compressed-calls.js';
-import { type Decoded, tolerantDecoder } from './tolerant-definition.js';
+import { receive, type Received } from './tolerant-definition.js';
 import { type CallHandler, endWith, GRPC_CONTENT_TYPE, isClosed, timeoutMsOf } from './unbegun-calls.js';
 
-export type ReadHandler = handleUnaryCall<Decoded<unknown>, unknown>;
+export type ReadHandler = handleUnaryCall<Received<unknown>, unknown>;
 
 export interface DirectReadDeps {
   readonly clock: Clock;
-  readonly requestBytesMax: number;
   readonly read: ReadHandler;
 }
 
-const { path, requestDeserialize, responseSerialize } = SERVED_METHODS.GetStream.definition;
+const { path, responseSerialize } = SERVED_METHODS.GetStream.definition;
 const OK_TRAILERS = { 'grpc-status': status.OK };
 
 /** The handler for all calls of one connection. `library`: that of grpc-js. */
 export function withDirectReads(
-  { clock, requestBytesMax, read }: DirectReadDeps,
+  { clock, read }: DirectReadDeps,
   caller: ConnectedCall,
   library: CallHandler,
 ): CallHandler {
-  const decode = tolerantDecoder(requestDeserialize, requestBytesMax);
   return (stream, headers) => {
     if (headers[':path'] !== path || !headers['content-type']?.startsWith(GRPC_CONTENT_TYPE)) {
       library(stream, headers);
@@ -48,9 +46,9 @@ export function withDirectReads(
         library(stream, headers);
         return;
       }
-      const request = decode(bytes.subarray(MESSAGE_HEADER_BYTES));
+      const request = receive(SERVED_METHODS.GetStream, bytes.subarray(MESSAGE_HEADER_BYTES));
       const call = new DirectRead(stream, headers, caller, request, () => deadlineMs - clock.monotonicMs());
-      read(call as unknown as ServerUnaryCall<Decoded<unknown>, unknown>, (error, response) =>
+      read(call as unknown as ServerUnaryCall<Received<unknown>, unknown>, (error, response) =>
         error === null ? call.answer(response) : endWith(stream, error as CallStatus),
       );
     };
@@ -67,7 +65,7 @@ function isOnePlainMessage(bytes: Buffer): boolean {
 /** To the handler it looks like a call of grpc-js. */
 class DirectRead implements SurfaceCall {
   readonly metadata: Metadata;
-  readonly request: Decoded<unknown>;
+  readonly request: Received<unknown>;
   readonly remainingMs: () => number;
   readonly #stream: ServerHttp2Stream;
   readonly #caller: ConnectedCall;
@@ -77,7 +75,7 @@ class DirectRead implements SurfaceCall {
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
     caller: ConnectedCall,
-    request: Decoded<unknown>,
+    request: Received<unknown>,
     remainingMs: () => number,
   ) {
     this.metadata = Metadata.fromHttp2Headers(headers);

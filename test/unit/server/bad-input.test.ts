@@ -140,7 +140,7 @@ const CASES: readonly Case[] = [
   ['a name prefix that no name starts with', 'list', { namePrefix: 'a/' }, ['name_prefix']],
   ['a page token that is garbage', 'list', { pageToken: 'garbage' }, ['page_token']],
   ['a page token that is not base64url', 'list', { pageToken: '***' }, ['page_token']],
-  ['a page token that is much too long', 'list', { pageToken: 'A'.repeat(100_000) }, ['page_token']],
+  ['a page token that is much too long', 'list', { pageToken: 'A'.repeat(10_000) }, ['page_token']],
   [
     'several things at once',
     'list',
@@ -237,7 +237,7 @@ describe('requests that are not valid messages', () => {
   it('are refused above the limit, with the limit in the error', async () => {
     const failed = await failure(send(Buffer.alloc(5 * 1024 * 1024)));
     expect(failed).toMatchObject({ code: status.INVALID_ARGUMENT, fields: ['request'] });
-    expect(failed.message).toContain('is 5242880 bytes; at most 4194304 are allowed');
+    expect(failed.message).toContain('is 5242880 bytes; at most 32768 are allowed');
   });
 
   it('are refused by gRPC itself if they are much larger', async () => {

@@ -72,7 +72,7 @@ describe('a compressed call', () => {
   });
 
   it('may contain a plain message, and is refused if a message is damaged or expands too far', async () => {
-    const { address } = await start({ requestBytesMax: 1_000 });
+    const { address } = await start({ expandedBytesMax: 1_000 });
     const send = (body: Buffer, isCompressed = true) =>
       statusOf(address, { 'grpc-encoding': 'gzip' }, body, isCompressed);
     expect(await send(Buffer.alloc(0), false)).toBe('OK OK');
