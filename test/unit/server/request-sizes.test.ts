@@ -29,6 +29,7 @@ import {
   LIST_ENTRIES_MAX,
   PEER_REQUEST_BYTES_MAX,
 } from '../../../src/server/request-sizes.js';
+import type { AccessLog } from '../../../src/server/security/access-log.js';
 import { fromKeepAlive } from '../../../src/server/sessions/messages.js';
 import { systemClock as clock } from '../../../src/shared/clock.js';
 import { SUSPENSIONS_MAX } from '../../../src/shared/held-retentions.js';
@@ -38,7 +39,7 @@ import { systemRandom } from '../../../src/shared/random.js';
 import { UNSETTLED_UPLOADS_MAX } from '../../../src/shared/session-holders.js';
 import { MemberAuthenticator } from '../../../src/transport/member-authenticator.js';
 import { FakeNode } from '../../support/fake-node/node.js';
-import { startGrpc } from '../../support/grpc-fixture.js';
+import { startGrpc, unary } from '../../support/grpc-fixture.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
 
 const NUMBER = Number.MAX_SAFE_INTEGER;
@@ -190,6 +191,14 @@ it.each<[Method, (length: number) => unknown]>([
   expect(deserialize).not.toHaveBeenCalled();
 });
 
+it('the access log names the stream of a request that was decoded after the login', async () => {
+  const record = vi.fn<AccessLog['record']>();
+  const grpc = await startGrpc(new FakeNode(), { accessLog: { record } as unknown as AccessLog });
+  onTestFinished(() => grpc.close());
+  await unary(grpc.streams, grpc.streams.CreateStream, { name: 'web', labels: SHARED.labels });
+  expect(record.mock.calls.map(([, , , subject]) => subject)).toMatchObject([{ name: 'web' }]);
+});
+
 describe.each(['identity', 'gzip'] as const)('over gRPC with the encoding %s', (encoding) => {
   const admin = createToken();
   const PEER_METHODS = { ...raftProtoDefinition, ...relayServiceDefinition };
@@ -263,7 +272,7 @@ describe.each(['identity', 'gzip'] as const)('over gRPC with the encoding %s', (
 
   it('a large request is decoded after the login, and one above the limit is refused', async () => {
     const send = await start(true);
-    for (const { definition, bytesMax } of [SERVED_METHODS.ListStreams, SERVED_METHODS.MutateStreams]) {
+    for (const { definition, bytesMax } of [SERVED_METHODS.ListStreams, SERVED_METHODS.MultiplexCalls]) {
       expect(await send(definition.path, padding(bytesMax), admin.token)).toMatchObject({ code: status.OK });
       expect(await send(definition.path, padding(bytesMax + 1), admin.token)).toMatchObject({
         code: status.INVALID_ARGUMENT,
