@@ -65,6 +65,7 @@ const STEPS: Steps<ObjectStore & Pick<Store, 'openLargeObjects'>> = {
   isHiddenByObject: async (store: ObjectStore) => store.isHiddenByObject?.('web/', call),
   openLargeObjects: async (store) => useLargeObjects(await store.openLargeObjects()),
   assertPurgeable: undefined,
+  expectMarker: undefined,
   commandToShow: undefined,
   close: undefined,
 };
