@@ -48,7 +48,9 @@ export interface Snapshot {
   readonly retention: { readonly days: number } | 'off' | 'absent';
   /** It has a format whose writers are known to keep a schema beside it. */
   readonly needsSchema?: true;
-  /** When the writer created the stream. Absent: unknown, or the events choose their own time, which may be earlier. */
+  /** When the writer created the stream, by its own clock. Absent: unknown. */
+  readonly createdMs?: number;
+  /** The same, but also absent if the events choose their own time, which may be earlier. */
   readonly eventsFromMs?: number;
 }
 
@@ -125,7 +127,7 @@ export type FormatFindingKind = Exclude<
  * removes the entry. `goneNode`: no retention run removes it. `schema`: the file is a schema. `othersRemain`: only the
  * snapshot with the policy is missing.
  */
-export type Circumstance = 'emptied' | 'waiting' | 'goneNode' | 'schema' | 'othersRemain';
+export type Circumstance = 'emptied' | 'recreated' | 'waiting' | 'goneNode' | 'schema' | 'othersRemain';
 
 export interface FindingFacts {
   /** Of the stream. '' = no tenant. */

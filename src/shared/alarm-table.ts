@@ -128,6 +128,12 @@ export const ALARMS = {
     next: 'sexton check',
     mayNameStreams: true,
   },
+  HELD_STREAMS_DAMAGED: {
+    severity: 'critical',
+    title: 'Held streams are damaged.',
+    next: 'sexton check',
+    mayNameStreams: true,
+  },
   RETENTION_NOT_SUSPENDED: {
     severity: 'critical',
     waitMs: MINUTE_MS,

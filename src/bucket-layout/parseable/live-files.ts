@@ -14,7 +14,8 @@ export function snapshotParser(): FileParser<Snapshot> {
     push: (piece) => json.push(piece),
     end() {
       const fields = json.end();
-      const eventsFromMs = fields['time_partition'] ? undefined : timeOf(fields['created-at']);
+      const createdMs = timeOf(fields['created-at']);
+      const eventsFromMs = fields['time_partition'] ? undefined : createdMs;
       // Versions without manifests wrote no snapshot.
       const { snapshot = { manifest_list: [] }, retention, schema_version: schemaVersion } = fields;
       const entries = isObject(snapshot) ? json.itemsOf(snapshot['manifest_list']) : undefined;
@@ -23,6 +24,7 @@ export function snapshotParser(): FileParser<Snapshot> {
         entries: entries.filter((entry) => entry !== 'farYear'),
         retention: retentionOf(retention),
         ...(schemaVersion !== undefined && { needsSchema: true }),
+        ...(createdMs !== undefined && { createdMs }),
         ...(eventsFromMs !== undefined && { eventsFromMs }),
       };
     },

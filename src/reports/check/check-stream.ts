@@ -71,6 +71,7 @@ export async function checkStream(
   const isLossKnown = findings.some(({ kind, isAcknowledged }) => kind === 'MISSING_DATA' && isAcknowledged);
   if (isLossKnown && hasObjects && report.incomplete.failure === undefined) comparison?.forgetLosses();
   const seen = comparison?.seen ?? previous?.seen ?? (hasObjects ? {} : undefined);
+  const identity = comparison?.identity;
   return {
     ...emptyResult(stream, isGone ? new Reasons() : report.incomplete),
     scope: isGone ? 'GONE' : comparison?.hasSnapshots === true ? 'COMPARED' : 'USAGE_ONLY',
@@ -87,6 +88,7 @@ export async function checkStream(
       incarnation,
       ...(retention && { retention }),
       ...(seen && { seen }),
+      ...(identity && { identity }),
       ...report.times(deps.storeNowMs()),
       days: comparison?.fingerprints ?? {},
     },

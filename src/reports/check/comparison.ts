@@ -8,12 +8,13 @@ import { HOUR_MS } from '../../shared/time-units.js';
 import { leadsOutside } from './compare-day.js';
 import { DayListing } from './day-listing.js';
 import { Days } from './days.js';
-import type { CheckMemo, Seen } from './findings.js';
+import type { CheckMemo, Identity, Seen } from './findings.js';
 import { Inventory, type Excuses } from './inventory.js';
 import type { CheckContext } from './metadata-reader.js';
 import { reportIfOlder } from './older-data.js';
 import type { CheckDeps } from './options.js';
 import { presentNodes } from './present-nodes.js';
+import { Recreation } from './recreation.js';
 import { judgeAge, judgePolicy, latestPolicy, WRITER_SKEW_MS, type Policies } from './retention.js';
 import { Schemas } from './schemas.js';
 import { Snapshots, unchangedEntries, type Entry, type SnapshotFile } from './snapshots.js';
@@ -48,6 +49,7 @@ export class Comparison {
   /** Undefined: no such folder was listed. */
   #isRetentionBlocked: boolean | undefined;
   readonly #inventory: Inventory;
+  readonly #recreation: Recreation;
   readonly #schemas: Schemas;
   /** The days of the policy when it was read once more, after the listing. */
   #latestDays: number | undefined;
@@ -67,6 +69,7 @@ export class Comparison {
     this.#options = options;
     this.policy = options.previous?.retention;
     this.#inventory = new Inventory(context, options.previous?.seen);
+    this.#recreation = new Recreation(context, options.previous?.identity);
     this.#schemas = new Schemas(context);
   }
 
@@ -91,6 +94,10 @@ export class Comparison {
 
   get seen(): Seen | undefined {
     return this.#inventory.seen(this.#excuses, this.#options.stream.hold === undefined ? this.#policies : []);
+  }
+
+  get identity(): Identity | undefined {
+    return this.#recreation.identity;
   }
 
   /** The policies that explain a lost day. No policy explains the loss of a day that a check saw during the present hold. */
@@ -132,6 +139,7 @@ export class Comparison {
         continue;
       }
       this.#inventory.add(key, object);
+      if (key.kind === 'data') this.#recreation.addFile(key.id);
       this.#schemas.hasSettledData ||= key.kind === 'data' && object.lastModifiedMs < settledMs;
       if (key.kind === 'schema') this.#schemas.add(object);
       if (key.kind === 'other' || key.kind === 'schema') continue;
@@ -168,11 +176,13 @@ export class Comparison {
       this.#latestDays = latest;
     }
     await inventory.judgeDays(this.#excuses);
+    this.#recreation.judge(this.#withPolicy?.createdMs ?? [], inventory.lostDays(this.#excuses).length > 0);
   }
 
   /** A later loss, also of the same day, then counts as new damage. */
   forgetLosses(): void {
     this.#inventory.forgetLosses();
+    this.#recreation.forgetLoss();
     this.#context.report.renewIds('MISSING_DATA', this.#context.storeNowMs());
   }
 

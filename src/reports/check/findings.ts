@@ -56,6 +56,14 @@ export interface Seen {
   readonly hadPolicyFile?: true;
 }
 
+/** Distinguishes a stream from one that the writer creates later under the same prefix. See `recreation.ts`. */
+export interface Identity {
+  /** The different times of creation in its snapshots. */
+  readonly createdMs: readonly number[];
+  /** The id of its last data file. Absent: it had no data. */
+  readonly file?: string;
+}
+
 /** What the next check of the same stream needs. About 30 bytes for each day, for at most `memoDaysMax` days. */
 export interface CheckMemo {
   readonly incarnation: number;
@@ -63,6 +71,8 @@ export interface CheckMemo {
   readonly retention?: { readonly days: number; readonly sinceMs?: number; readonly lostMs?: number };
   /** Absent: no check has seen an object. */
   readonly seen?: Seen;
+  /** Absent: no check has read all snapshots since the last scan of a release that does not keep this field. */
+  readonly identity?: Identity;
   /** The time of the last complete check (store's clock). */
   readonly completeMs?: number;
   /** For each kind of present damage: `completeMs` before it began. Damage that heals and returns therefore has other ids. */

@@ -51,7 +51,18 @@ const UNFINISHED_UPLOADS: Explanation = {
 function explainMissingData(facts: FindingFacts): Explanation {
   const { dayCount, circumstances } = facts;
   const days = counted(dayCount, 'day');
-  const remedy = `${restoreSteps('the missing objects')} Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Check again afterwards, because restored files may still be hidden. The check remembers only days, so it does not notice if the copy lacks a part of a day. Do not delete the stream before the restore: its purge removes old versions too. If the loss is intended or final, run ${checkCommand(facts, '--acknowledge')}.`;
+  const restore = `${restoreSteps('the missing objects')} Do not overwrite an object that exists: older metadata would hide the rows that were sent since the loss. Check again afterwards, because restored files may still be hidden.`;
+  const keep = 'Do not delete the stream before the restore: its purge removes old versions too.';
+  const acknowledge = checkCommand(facts, '--acknowledge');
+  if (circumstances.recreated !== undefined)
+    return {
+      effect:
+        'Parseable has created the stream again since a scan saw it. Any events that it had before are gone, unless they were restored.',
+      cause:
+        "The catalog has no record of a purge. Somebody deleted the stream outside Sexton, for example in Parseable's console, and a client created it again. If the catalog was restored, Sexton may have purged the stream after the backup.",
+      remedy: `${restore} ${keep} The check cannot tell whether the restore is complete. After it, or if the loss is intended or final, run ${acknowledge}.`,
+    };
+  const remedy = `${restore} The check remembers only days, so it does not notice if the copy lacks a part of a day. ${keep} If the loss is intended or final, run ${acknowledge}.`;
   if (circumstances.emptied !== undefined)
     return {
       effect: `The stream is empty. ${dayCount === 0 ? 'It had objects before' : `It had data of ${days} before`}.`,

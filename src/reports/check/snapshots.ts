@@ -28,6 +28,8 @@ export class Snapshots {
   needsSchema = false;
   /** No snapshot expects earlier events. -Infinity: events may have any time. */
   eventsFromMs = Infinity;
+  /** The different times of creation, in the order of the files, but with that of the policy's file first. Empty unless all files were read. */
+  createdMs: readonly number[] = [];
   readonly nodeIds = new Set<string | undefined>();
   #isOwnBase: (base: string) => boolean = () => false;
   readonly #byDay = new Map<Day, Entry[]>();
@@ -39,9 +41,11 @@ export class Snapshots {
     const snapshots = new Snapshots();
     let entries = 0;
     let usable = 0;
+    const createdMs = new Map<SnapshotFile, number | undefined>();
     await forEachParallel<SnapshotFile>([files], READS_AT_ONCE, async (file) => {
       const read = await readSnapshot(context, file);
       if (typeof read === 'string') return;
+      createdMs.set(file, read.createdMs);
       if (file.hasPolicy) snapshots.policy = { file, retention: read.retention };
       entries += read.entries.length;
       if (entries > limits.entriesMax) return;
@@ -51,6 +55,9 @@ export class Snapshots {
     if (entries > limits.entriesMax)
       report.overLimit(context.prefix, `the snapshots have more than ${limits.entriesMax} entries`);
     snapshots.isWhole = usable === files.length;
+    const policyFirst = files.toSorted((a, b) => Number(b.hasPolicy) - Number(a.hasPolicy));
+    if (createdMs.size === files.length)
+      snapshots.createdMs = [...new Set(policyFirst.flatMap((file) => createdMs.get(file) ?? []))];
     const bases = [...snapshots.#byDay.values()].flat().map(({ base }) => base);
     snapshots.#isOwnBase = await baseTest(context.lister, context.prefix, bases);
     return snapshots;

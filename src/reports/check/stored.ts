@@ -2,7 +2,7 @@
 import { isObject } from '../../bucket-layout/json-pieces.js';
 import { SEVERITIES } from '../../bucket-layout/live-format.js';
 import { isEncodedDays } from './day-set.js';
-import type { CheckFinding, CheckMemo, FindingFile, Seen } from './findings.js';
+import type { CheckFinding, CheckMemo, FindingFile, Identity, Seen } from './findings.js';
 
 export type Rule = (value: unknown) => boolean;
 
@@ -34,10 +34,16 @@ const SEEN = recordOf<Seen>({
   hadPolicyFile: optional((value) => value === true),
 });
 
+const IDENTITY = recordOf<Identity>({
+  createdMs: (value) => Array.isArray(value) && value.length > 0 && value.every(Number.isFinite),
+  file: optional(text),
+});
+
 const MEMO = recordOf<CheckMemo>({
   incarnation: count,
   retention: optional(recordOf<CheckMemo['retention']>({ days: count, sinceMs: time, lostMs: time })),
   seen: optional(SEEN),
+  identity: optional(IDENTITY),
   completeMs: time,
   damagedAfterMs: optional(mapOf(Number.isFinite)),
   days: mapOf(text),

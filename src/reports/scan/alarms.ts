@@ -6,7 +6,12 @@ import type { ScannedStream, ScanReport } from './report.js';
 import type { ScanState } from './state.js';
 
 export interface ScanAlarm {
-  readonly kind: 'STREAMS_DAMAGED' | 'RESIDUE_FOUND' | 'SCAN_FAILING' | 'STREAMS_UNCHECKED';
+  readonly kind:
+    | 'HELD_STREAMS_DAMAGED'
+    | 'STREAMS_DAMAGED'
+    | 'RESIDUE_FOUND'
+    | 'SCAN_FAILING'
+    | 'STREAMS_UNCHECKED';
   readonly message: string;
   /** The prefixes of the damaged streams. */
   readonly subjects?: readonly string[];
@@ -17,6 +22,8 @@ export interface AlarmFacts {
   /** These two lists have only the streams that count now: see `isKept`. */
   readonly damaged: readonly ScannedStream[];
   readonly incomplete: readonly ScannedStream[];
+  /** Those of `damaged` that are held now. */
+  readonly damagedAndHeld: readonly ScannedStream[];
   readonly everyMs: number | undefined;
   readonly nowMs: number;
   /** The age of the term. */
@@ -35,32 +42,33 @@ const SCAN_AGAIN = "After a repair, 'sexton usage --scan' ends this alarm";
 export function scanAlarms(facts: AlarmFacts): ScanAlarm[] {
   const { report } = facts.state;
   const messages = [
-    ['STREAMS_DAMAGED', report && damageText(report, facts.damaged)],
     ['RESIDUE_FOUND', report && residueText(report)],
     ['SCAN_FAILING', failureText(facts)],
     ['STREAMS_UNCHECKED', report && uncheckedText(report, facts.incomplete)],
   ] as const;
-  return messages.flatMap(([kind, message]) =>
-    message === undefined
-      ? []
-      : {
-          kind,
-          message,
-          ...(kind === 'STREAMS_DAMAGED' && { subjects: facts.damaged.map(({ prefix }) => prefix) }),
-        },
-  );
+  return [
+    ...damageAlarm('HELD_STREAMS_DAMAGED', report, facts.damagedAndHeld),
+    // It includes the held streams, so that an alert rule for this alarm alone misses no damage.
+    ...damageAlarm('STREAMS_DAMAGED', report, facts.damaged),
+    ...messages.flatMap(([kind, message]) => (message === undefined ? [] : { kind, message })),
+  ];
 }
 
-function damageText({ endMs }: ScanReport, damaged: readonly ScannedStream[]): string | undefined {
-  if (damaged.length === 0) return undefined;
+function damageAlarm(
+  kind: 'HELD_STREAMS_DAMAGED' | 'STREAMS_DAMAGED',
+  report: ScanReport | undefined,
+  damaged: readonly ScannedStream[],
+): ScanAlarm[] {
+  if (report === undefined || damaged.length === 0) return [];
   const names = examples(damaged, damaged.length, (stream) => {
-    const kind = stream.findings.find(isDamage)?.kind;
-    return `${qualifiedName(stream)}${kind === undefined ? '' : `: ${kind}`}`;
+    const finding = stream.findings.find(isDamage);
+    return `${qualifiedName(stream)}${finding === undefined ? '' : `: ${finding.kind}`}`;
   });
-  return (
-    `the scan of ${timeText(endMs)} found damage in ${counted(damaged.length, 'stream')} (${names}). ` +
-    `'sexton check' shows the effect and the remedy, and its flag --acknowledge records known damage. ${SCAN_AGAIN}`
-  );
+  const streams = counted(damaged.length, kind === 'HELD_STREAMS_DAMAGED' ? 'held stream' : 'stream');
+  const message =
+    `the scan of ${timeText(report.endMs)} found damage in ${streams} (${names}). ` +
+    `'sexton check' shows the effect and the remedy, and its flag --acknowledge records known damage. ${SCAN_AGAIN}`;
+  return [{ kind, message, subjects: damaged.map(({ prefix }) => prefix) }];
 }
 
 /** Only limits count here. A failed request leads to SCAN_FAILING, and a corrupt file is damage, which may be acknowledged. */

@@ -1,6 +1,7 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
+import { allTargets } from '../check/targets.js';
 import { isDamage, isKept, type Verdict } from '../../shared/verdict.js';
 import { NOTHING, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
@@ -14,6 +15,7 @@ interface Followed {
   readonly verdict: Verdict;
   state: State;
   isKept: boolean;
+  isHeld: boolean;
   purged: Amount;
 }
 
@@ -43,8 +45,8 @@ export class ReportView {
   }
 
   /**
-   * A new stream owns the folder of a finding, and only another scan can correct the findings and the totals. Or a new stream of
-   * Parseable is held, whose loss only a scan that has seen it can show.
+   * A new stream owns the folder of a finding, and only another scan can correct the findings and the totals. Or a stream of
+   * Parseable has been held, whose loss only a scan that has seen it can show.
    */
   get isOutdated(): boolean {
     return this.#isOutdated;
@@ -65,7 +67,7 @@ export class ReportView {
     };
     this.#unsubscribe = cluster.onStreamChanged((record) => {
       sawOwner(record);
-      if (isHeldUnseen(record, this.report)) {
+      if (record !== undefined && this.#isHeldUnseen(record)) {
         this.#isOutdated = true;
         onOutdated();
       }
@@ -75,9 +77,27 @@ export class ReportView {
     this.#deps = deps;
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
       const { verdict } = judgeEntry(entry);
-      this.#streams.set(keyOf(entry), { entry, verdict, state: 'PURGED', isKept: false, purged: NOTHING });
+      this.#streams.set(keyOf(entry), {
+        entry,
+        verdict,
+        state: 'PURGED',
+        isKept: false,
+        isHeld: false,
+        purged: NOTHING,
+      });
       this.#update(cluster.stream(entry.incarnation));
     });
+  }
+
+  /**
+   * Looks for holds that were placed before {@link follow}: during the scan, or under another leader. Rejects with the errors of the
+   * catalog, and the signal's reason.
+   */
+  async findEarlierHolds({ catalog, clock, signal }: ScanDeps): Promise<void> {
+    // A hold with a time in the future would start one scan after the other.
+    const isDue = (record: StreamRecord): boolean =>
+      this.#isHeldUnseen(record) && (record.hold?.timeMs ?? 0) <= clock.wallMs();
+    for await (const page of allTargets(catalog, signal)) this.#isOutdated ||= page.some(isDue);
   }
 
   close(): void {
@@ -90,6 +110,10 @@ export class ReportView {
 
   stateOf(id: StreamId): State {
     return this.#streams.get(keyOf(id))?.state ?? 'PURGED';
+  }
+
+  isHeld(id: StreamId): boolean {
+    return this.#streams.get(keyOf(id))?.isHeld === true;
   }
 
   keptStreams(verdicts: readonly Verdict[]): readonly ScannedStream[] {
@@ -117,13 +141,16 @@ export class ReportView {
     if (record === undefined || followed === undefined) return;
     followed.state = record.state;
     followed.isKept = isKept(record, followed.entry.findings);
+    followed.isHeld = record.hold !== undefined;
     followed.purged = purgedOf(record);
   }
-}
 
-function isHeldUnseen(record: StreamRecord | undefined, report: ScanReport | undefined): boolean {
-  if (record?.hold === undefined || layoutOf(record).deployment === undefined) return false;
-  return record.createTimeMs >= (report?.startMs ?? 0);
+  #isHeldUnseen(record: StreamRecord): boolean {
+    if (record.hold === undefined || layoutOf(record).deployment === undefined) return false;
+    return (
+      record.hold.timeMs >= (this.report?.startMs ?? 0) && this.stream(record)?.memo?.identity === undefined
+    );
+  }
 }
 
 function leftOf({ entry, state, purged }: Followed): Amount {

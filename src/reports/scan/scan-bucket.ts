@@ -39,7 +39,11 @@ export async function scanBucket(
 ): Promise<ScanReport> {
   const { store, catalog, clusterId, clock, random, limits, settings, signal } = deps;
   const previous = await previousScan(deps, last);
-  const tally = new ScanTally(from, limits, (stream) => previous.stream(stream) !== undefined);
+  const tally = new ScanTally(
+    from,
+    limits,
+    (stream) => previous.stream(stream) !== undefined || isHeld(deps, stream),
+  );
   const streamHook = new StreamResults(deps, previous);
   const pace = {
     unitsAtOnce: limits.prefixesAtOnce,
@@ -184,9 +188,18 @@ async function mergeStreams(
   });
   const budget = new DetailBudget(deps.limits);
   const streams: ScannedStream[] = [];
-  const kept = topStreams([...merged.values()], deps.limits.streamsMax);
+  const held = new Set<ScannedStream>();
+  await forEachInTurns(deps, merged.values(), (entry) => {
+    if (isHeld(deps, entry)) held.add(entry);
+  });
+  const kept = topStreams([...merged.values()], deps.limits.streamsMax, held);
   await forEachInTurns(deps, kept, (entry) => streams.push(budget.admit(entry)));
   return { streams, totals };
+}
+
+/** Only an entry can show a later loss, so held streams get one before others, however small they are. */
+function isHeld(deps: BucketScanDeps, entry: ScannedStream): boolean {
+  return recordOf(deps, entry)?.hold !== undefined;
 }
 
 /** The lists are cut, so the two totals cannot be merged exactly. The larger one is a lower bound of the truth. */

@@ -56,6 +56,8 @@ export class Scanner implements Scans {
   #loading: Promise<void> | undefined;
   #state = NO_STATE;
   #view = new ReportView();
+  /** The view for which the catalog was searched for earlier holds. */
+  #searchedView: ReportView | undefined;
   #isLoading = true;
   /** The number that was promised to a caller of {@link scanNow}. */
   #requestedNumber: number | undefined;
@@ -129,9 +131,11 @@ export class Scanner implements Scans {
   alarms(): readonly ScanAlarm[] {
     const { everyMs } = this.#deps.settings;
     const state = { ...this.#state, failures: allFailures(this.#state) };
+    const damaged = this.keptStreams('DAMAGE');
     return scanAlarms({
       state,
-      damaged: this.keptStreams('DAMAGE'),
+      damaged,
+      damagedAndHeld: damaged.filter((stream) => this.#view.isHeld(stream)),
       incomplete: this.keptStreams('INCOMPLETE'),
       everyMs,
       ...this.#times(),
@@ -149,9 +153,29 @@ export class Scanner implements Scans {
         await this.#scan();
         continue;
       }
+      if (this.#searchedView !== this.#view) {
+        await this.#findEarlierHolds();
+        continue;
+      }
       await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
       await this.#loadIfNeeded();
     }
+  }
+
+  async #findEarlierHolds(): Promise<void> {
+    const { settings, logger, signal } = this.#deps;
+    const view = (this.#searchedView = this.#view);
+    if (settings.everyMs === undefined) return;
+    try {
+      await view.findEarlierHolds(this.#deps);
+    } catch (error) {
+      if (signal.aborted || error instanceof FatalError) throw error;
+      logger.warn(
+        { cause: errorText(error) },
+        'cannot list the held streams; new ones wait for the next scan',
+      );
+    }
+    if (view.isOutdated) this.#plan();
   }
 
   #loadIfNeeded(): Promise<void> {

@@ -49,10 +49,15 @@ export function storedIn({ live, deleted, unknown, internal = NOTHING, residue }
 
 // ------------------------------------------------------------- keeping the results within their limits
 
-/** Damaged streams first, then those whose check was incomplete, then the largest. */
-export function topStreams(streams: readonly ScannedStream[], countMax: number): ScannedStream[] {
-  const rank = ({ isDamaged, coverage }: ScannedStream): number =>
-    isDamaged ? 2 : Number(coverage?.incompleteReasons[0] !== undefined);
+/** Damaged streams first, then held ones, then those whose check was incomplete, then the largest. */
+export function topStreams(
+  streams: readonly ScannedStream[],
+  countMax: number,
+  held: ReadonlySet<ScannedStream> = new Set(),
+): ScannedStream[] {
+  const rank = (stream: ScannedStream): number =>
+    (stream.isDamaged ? 4 : Number(stream.coverage?.incompleteReasons[0] !== undefined)) +
+    (held.has(stream) ? 2 : 0);
   return streams.toSorted((a, b) => rank(b) - rank(a) || b.usage.bytes - a.usage.bytes).slice(0, countMax);
 }
 
@@ -106,7 +111,7 @@ export class ScanTally {
   #manifestsRead: number;
   #unreadReason: string | undefined;
 
-  /** `isKnown`: the last report has an entry for the stream. */
+  /** `isKnown`: the last report has an entry for the stream, or the stream is held. */
   constructor(before: ScanResults, limits: ScanLimits, isKnown: (stream: ScannedStream) => boolean) {
     this.#before = before;
     this.#limits = limits;

@@ -40,7 +40,11 @@ export function dataKey(prefix: string, day: string, name: string): string {
   return `${prefix}date=${day}/hour=07/minute=05/${name}.data.parquet`;
 }
 
-export function snapshotJson(entries: readonly Entry[], policy: Policy = 'absent'): Buffer {
+export function snapshotJson(
+  entries: readonly Entry[],
+  policy: Policy = 'absent',
+  createdMs?: number,
+): Buffer {
   const tasks =
     typeof policy === 'number' ? [{ description: '', action: 'delete', duration: `${policy}d` }] : [];
   const items = entries.map(({ manifest, events }) => ({
@@ -52,6 +56,7 @@ export function snapshotJson(entries: readonly Entry[], policy: Policy = 'absent
   return Buffer.from(
     JSON.stringify({
       version: 'v7',
+      ...(createdMs !== undefined && { 'created-at': new Date(createdMs).toISOString() }),
       stats: { current_stats: { events: 0 } },
       snapshot: { version: 'v2', manifest_list: items },
       ...(policy === 'absent' ? {} : { retention: tasks }),

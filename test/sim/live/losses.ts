@@ -12,8 +12,11 @@ interface Sight {
   hadSnapshots: boolean;
   /** At some moment. */
   hadPolicyFile: boolean;
+  /** The values of `creates` while the stream had a snapshot. */
+  readonly creates: Set<number>;
   /** The check was complete, and found no loss. */
   wasSound: boolean;
+  isAcknowledged: boolean;
 }
 
 /** `isDue`: the check must report it. */
@@ -21,13 +24,15 @@ type AddFact = (kind: string, key: string, isDue: boolean) => void;
 
 export class Losses {
   readonly #state: StreamState;
+  readonly #hasDeleteMarkers: boolean;
   readonly #earlier: Sight[] = [];
   /** Files that retention has deleted, by a policy that a check knew afterwards. */
   readonly #explained = new Set<string>();
   #sight: Sight | undefined;
 
-  constructor(state: StreamState) {
+  constructor(state: StreamState, hasDeleteMarkers: boolean) {
     this.#state = state;
+    this.#hasDeleteMarkers = hasDeleteMarkers;
   }
 
   /** `mayBeExpired`: some policy of this world covers the day. */
@@ -58,6 +63,9 @@ export class Losses {
     const wasSeen = (field: 'hadObjects' | 'hadSnapshots' | 'hadPolicyFile'): boolean =>
       this.#earlier.some((one) => one[field]);
     if (writtenMs.size === 0) add('MISSING_DATA', PREFIX, wasSeen('hadObjects'));
+    const isOther = (creates: number): boolean => creates !== this.#state.creates;
+    if (snapshots.size > 0 && this.#earlier.some(({ creates }) => creates.values().some(isOther)))
+      add('MISSING_DATA', PREFIX, this.#isOnlyRecreated());
     if (snapshots.size === 0)
       add('MISSING_SNAPSHOT', POLICY_KEY, writtenMs.size > 0 && wasSeen('hadSnapshots'));
     else if (!snapshots.has(POLICY_KEY) && wasSeen('hadPolicyFile'))
@@ -70,6 +78,23 @@ export class Losses {
     const unsure = { always: [], hadObjects: false, hadSnapshots: false };
     this.#earlier.push({ ...sight, ...(complete ? {} : unsure), wasSound });
     this.#sight = undefined;
+  }
+
+  acknowledge(): void {
+    this.#earlier.at(-1)!.isAcknowledged = true;
+  }
+
+  /** The stream was created again after a check that saw it without data, and no lost day can show that. */
+  #isOnlyRecreated(): boolean {
+    const { data, creates } = this.#state;
+    const at = this.#earlier.findLastIndex(({ wasSound }) => wasSound);
+    const [sound, later] = [this.#earlier[at], this.#earlier.slice(at + 1)];
+    if (this.#hasDeleteMarkers || sound?.hadSnapshots !== true || sound.ever.size > 0) return false;
+    const changesNothing = (sight: Sight): boolean =>
+      !sight.isAcknowledged &&
+      sight.creates.isDisjointFrom(sound.creates) &&
+      sight.ever.values().every((key) => data.has(key));
+    return sound.creates.size === 1 && !sound.creates.has(creates) && later.every(changesNothing);
   }
 
   /** The day is empty. Or it was the newest at the last check, and has only files with later names now. */
@@ -87,12 +112,15 @@ export class Losses {
       hadObjects: true,
       hadSnapshots: true,
       hadPolicyFile: false,
+      creates: new Set(),
       wasSound: false,
+      isAcknowledged: false,
     });
     for (const key of data.keys()) sight.ever.add(key);
     sight.always = sight.always.filter((key) => data.has(key));
     sight.hadObjects &&= writtenMs.size > 0;
     sight.hadSnapshots &&= snapshots.size > 0;
+    if (snapshots.size > 0) sight.creates.add(this.#state.creates);
     sight.hadPolicyFile ||= snapshots.has(POLICY_KEY);
     return sight;
   }

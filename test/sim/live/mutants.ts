@@ -16,7 +16,7 @@ const mutant = (name: string, about: string, ...edits: Edit[]): Mutant => ({ nam
 const ADD = 'let sum = this.#sums.get(kind);';
 
 export const CHECK_MUTANTS: readonly Mutant[] = [
-  // Purged streams have no writer, and the simulated one has a single schema, no time of creation and no delete of its own. Unit tests cover these findings.
+  // Purged streams have no writer, and the simulated one has a single schema, no time of creation in the catalog and no delete of its own. Unit tests cover these findings.
   ...Object.keys(SEVERITIES)
     .filter(
       (kind) =>
@@ -199,6 +199,25 @@ export const CHECK_MUTANTS: readonly Mutant[] = [
     'refilled-day-sound',
     'A stream that is created again has the current day again.',
     edit('inventory', ' || day === replaced', ''),
+  ),
+  mutant(
+    'recreation-unnoticed',
+    'A stream can be erased before a check has seen its data.',
+    edit('recreation', 'isSame || this.#hasExpectedFile', 'true || this.#hasExpectedFile'),
+  ),
+  mutant(
+    'recreation-reported-once',
+    'The new stream must not become the expected one.',
+    edit(
+      'recreation',
+      'const { report, prefix } = this.#context;',
+      'this.forgetLoss(); const { report, prefix } = this.#context;',
+    ),
+  ),
+  mutant(
+    'copied-time-is-recreation',
+    'A node that loads the stream again replaces its own time of creation.',
+    edit('recreation', 'createdMs.some(', 'createdMs.every('),
   ),
   mutant(
     'expired-day-lost',

@@ -1,7 +1,7 @@
 /** One stream in the bucket, and beside it what each of its files means. The oracle reads the meaning, and the check the bytes. */
 import type { Prng } from '../prng.js';
 import type { LiveBucket } from './bucket.js';
-import { manifestJson, snapshotJson, snapshotKey, zstdFrame } from './files.js';
+import { HOUR_MS, manifestJson, snapshotJson, snapshotKey, zstdFrame } from './files.js';
 import type { DataFile, Entry, Policy } from './files.js';
 import type { Timeline } from './timeline.js';
 
@@ -32,8 +32,12 @@ export class StreamState {
   readonly root: string;
   policy: Policy = 'absent';
   policySetMs = 0;
+  /** How often the stream was created: a node has written a snapshot, and found no other one to copy. */
+  creates = 0;
   /** Changes with every write. */
   revision = 0;
+  /** By snapshot. */
+  readonly #createdMs = new Map<string, number>();
   readonly #bucket: LiveBucket;
   readonly #timeline: Timeline;
   readonly #prng: Prng;
@@ -75,8 +79,26 @@ export class StreamState {
   ): void {
     const entries = change(this.snapshots.get(key) ?? []);
     const named = entries.map((entry) => ({ ...entry, manifest: root + entry.manifest }));
-    this.put(key, snapshotJson(named, key === POLICY_KEY ? this.policy : 'absent'));
+    if (this.snapshots.size === 0) this.creates++;
+    const createdMs = this.#createdMs.getOrInsertComputed(
+      key,
+      () => this.#createdMs.get(POLICY_KEY) ?? this.#firstIngestTimeMs() ?? this.#newTimeMs(),
+    );
+    this.put(key, snapshotJson(named, key === POLICY_KEY ? this.policy : 'absent', createdMs));
     this.snapshots.set(key, entries);
+  }
+
+  /** The query node passes a create on, and each ingest node stores its own time. */
+  joinCreate(key: string): void {
+    if (!this.snapshots.has(key)) this.#createdMs.set(key, this.#newTimeMs() + this.snapshots.size);
+    this.putSnapshot(key);
+  }
+
+  /** A node that loads the stream again takes the time of the first ingest node. */
+  reloadSnapshot(key: string): void {
+    const createdMs = this.#firstIngestTimeMs();
+    if (createdMs !== undefined) this.#createdMs.set(key, createdMs);
+    this.putSnapshot(key);
   }
 
   /** Rewrites a snapshot or a manifest as if it had been copied from another place. The next write corrects it. */
@@ -119,10 +141,21 @@ export class StreamState {
       this.unreadable,
       this.torn,
       this.misleading,
+      this.#createdMs,
     ])
       kept.delete(key);
     if (key === POLICY_KEY) this.policy = 'absent';
     this.replaced.push(key);
     this.revision++;
+  }
+
+  #firstIngestTimeMs(): number | undefined {
+    const [first] = [...this.#createdMs.keys()].filter((key) => key !== POLICY_KEY).sort();
+    return first === undefined ? undefined : this.#createdMs.get(first);
+  }
+
+  /** The writer's clock is ever further behind, so that the order of two times says nothing. */
+  #newTimeMs(): number {
+    return this.#timeline.nowMs - this.creates * HOUR_MS;
   }
 }

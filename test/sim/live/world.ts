@@ -29,11 +29,16 @@ export async function runWorld(seed: number): Promise<WorldResult> {
   const world = new World(new Prng(seed).fork('live'));
   // As one accident among many, this hardly ever comes between a check and a run of retention.
   const losesPolicy = seed % 20 === 10;
+  // The first check meets a new stream without data, as after a hold. Some of these streams are then erased.
+  const isErased = [15, 27].includes(seed % 40);
+  const isNew = isErased || seed % 40 === 5;
   const violations: string[] = [];
   const checks: StreamCheck[] = [];
   for (let round = 0; round < CHECKS && checks.at(-1)?.scope !== 'GONE'; round++) {
     if (losesPolicy && round === 1) world.losePolicy();
-    world.live(round === 0 ? 16 : 3);
+    if (isNew && round === 0) world.passCreateOn();
+    else world.live(round === 0 ? 16 : 3);
+    if (isErased && round === 1) world.erase();
     checks.push(await world.check(checks.at(-1)?.memo, violations));
   }
   return { violations, checks };
@@ -64,7 +69,7 @@ class World {
     this.#bucket.pageKeys = prng.pick([3, 10, 1_000]);
     this.#state = new StreamState(this.#bucket, this.#timeline, prng);
     this.#writer = new Writer(this.#state, this.#timeline, prng);
-    this.#losses = new Losses(this.#state);
+    this.#losses = new Losses(this.#state, this.#bucket.contents.versioning !== 'never');
     for (const node of this.#writer.nodes) this.#bucket.put(registryKey(node), 1);
     this.#hasAccidents = prng.chance(0.5);
     this.#isHeld = this.#hasAccidents && prng.chance(0.05);
@@ -82,6 +87,16 @@ class World {
     const toMidnightMs = prng.pick([0, this.#writer.msToMidnight, DAY_MS - (timeline.nowMs % DAY_MS)]);
     timeline.advance(Math.max(0, toMidnightMs + prng.between(-10_000, 10_000)));
     if (prng.chance(0.3)) this.#act();
+  }
+
+  passCreateOn(): void {
+    for (const { snapshot } of this.#writer.nodes) this.#state.joinCreate(snapshot);
+  }
+
+  /** A shipper creates the stream again at once. */
+  erase(): void {
+    this.#removeAll(PREFIX);
+    this.#writer.upload(this.#prng.pick(this.#writer.nodes));
   }
 
   losePolicy(): void {
@@ -148,6 +163,7 @@ class World {
 
   #acknowledge({ findings, damageIds }: StreamCheck): void {
     this.#bucket.put('.sexton/acknowledged/1-0.json', Buffer.from(JSON.stringify({ damageIds })));
+    this.#losses.acknowledge();
     const passing = findings.filter(({ kind }) => !/^RETENTION_(LOST|BLOCKED|ON_HOLD)/.test(kind));
     this.#acknowledged = new Set(
       passing.flatMap(({ kind, files }) => files.map(({ key }) => `${kind} ${key}`)),

@@ -83,14 +83,14 @@ export class Writer {
     if (node.isUploading || node.isGone) return;
     node.isUp = true;
     node.host = host;
-    this.#state.putSnapshot(node.snapshot);
+    this.#state.reloadSnapshot(node.snapshot);
     if (node.staged !== undefined) this.upload(node);
   }
 
   restartQueryNode(): void {
     this.isQueryNodeUp = true;
     if (this.#state.policy === 'absent') this.retentionDays = undefined;
-    this.#state.putSnapshot(POLICY_KEY);
+    this.#state.reloadSnapshot(POLICY_KEY);
     this.#timeline.start(this.#retention());
   }
 

@@ -1352,6 +1352,25 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 28m
         exp_samples: []
+  - name: a scan finds damage in a held stream, the leader changes, and a later scan is clean
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="a", kind="held_streams_damaged", member="0"}
+        values: 0 0 1x8 0x30
+      - series: sexton_alarms{job="logs", instance="b", kind="held_streams_damaged", member="0"}
+        values: 0x12 1x8 0x20
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonHeldStreamsDamaged", severity="critical", job="logs"}
+            value: 1
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 28m
+        exp_samples: []
   - name: a scan finds residue
     interval: 1m
     input_series:

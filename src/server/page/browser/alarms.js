@@ -100,6 +100,7 @@ function detailsOf({ kind, message }) {
     case 'NO_LEADER':
       // The leader may be at work on the other side of a broken link.
       return `${message.replace(/^no leader is known: /, '')}. While the cluster has no leader, no stream is created, deleted or purged`;
+    case 'HELD_STREAMS_DAMAGED':
     case 'STREAMS_DAMAGED':
     case 'RESIDUE_FOUND':
       return message.replaceAll(/(?<=: )[A-Z_]+(?=[,)])/g, (finding) => sentence(finding).toLowerCase());

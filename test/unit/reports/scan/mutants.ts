@@ -52,5 +52,13 @@ export const SCAN_MUTANTS: readonly Mutant[] = [
     'const cause = errorText(error);\n      this.#state',
     "if ((error as Error).name === 'AssertionError') throw error;\n      const cause = errorText(error);\n      this.#state",
   ),
+  mutant('forgets the identity of a stream', 'check/check-stream.ts', '...(identity && { identity }),', ''),
+  mutant('drops a small held stream from its list', 'scan/tally.ts', 'held.has(stream) ? 2 : 0', '0'),
+  mutant(
+    'takes damage in a held stream for a warning',
+    'scan/scanner.ts',
+    'this.#view.isHeld(stream)',
+    'false',
+  ),
   mutant('keeps the large place', 'check/budget.ts', '      share.shrink();', ''),
 ];

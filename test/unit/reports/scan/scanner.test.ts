@@ -439,7 +439,7 @@ it.each([
 describe('the retention of a held stream', () => {
   it.each([
     { isWatched: true, expected: [] },
-    { isWatched: false, expected: ['STREAMS_DAMAGED'] },
+    { isWatched: false, expected: ['HELD_STREAMS_DAMAGED', 'STREAMS_DAMAGED'] },
   ])(
     'is damage only until the leader watches its suspension: $isWatched',
     async ({ isWatched, expected }) => {

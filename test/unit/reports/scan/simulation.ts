@@ -35,6 +35,9 @@ class Run {
   readonly #streams: StreamRecord[] = [];
   readonly #deleted = new Set<StreamRecord>();
   readonly #damaged = new Set<string>();
+  /** The held stream of this round. The next round erases it, and creates it again. */
+  #held: StreamRecord | undefined;
+  readonly #erased: string[] = [];
   readonly #residue: string[] = [];
   #changedMs = 0;
   #bugChance = 0;
@@ -46,6 +49,7 @@ class Run {
   constructor(seed: number) {
     this.#random = seededRandom(seed);
     const world = (this.#world = new ScanWorld(this.#chance(0.5) ? 'enabled' : 'never'));
+    world.node.raiseFeatureLevel();
     world.settings = { everyMs: 20_000, requestsPerSecondMax: 5 };
     const delays = { startDelayMs: 1_000, resumeDelayMs: 500, checkpointEveryMs: 1_000 };
     world.limits = {
@@ -66,7 +70,7 @@ class Run {
     this.#elect();
   }
 
-  /** Nothing is removed or repaired: an alarm must never end, and a total must never exceed the bucket's. */
+  /** Nothing shrinks or is repaired: an alarm must never end, and a total must never exceed the bucket's. */
   changeBucket(): void {
     const world = this.#world;
     const name = (): string => `${'adkz'[this.#below(4)]}-${this.#streams.length}-${this.#residue.length}`;
@@ -82,6 +86,13 @@ class Run {
     const damaged = world.createParseable(name(), true);
     this.#streams.push(damaged);
     this.#damaged.add(damaged.name);
+    if (this.#held !== undefined) {
+      world.recreate(this.#held);
+      this.#damaged.add(this.#held.name);
+      this.#erased.push(this.#held.prefix);
+    }
+    this.#held = world.hold(world.createParseable(name(), false));
+    this.#streams.push(this.#held);
     const prefix = `${name()}/`;
     this.#residue.push(prefix);
     world.grow({ prefix }, 2);
@@ -169,7 +180,8 @@ class Run {
     assert.ok(report !== undefined && report.number >= stored.number, 'a stored report is lost');
     assert.deepEqual(pointsOf(report.history)[0], pointsOf(stored.history)[0], 'the history is lost');
     assert.ok(report.totals.damagedStreams >= stored.totals.damagedStreams, 'damage is forgotten');
-    assert.deepEqual(alarmKinds(this.#leader).slice(0, 2), ['STREAMS_DAMAGED', 'RESIDUE_FOUND']);
+    const others = alarmKinds(this.#leader).filter((kind) => kind !== 'HELD_STREAMS_DAMAGED');
+    assert.deepEqual(others.slice(0, 2), ['STREAMS_DAMAGED', 'RESIDUE_FOUND']);
   }
 
   #judgeReport({ totals, streams, history, startMs, incompleteReason }: ScanReport): void {
@@ -187,6 +199,8 @@ class Run {
     const isExact = startMs >= this.#changedMs && incompleteReason === undefined;
     for (const [what, found, truth] of counts)
       assert.ok(isExact ? found === truth : found <= truth, `${what}: ${found} instead of ${truth}`);
+    const alarm = this.#leader.scanner.alarms().find(({ kind }) => kind === 'HELD_STREAMS_DAMAGED');
+    if (isExact || alarm !== undefined) assert.deepEqual(alarm?.subjects ?? [], this.#erased, 'held streams');
     assert.equal(new Set(streams.map(({ incarnation }) => incarnation)).size, streams.length);
     assert.ok(streams.length <= this.#world.limits.streamsMax && pointsOf(history).length <= POINTS_MAX);
   }

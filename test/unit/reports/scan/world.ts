@@ -27,7 +27,12 @@ export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
 const ULID = '01J0ABCDEFGHJKMNPQRSTVWXYZ';
-const SNAPSHOT = JSON.stringify({ version: 'v7', snapshot: { version: 'v2', manifest_list: [] } });
+const SNAPSHOT = snapshotOf(0);
+
+function snapshotOf(createdMs: number): string {
+  const snapshot = { version: 'v2', manifest_list: [] };
+  return JSON.stringify({ version: 'v7', 'created-at': new Date(createdMs).toISOString(), snapshot });
+}
 
 export interface Leader {
   readonly scanner: Scanner;
@@ -83,6 +88,16 @@ export class ScanWorld {
     this.bucket.put(`${prefix}.stream/.stream.json`, isDamaged ? '{'.padEnd(SNAPSHOT.length) : SNAPSHOT);
   }
 
+  /** A delete on Parseable's own port, and the next event of a shipper. */
+  recreate({ prefix }: StreamRecord): void {
+    for (const key of this.bucket.keys(prefix)) this.bucket.remove(key);
+    this.bucket.put(`${prefix}.stream/.stream.json`, snapshotOf(this.clock.wallMs()));
+  }
+
+  hold({ tenant, name }: StreamRecord): StreamRecord {
+    return this.apply({ kind: 'holdStream', tenant, name, incarnation: undefined, reason: 'case' });
+  }
+
   grow({ prefix }: Pick<StreamRecord, 'prefix'>, objects: number): void {
     for (let nth = 0; nth < objects; nth++)
       this.bucket.put(
@@ -91,8 +106,8 @@ export class ScanWorld {
       );
   }
 
-  delete({ tenant, name }: StreamRecord): StreamRecord {
-    const rest = { incarnation: undefined, gracePeriodMs: 0, ifRevision: undefined, allowMissing: false };
+  delete({ tenant, name }: StreamRecord, gracePeriodMs = 0): StreamRecord {
+    const rest = { incarnation: undefined, gracePeriodMs, ifRevision: undefined, allowMissing: false };
     return this.apply({ kind: 'markDeleted', tenant, name, ...rest });
   }
 
