@@ -831,6 +831,16 @@ groups:
   # The scan's alarms are absent for a moment when the leader changes. `max_over_time` keeps the alert firing.
   - name: sexton-scan
     rules:
+      - alert: SextonHeldStreamsDamaged
+        expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="held_streams_damaged"}[5m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The last scan of {{ $labels.job }} found damage in held streams'
+          description: >-
+            Data that must be kept may be lost. `sexton check` shows the effect, the cause and the remedy. Restore it before
+            old versions expire. After a repair, `sexton usage --scan` ends the alert.
+
       - alert: SextonStreamsDamaged
         expr: max by (job, namespace) (max_over_time(sexton_alarms{kind="streams_damaged"}[5m])) > 0
         labels:
