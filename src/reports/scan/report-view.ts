@@ -1,7 +1,7 @@
 /** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import { allTargets } from '../check/targets.js';
+import { allTargets, type CheckedStream } from '../check/targets.js';
 import { isDamage, isKept, type Verdict } from '../../shared/verdict.js';
 import { NOTHING, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
@@ -95,7 +95,7 @@ export class ReportView {
    */
   async findEarlierHolds({ catalog, clock, signal }: ScanDeps): Promise<void> {
     // A hold with a time in the future would start one scan after the other.
-    const isDue = (record: StreamRecord): boolean =>
+    const isDue = (record: CheckedStream): boolean =>
       this.#isHeldUnseen(record) && (record.hold?.timeMs ?? 0) <= clock.wallMs();
     for await (const page of allTargets(catalog, signal)) this.#isOutdated ||= page.some(isDue);
   }
@@ -145,7 +145,7 @@ export class ReportView {
     followed.purged = purgedOf(record);
   }
 
-  #isHeldUnseen(record: StreamRecord): boolean {
+  #isHeldUnseen(record: CheckedStream): boolean {
     if (record.hold === undefined || layoutOf(record).deployment === undefined) return false;
     return (
       record.hold.timeMs >= (this.report?.startMs ?? 0) && this.stream(record)?.memo?.identity === undefined
