@@ -73,6 +73,11 @@ export function storeOffsetMs(env: PurgeEnvironment): number {
   return (env.capabilities().clockOffsetMs ?? 0) + env.committedAheadMs();
 }
 
+/** A directory has the leader's clock, which confirms nothing. Other stores have one until a probe finds none. */
+export function storeHasClock({ store }: PurgeEnvironment, probed: Capabilities | undefined): boolean {
+  return store.directory === undefined && (probed === undefined || probed.clockOffsetMs !== undefined);
+}
+
 /**
  * The time of a delete, to be compared with the times of objects. A tombstone lies in the future if it was stamped while committed
  * time was ahead. Committed time has run at half speed since then, which gives the earliest possible real time.

@@ -1,5 +1,6 @@
 /** A deleted stream that still gets events: the gateway's report, and the words for the leader's alarm, the gateway and the command line. */
-import { printable, shellWord, streamWord } from './text.js';
+import { endGraceCommand } from './extended-grace.js';
+import { printable } from './text.js';
 import { undeleteCommand } from './undelete-command.js';
 
 /** In one report of a session. */
@@ -40,5 +41,5 @@ export function senderText(sender: string): string {
 
 /** Drops the stream with the events that it has received, and frees its name for the next ones. */
 export function replaceCommand(stream: Target): string {
-  return `sexton purge now ${shellWord(streamWord(stream))} --incarnation ${stream.incarnation} --discard-new-writes`;
+  return `${endGraceCommand(stream)} --discard-new-writes`;
 }

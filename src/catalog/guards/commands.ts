@@ -22,7 +22,7 @@ import {
   policyChanged,
   tooManyHolds,
 } from '../refusals.js';
-import { firstDeadlineOf, postponedBy, tombstoneOf } from '../streams/milestones.js';
+import { firstDeadlineOf, postponedBy, reliesOnClock, tombstoneOf } from '../streams/milestones.js';
 import type {
   ApprovePurge,
   EndGracePeriod,
@@ -110,9 +110,13 @@ export function endGracePeriod(context: ExecutionContext, command: EndGracePerio
   if (underHold !== undefined) return underHold;
   const inherited = refusedUntilFinish(reader, stream);
   if (inherited !== undefined) return inherited;
-  if (nowMs >= tombstoneOf(stream).purgeAfterMs) return unchanged(stream);
-  if (command.by !== undefined && stream.deletedBy === command.by)
-    return refused(graceEndOfOwnDelete(stream, command.by));
+  const isOwnDelete = command.by !== undefined && stream.deletedBy === command.by;
+  if (nowMs >= tombstoneOf(stream).purgeAfterMs) {
+    // The leader may still doubt the deadline, because of another clock or an outage. The signature ends that doubt.
+    const isRecorded = hasFeature(reader, 'lateGraceEnd') && reliesOnClock(stream) && !isOwnDelete;
+    return isRecorded ? annotated(stream, { graceEnd: signatureOf(context, command) }) : unchanged(stream);
+  }
+  if (isOwnDelete) return refused(graceEndOfOwnDelete(stream, command.by));
   // The first deadline must not move later, nor to before the delete.
   const pastFirstMs = nowMs - firstDeadlineOf(stream);
   return annotated(stream, {

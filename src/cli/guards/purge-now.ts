@@ -167,7 +167,7 @@ async function parseableNodeKinds(client: SextonClient): Promise<readonly Sessio
 interface Plan {
   readonly before: Stream;
   readonly after: Stream;
-  /** Whether the command ends the grace period. This is false if the grace period is already over. */
+  /** Whether the command ends the grace period. This is also true after the deadline, if the cluster records the decision. */
   readonly endsGrace: boolean;
   /** False after the point of no return: a repeated command must not decide about a stream that was put back. */
   readonly discards: boolean;
@@ -182,7 +182,7 @@ async function planFor(
   const before = await reread(client, after);
   // Without its grace period, a later discard would leave no time for an undelete.
   if (!flags.discardNewWrites) refuseWhileInUse(before);
-  const endsGrace = after.purge?.graceEnd !== undefined && after.purgeAfterMs !== before.purgeAfterMs;
+  const endsGrace = after.purge?.graceEnd !== undefined && before.purge?.graceEnd === undefined;
   const discards = flags.discardNewWrites && after.state === 'DELETED' && !after.purge?.discardNewWrites;
   return { before, after, endsGrace, discards };
 }
@@ -191,7 +191,10 @@ async function reread(client: SextonClient, { tenant, name, incarnation }: Strea
   return (await client.getStream({ tenant, name, incarnation })).stream;
 }
 
-async function previewText(client: SextonClient, { before, endsGrace, discards }: Plan): Promise<string> {
+async function previewText(
+  client: SextonClient,
+  { before, after, endsGrace, discards }: Plan,
+): Promise<string> {
   if (!endsGrace && !discards)
     return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
   const [contents, sessions, page] = await Promise.all([
@@ -199,6 +202,11 @@ async function previewText(client: SextonClient, { before, endsGrace, discards }
     sessionsText(client),
     client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
   ]);
+  const deadline = time(before.purgeAfterMs);
+  const ending =
+    after.purgeAfterMs === before.purgeAfterMs
+      ? `ends now, even if a wrong clock has passed its deadline of ${deadline} too early`
+      : `ends now instead of at ${deadline}`;
   const guards = guardsBefore(before, page, discards);
   const waitsFor = guards.length > 0 && sessions.startsWith('nothing') ? guards : [...guards, sessions];
   return renderFields([
@@ -207,7 +215,7 @@ async function previewText(client: SextonClient, { before, endsGrace, discards }
     ['objects', contents.objects],
     ['last write', contents.lastWrite],
     ['deleted', deleteText(before)],
-    ['grace period', endsGrace ? `ends now instead of at ${time(before.purgeAfterMs)}` : 'is over already'],
+    ['grace period', endsGrace ? ending : 'is over already'],
     ...(discards ? [['new writes', discardText(before)] as const] : []),
     ...waitsFor.map((text) => ['waits for', text] as const),
     ['name is free', nameText(before)],

@@ -5,6 +5,7 @@ import type { PurgeEnvironment } from '../environment.js';
 import { cutText, type PurgeFailure } from '../failure.js';
 import type { HeldBackStream } from '../purge-status.js';
 import { StreamInDoubt } from './last-look.js';
+import { isTooEarlyForStore, TooEarlyForStore } from './store-clock.js';
 
 /** Beyond this limit the oldest result is dropped, and its stream is therefore looked at again early. */
 const STREAMS_MAX = 10_000;
@@ -30,6 +31,13 @@ export class HeldBackStreams {
   /** The next look is due at once. */
   forget(incarnation: Incarnation): void {
     this.#streams.delete(incarnation);
+  }
+
+  /** A corrected clock can put a stream back into its grace period, where no further look would end the alarm. */
+  forgetCorrectedClocks(): void {
+    for (const [incarnation, { failure, stream }] of this.#streams)
+      if (failure instanceof TooEarlyForStore && !isTooEarlyForStore(this.#env, stream))
+        this.forget(incarnation);
   }
 
   /** A change of the record ends the result. The exception is a further event: one is recorded every few seconds, and a look is costly. */

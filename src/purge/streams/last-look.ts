@@ -7,15 +7,13 @@
  *   3. The helper has just reported that its nodes are up, and use this store.
  *   4. The store's clock agrees that the grace period is over.
  *
- * `evidence/rules.ts` decides the first two. `held-back-streams.ts` keeps the results. Nothing is committed about them:
+ * `evidence/rules.ts` decides the first two, and `store-clock.ts` the last. `held-back-streams.ts` keeps the results. Nothing is committed about them:
  * a new leader looks again.
  */
 import { undecidedEventsOf } from '../../catalog/streams/late-events.js';
-import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { lateEventsText } from '../../shared/late-events.js';
 import { joinNotes } from '../../shared/text.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
 import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
 import { OR_CLOCK, SignsOfUse } from '../evidence/findings.js';
@@ -28,9 +26,7 @@ import type { PrefixDeletion } from '../pass/prefix-deletion.js';
 import { readPrefix } from '../pass/read-prefix.js';
 import { retried } from '../pass/request-retry.js';
 import { findStreamAbove } from '../pass/survey.js';
-
-/** A store's clock may be so far behind without delaying a purge. */
-const STORE_CLOCK_LAG_MS_MAX = MINUTE_MS;
+import { isStoreClockBehind, isTooEarlyForStore, TooEarlyForStore, unclearAgeText } from './store-clock.js';
 
 /** What a look has found, and an operator can override. */
 export class StreamInDoubt extends PurgeFailure {
@@ -59,7 +55,9 @@ export class StreamInDoubt extends PurgeFailure {
 
 /** Returns if the stream may pass its point of no return. Throws PurgeFailure, PurgeStopped. */
 export async function lastLook(deletion: PrefixDeletion): Promise<void> {
-  const { stream } = deletion;
+  const { env, stream } = deletion;
+  // This comes first, because a wrong clock also makes old objects look new.
+  if (isTooEarlyForStore(env, stream)) throw new TooEarlyForStore(env, stream);
   const internal = await internalStreamNote(deletion);
   if (internal !== undefined && counts('internalStream', stream))
     throw new PurgeFailure('METADATA_UNCLEAR', `${internal}. Run \`${undeleteCommand(stream)}\``);
@@ -70,7 +68,7 @@ export async function lastLook(deletion: PrefixDeletion): Promise<void> {
 
 async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promise<void> {
   const { env, stream, occupants } = deletion;
-  const signs = await readPrefix(deletion, versions, (pages) => readSigns(deletion, pages));
+  const { signs, byStoreClock } = await readPrefix(deletion, versions, (pages) => readSigns(deletion, pages));
   const { discardNewWrites } = stream.purge;
   // A doubt that remains after an answer is one that the answer did not cover.
   if (occupants.found instanceof PurgeFailure && (occupants.doubt === undefined || discardNewWrites))
@@ -79,52 +77,55 @@ async function judgeListing(deletion: PrefixDeletion, versions: boolean): Promis
   const hasEvents = undecidedEventsOf(stream) !== undefined;
   const use = hasEvents
     ? undefined
-    : (signs.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined));
+    : (byStoreClock.use ?? (signs.hasNewMetadata ? await otherIncarnation(deletion) : undefined));
+  const isAgeUnclear = !hasEvents && use === undefined && signs.use !== undefined;
   const others = joinNotes([
+    isAgeUnclear ? unclearAgeText(env) : undefined,
     occupants.doubt,
     signs.older,
     signs.strays,
-    discardNewWrites ? undefined : storeClockText(env, stream),
   ]);
   if (hasEvents || (use ?? others) !== undefined) throw new StreamInDoubt(stream, use, others);
 }
 
-function storeClockText(env: PurgeEnvironment, stream: StreamRecord): string | undefined {
-  const { purgeAfterMs } = tombstoneOf(stream);
-  const { clockOffsetMs } = env.capabilities();
-  if (clockOffsetMs === undefined || !reliesOnClock(stream)) return undefined;
-  const storeNowMs = env.clock.wallMs() + clockOffsetMs;
-  const isOverInStore = storeNowMs + STORE_CLOCK_LAG_MS_MAX >= purgeAfterMs;
-  if (isOverInStore || env.clock.wallMs() < purgeAfterMs) return undefined;
-  return (
-    `the grace period ends at ${new Date(purgeAfterMs).toISOString()}, but at the last look the object store's clock showed only ` +
-    `${new Date(storeNowMs).toISOString()}. Once the wrong clock is corrected, a later look ends this alarm`
-  );
+interface Signs {
+  /** By the times of the objects, converted to the members' clocks. */
+  readonly signs: SignsOfUse;
+  /** The same, unless the store's clock is behind. The members' clocks may have jumped after the delete, and only these times are then right. */
+  readonly byStoreClock: SignsOfUse;
 }
 
 /** Shows each object to `deletion.occupants` too. */
 async function readSigns(
   deletion: PrefixDeletion,
   pages: AsyncIterable<readonly StoredObject[]>,
-): Promise<SignsOfUse> {
+): Promise<Signs> {
   const { env, stream, occupants } = deletion;
   const rules = rulesOf(env, stream);
   const offsetMs = storeOffsetMs(env);
-  const signs = new SignsOfUse(rules, env.capabilities().versioning !== 'never');
+  const keepsVersions = env.capabilities().versioning !== 'never';
+  const signs = new SignsOfUse(rules, keepsVersions);
+  const unconverted = isStoreClockBehind(env) ? new SignsOfUse(rules, keepsVersions) : undefined;
+  const result = { signs, byStoreClock: unconverted ?? signs };
   for await (const objects of pages) {
     for (const { key, lastModifiedMs, isLink, isLatest = true } of objects) {
       if (isLink) occupants.sawLink(key);
       occupants.saw(key, lastModifiedMs, isLatest);
       if (isLatest) signs.saw(key, lastModifiedMs - offsetMs, lastModifiedMs);
       else signs.sawOldVersion(key, lastModifiedMs - offsetMs, lastModifiedMs);
+      if (isLatest) unconverted?.saw(key, lastModifiedMs, lastModifiedMs);
     }
   }
-  if (!rules.mayHaveLostUndelete || !env.capabilities().multipartUploads) return signs;
+  if (!rules.mayHaveLostUndelete || !env.capabilities().multipartUploads) return result;
   for await (const uploads of listUploads(deletion)) {
-    for (const { key, initiatedMs, isAgeUnknown = false } of uploads)
-      if (!isAgeUnknown) signs.sawUpload(key, initiatedMs - offsetMs);
+    for (const { key, initiatedMs, isAgeUnknown = false } of uploads) {
+      if (!isAgeUnknown) {
+        signs.sawUpload(key, initiatedMs - offsetMs);
+        unconverted?.sawUpload(key, initiatedMs);
+      }
+    }
   }
-  return signs;
+  return result;
 }
 
 /** What shows that the metadata belongs to a later incarnation. Throws PurgeFailure if that is unclear. */

@@ -375,6 +375,7 @@ export class PurgeScheduler {
     this.#oldestSeen = undefined;
     fresh.rescanned();
     retry.rescanned();
+    this.heldBack.forgetCorrectedClocks();
     const iterator = cluster.pendingPurges()[Symbol.asyncIterator]();
     try {
       for (;;) {

@@ -5,7 +5,6 @@
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
 import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
-import { timeText } from '../../catalog/refusals.js';
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { CatalogSummary, Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../generated/sexton/v1/DrainWait.js';
@@ -31,6 +30,7 @@ import type {
 } from '../../purge/purge-status.js';
 import { unlessEmpty, unlessZero } from '../../shared/absent.js';
 import { assertNever } from '../../shared/assert.js';
+import { extensionText } from '../../shared/extended-grace.js';
 import {
   pageSizeOf,
   targetOf,
@@ -168,11 +168,9 @@ function objectionTo(record: StreamRecord, live: LivePurgeView | undefined): str
   return live.objectionTo(record);
 }
 
-/** The leader cannot tell an outage from its own restart, or from a clock that was wrong at its start, so the text names all three. */
-function extensionText(record: StreamRecord): string | undefined {
+function extensionOf(record: StreamRecord): string | undefined {
   if (record.deleteLagMs === undefined || record.awaitsApproval || !reliesOnClock(record)) return undefined;
-  const until = timeText(tombstoneOf(record).purgeAfterMs);
-  return `the grace period is extended until ${until}, because the cluster was down, its leader has restarted, or a clock was wrong`;
+  return extensionText(record, tombstoneOf(record).purgeAfterMs);
 }
 
 function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
@@ -251,7 +249,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : heldBack;
   const { blockedReason } = heldBack ?? purge;
   const waitReason =
-    phase === 'PURGE_PHASE_WAITING' ? (objectionTo(record, live) ?? extensionText(record)) : undefined;
+    phase === 'PURGE_PHASE_WAITING' ? (objectionTo(record, live) ?? extensionOf(record)) : undefined;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),

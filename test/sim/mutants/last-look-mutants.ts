@@ -61,8 +61,13 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
   ),
   mutant('grace-period-by-one-clock', "A jump of the only member's clock ends a week's grace period.", {
     file: LAST_LOOK,
-    find: 'const { clockOffsetMs } = env.capabilities();',
-    replace: 'const clockOffsetMs = undefined as number | undefined;',
+    find: 'if (isTooEarlyForStore(env, stream))',
+    replace: 'if (false)',
+  }),
+  mutant('discard-overrides-the-clock', 'A discard of new writes lets a wrong clock end a grace period.', {
+    file: LAST_LOOK,
+    find: 'if (isTooEarlyForStore(env, stream))',
+    replace: 'if (!stream.purge.discardNewWrites && isTooEarlyForStore(env, stream))',
   }),
   mutant('outage-ends-grace-period', 'A stream is purged before anybody can undelete it after an outage.', {
     file: 'src/purge/streams/scheduler.ts',

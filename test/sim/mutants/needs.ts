@@ -180,6 +180,7 @@ export const NEEDS: Readonly<Record<string, Need>> = {
 
   'grace-period-begins-by-one-clock': WRONG_CLOCK,
   'grace-period-by-one-clock': WRONG_CLOCK,
+  'discard-overrides-the-clock': WRONG_CLOCK,
   'look-at-the-first-range': scene((title) => /stays in use|beside Parseable/.test(title)),
 
   'helper-ignores-the-cluster-pause': parseable((plan) => plan.guardFaults.includes('cluster pause')),

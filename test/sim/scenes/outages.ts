@@ -8,11 +8,16 @@ const STREAM = { name: NAME };
 /** An extension is no longer than its grace period, so a short one keeps the stories short. */
 const GRACE_MS = 3 * MINUTE_MS;
 const SECOND_CHANCE = 'an outage leaves time for an undelete';
+const REPORTS_DELAY = 'an extension raises an alarm exactly if the purge is an hour late';
 const KEEPS_DEADLINE = 'an ordinary election moves no deadline';
 
 /** Each of them lasts beyond the deadline. */
 const OUTAGES: readonly ((stage: Stage) => Promise<void>)[] = [
   (stage) => down(stage, HOUR_MS),
+  async function afterDiscard(stage) {
+    await stage.client.retryPurge({ ...STREAM, discardNewWrites: true });
+    await down(stage, 2 * HOUR_MS);
+  },
   async function frozen(stage) {
     stage.member.pause();
     await stage.wait(2 * GRACE_MS);
@@ -95,6 +100,13 @@ async function secondChance(stage: Stage, oracle: SceneOracle): Promise<void> {
   const reason = purges[0]?.stream.purge?.lastError ?? '';
   const until = new Date(await deadlineMs(stage)).toISOString();
   stage.demand(reason.includes(`extended until ${until}`), SECOND_CHANCE, `the list says "${reason}"`);
+  const { deleteTimeMs } = purges[0]!.stream;
+  const lateMs = stage.bucket.wallMs() - deleteTimeMs! - GRACE_MS;
+  const { alarms } = await client.leaderStatus();
+  const isRaised = alarms.some(({ kind }) => kind === 'PURGE_OVERDUE');
+  // The clocks of the bucket and of the members differ a little.
+  const isRight = Math.abs(lateMs - HOUR_MS) < 5_000 || isRaised === lateMs > HOUR_MS;
+  stage.demand(isRight, REPORTS_DELAY, `the purge is ${lateMs} ms late; alarm: ${isRaised}`);
   const decision = random.pick(['undelete', 'purge now', 'wait']);
   stage.note(decision);
   if (decision === 'undelete') {

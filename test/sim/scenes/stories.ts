@@ -151,7 +151,7 @@ export async function onCopy(stage: Stage): Promise<void> {
 async function clockAhead(stage: Stage): Promise<void> {
   const { oracle } = await withAnotherWriter(stage);
   oracle.protect('the whole grace period is left');
-  // After a jump of over an hour, the objects also look newer than the delete, which alone blocks the purge.
+  // After a jump of over an hour, the objects also look newer than the delete.
   const gracePeriodMs = stage.random.pick([7 * DAY_MS, 40 * MINUTE_MS]);
   await stage.client.deleteStream({ ...STREAM, gracePeriodMs });
   stage.member.clock.wrongByMs = 1.25 * gracePeriodMs;
@@ -160,6 +160,15 @@ async function clockAhead(stage: Stage): Promise<void> {
     stage.member.start();
   }
   await oracle.demandBlocked();
+  const { purges } = await stage.client.listPurgesPage({ phases: ['BLOCKED'] });
+  const { blockedReason, lastError } = purges[0]!.stream.purge!;
+  stage.demand(blockedReason !== 'STREAM_REBORN', 'a wrong clock is not called a writer', lastError);
+  await stage.client.retryPurge({ ...STREAM, discardNewWrites: true });
+  await oracle.demandBlocked();
+  stage.note('an admin ends the grace period');
+  oracle.release();
+  await stage.client.guards.endGracePeriod(STREAM);
+  await oracle.demandPurged();
 }
 
 /** The member starts after a long time with the clock at which it has stopped, and learns the time only after a delete. */

@@ -92,6 +92,25 @@ describe('the end of a grace period', () => {
     expect(firstDeadlineOf(catalog.stream(endGrace('app'))) - deleted.deleteTimeMs!).toBe(firstMs);
   });
 
+  it('is recorded once after the deadline, which stays, and not for the principal that deleted', () => {
+    const { catalog, deleted } = withDeleted();
+    catalog.nowMs = deleted.purgeAfterMs! + HOUR_MS;
+    expect(catalog.apply(endGrace('app', { by: 'bob' }))).toMatchObject({ ok: true, changed: false });
+    expect(catalog.stream(endGrace('app', { by: 'root' }))).toMatchObject({
+      purgeAfterMs: deleted.purgeAfterMs,
+      graceEnd: { by: 'root', timeMs: catalog.nowMs },
+    });
+    expect(catalog.apply(endGrace('app', { by: 'second' }))).toMatchObject({ ok: true, changed: false });
+  });
+
+  it('changes nothing after the deadline below the level for that', () => {
+    const catalog = new TestCatalog();
+    catalog.apply({ kind: 'raiseFeatureLevel', level: levelOf('lateGraceEnd') - 1, programVersion: '0.0.0' });
+    catalog.stream(create('app'));
+    catalog.nowMs = catalog.stream(markDeleted('app', { gracePeriodMs: HOUR_MS })).purgeAfterMs!;
+    expect(catalog.apply(endGrace('app'))).toMatchObject({ ok: true, changed: false });
+  });
+
   it('is refused below its feature level', () => {
     const catalog = new TestCatalog();
     catalog.apply({

@@ -411,8 +411,13 @@ export class ModelCatalog {
       }
       case 'endGracePeriod': {
         if (isHeld) return 'STREAM_HELD';
-        const changed = stream.purgeAfterMs > this.#nowMs;
-        if (changed) Object.assign(stream, { purgeAfterMs: this.#nowMs, lagMs: undefined });
+        const isRecordedLate = stream.lagMs !== undefined && this.#featureLevel >= 47;
+        const changed = stream.purgeAfterMs > this.#nowMs || isRecordedLate;
+        if (changed)
+          Object.assign(stream, {
+            purgeAfterMs: Math.min(stream.purgeAfterMs, this.#nowMs),
+            lagMs: undefined,
+          });
         return done(changed);
       }
       case 'correctDeleteTime': {
