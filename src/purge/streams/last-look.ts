@@ -15,7 +15,7 @@ import type { StreamRecord } from '../../catalog/types.js';
 import { lateEventsText } from '../../shared/late-events.js';
 import { joinNotes } from '../../shared/text.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
-import { rulesOf, storeOffsetMs, type PurgeEnvironment } from '../environment.js';
+import { rulesOf, storeOffsetMs } from '../environment.js';
 import { OR_CLOCK, SignsOfUse } from '../evidence/findings.js';
 import { counts, isTooEarlyForMetadata } from '../evidence/rules.js';
 import { PurgeFailure, StreamRecreated } from '../failure.js';
