@@ -279,5 +279,9 @@ async function decide(stage: Stage, oracle: SceneOracle, site?: Site): Promise<v
   stage.note('purge it anyway');
   oracle.release();
   await client.retryPurge({ ...STREAM, discardNewWrites: true });
+  // A discard does not prevent the extension after an outage.
+  await stage.wait(5_000);
+  const { stream } = await client.getStream(STREAM);
+  await stage.wait(Math.min(15 * MINUTE_MS, Math.max(0, stream.purgeAfterMs! - stage.bucket.wallMs())));
   await oracle.demandPurged();
 }
