@@ -167,7 +167,7 @@ async function clockAhead(stage: Stage): Promise<void> {
   await oracle.demandBlocked();
   stage.note('an admin ends the grace period');
   oracle.release();
-  await stage.client.guards.endGracePeriod(STREAM);
+  await stage.client.guards.endGracePeriod({ ...STREAM, etag: purges[0]!.stream.etag });
   await oracle.demandPurged();
 }
 
