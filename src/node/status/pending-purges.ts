@@ -33,6 +33,8 @@ export interface PendingPurges extends NextPurge {
   readonly tombstones?: Readonly<
     Record<'awaitingApproval' | 'gracePeriodRaised' | 'shortGrace', readonly Revision[]>
   >;
+  /** The first streams that no guard stops, and whose grace period the leader has extended. */
+  readonly extended?: readonly StreamRecord[];
   /** The streams whose purge has begun, and is blocked. */
   readonly blocked?: readonly Incarnation[];
   /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. It is absent without such deletes. */
@@ -155,6 +157,7 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   }
   return {
     candidates: [...deleted, ...purging],
+    extended: deleted.filter(({ deleteLagMs }) => deleteLagMs !== undefined),
     streamCount,
     undecided,
     held,

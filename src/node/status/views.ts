@@ -29,6 +29,7 @@ import {
   type TimeView,
 } from './alarms.js';
 import { type Contact, contactOf } from './contact.js';
+import { extendedPurgeAlarms } from './extended-purges.js';
 import type { PendingPurges } from './pending-purges.js';
 import { recoveryAlarms, undecidedDeleteAlarms } from './recovery-alarms.js';
 
@@ -180,6 +181,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...(sessions?.refusalAlarms() ?? []),
       ...(sessions?.overdueAlarms(purge) ?? []),
       ...undecidedDeleteAlarms(summary, pending?.undecided, nowMs),
+      ...extendedPurgeAlarms(pending?.extended ?? [], nowMs),
       ...engine.agreement.alarms,
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
