@@ -10,7 +10,8 @@ import {
   type LostRevisions,
 } from '../../src/catalog/cluster/after-restore.js';
 import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import { NEWEST_LEVEL } from '../../src/catalog/features.js';
+import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
+import { type Feature, NEWEST_LEVEL } from '../../src/catalog/features.js';
 import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
 import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
 import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
@@ -278,6 +279,10 @@ export class FakeLeader implements CheckedCluster {
 
   servesParseable(): boolean {
     return this.#catalog.servesParseable;
+  }
+
+  hasFeature(feature: Feature): boolean {
+    return hasFeature(this.#catalog.reader, feature);
   }
 
   receiptOf(stream: StreamRecord): PurgeReceipt | undefined {
