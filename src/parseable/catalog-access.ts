@@ -67,16 +67,6 @@ function read(
 }
 
 /**
- * Whether one of the streams owns a key below the prefix. Parseable acts on everything below a stream's prefix, and the catalog may
- * have those objects under other names.
- */
-export async function ownsPartOf(streams: AsyncIterable<Stream>, prefix: string): Promise<boolean> {
-  for await (const stream of streams)
-    if (stream.prefix.startsWith(prefix) || prefix.startsWith(stream.prefix)) return true;
-  return false;
-}
-
-/**
  * Passes a delete through the gate, as every destructive act must (P13). `stream`: from a linearizable read. `prefix`: where Parseable
  * keeps the stream that the caller means.
  */

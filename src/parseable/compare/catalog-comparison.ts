@@ -27,6 +27,7 @@ import { NodeProblem, type ParseableNode } from '../parseable-node.js';
 import { prefixOf } from '../stream-key.js';
 import type { Times } from './missing-streams.js';
 import { type HeldStream, ReplacedStreams } from './replaced-streams.js';
+import { unusableStreamsText } from './unusable-streams.js';
 
 /** An alarm about a failed listing must not outlast the repair by a long interval. */
 const RELIST_MS_MAX = 30_000;
@@ -87,6 +88,7 @@ export class CatalogComparison {
   #followed = 0;
   #clusterProblem: string | undefined;
   #loggedProblem: string | undefined;
+  #unusableProblem: string | undefined;
   /** How the listing failed in the last comparison and in the one before it. */
   #listFailure: string | undefined;
   #listFailureBefore: string | undefined;
@@ -105,7 +107,11 @@ export class CatalogComparison {
 
   /** For the alarm. */
   get nodeProblem(): string | undefined {
-    return this.#listProblem ?? this.#diff.added.shadowProblem((prefix) => this.#diff.isOwned(prefix));
+    return (
+      this.#listProblem ??
+      this.#diff.added.shadowProblem((prefix) => this.#diff.isOwned(prefix)) ??
+      this.#unusableProblem
+    );
   }
 
   /** A node that answers has twice in a row failed to list its streams. One failure may be a passing one. */
@@ -152,6 +158,7 @@ export class CatalogComparison {
       await this.#scan(signal);
       await this.#adopt(signal);
       await this.#follow(signal);
+      await this.#findUnusable(signal);
     } catch (error) {
       if (!(error instanceof ClusterProblem)) throw error;
       this.#clusterProblem = error.message;
@@ -277,6 +284,16 @@ export class CatalogComparison {
       } else if (missing.notFollowed(stream, problem, clock.monotonicMs()))
         logger.warn({ ...facts, problem }, 'missing stream not deleted in the catalog');
     }
+  }
+
+  async #findUnusable(signal: AbortSignal): Promise<void> {
+    const { client, workers } = this.#deps;
+    const isDistributed = workers().some(({ node }) => node.kind === 'ingest');
+    this.#unusableProblem = await unusableStreamsText(
+      client,
+      isDistributed ? this.#diff.owners() : [],
+      signal,
+    );
   }
 
   #now(): Times {

@@ -79,6 +79,10 @@ export class CatalogDiff {
     this.#owned.endListing();
   }
 
+  owners(): Iterable<Owner> {
+    return this.#owned.all();
+  }
+
   /** The tenants to list now, including ''. Empty: nothing can be compared, and status shows the reason. */
   beginComparison(): readonly string[] {
     this.#comparisonProblem = this.#owned.problem;

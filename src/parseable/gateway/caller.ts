@@ -6,7 +6,13 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../shared/clock.js';
 import type { Logger } from '../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
-import { hasTenants, IMPOSSIBLE_NAME, isStreamNotFound, TENANT_PROBE_HEADERS } from '../node-answers.js';
+import {
+  hasTenants,
+  IMPOSSIBLE_NAME,
+  isStreamNotFound,
+  parseRetention,
+  TENANT_PROBE_HEADERS,
+} from '../node-answers.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { ONLY_RELEASED, UNREACHABLE, type Refusal } from './refusal.js';
 import { FIREHOSE_HEADER } from './route.js';
@@ -122,6 +128,17 @@ export class Caller {
     if (answer.status === 200) return true;
     if (isStreamNotFound(answer, stream.name)) return false;
     return unusable(`whether there is a stream ${nameOf(stream)}`, answer);
+  }
+
+  /** Whether the node confirms to this client that the stream has no retention. */
+  async showsNoRetention(
+    stream: StreamKey,
+    headers: IncomingHttpHeaders,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}/retention`;
+    const answer = await this.#call('GET', path, headers, signal);
+    return !('reason' in answer) && parseRetention(answer.body)?.length === 0;
   }
 
   async #call(

@@ -6,8 +6,8 @@ import { withoutItems, withoutToolItems, type StreamList } from './list-filter.j
 import type { QueryCall, ToolCall } from './query-filter.js';
 
 type Meaning =
-  /** Events for the stream in the headers. */
-  | { readonly kind: 'events' }
+  /** Events for the stream in the headers. `isJson`: they are plain JSON, and no message of OpenTelemetry. */
+  | { readonly kind: 'events'; readonly isJson?: true }
   /** The stream in the path itself: its events, its create and its delete. */
   | { readonly kind: 'stream' }
   /** Something that belongs to the stream in the path. */
@@ -39,7 +39,7 @@ const QUERY_NODE_SCOPES =
 
 /** The first row that matches counts. Events come first, because most requests are events. */
 const ROWS: readonly Row[] = [
-  ['*', 'api/v1/ingest', { kind: 'events' }],
+  ['*', 'api/v1/ingest', { kind: 'events', isJson: true }],
   ['*', 'v1/logs', { kind: 'events' }],
   ['*', 'v1/metrics', { kind: 'events' }],
   ['*', 'v1/traces', { kind: 'events' }],

@@ -9,7 +9,7 @@ import type { Refusal } from './refusal.js';
 export type CatalogClient = Pick<
   SextonClient,
   'getStream' | 'createStream' | 'deleteStream' | 'adoptStream' | 'listStreams'
->;
+> & { readonly storage: Pick<SextonClient['storage'], 'listRetentionWork'> };
 
 /** Refusals of the catalog that a client can act on. Their message explains how. */
 const CONFLICTS = new Set([

@@ -14,6 +14,7 @@
  * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
+ * - Beside a distributed Parseable, a name outside ASCII gets neither a create nor events (400), in any state. It can be deleted.
  * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
  *   reach the store (503).
  */
@@ -25,6 +26,7 @@ import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
 import type { Route } from './route.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
+import { isUnusableWhenDistributed, UNUSABLE_NAME_CAUSE } from '../unusable-names.js';
 
 export type Decision =
   /** `revealsState`: another name might get another answer. */
@@ -67,6 +69,8 @@ export interface Rules {
   readonly refusesWhenStale: boolean;
   /** Trust `X-P-Tenant` in creates, deletes and changes of a retention. */
   readonly trustsTenantHeader: boolean;
+  /** Parseable has ingest nodes and a query node. */
+  readonly isDistributed?: boolean;
 }
 
 export const STATE_UNKNOWN_RETRY_MS = 5_000;
@@ -106,7 +110,8 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
       if (route.setsRetention) return retention(route.stream, knowledge, rules);
       return route.writes ? change(route.stream, knowledge) : detail(route.stream, knowledge);
     case 'create':
-      return route.isUpdate ? change(route.stream, knowledge) : inCatalog(route, knowledge, rules);
+      if (route.isUpdate) return change(route.stream, knowledge);
+      return unusable(route.stream, rules) ?? inCatalog(route, knowledge, rules);
     case 'delete':
       return inCatalog(route, knowledge, rules);
   }
@@ -134,6 +139,8 @@ function inCatalog(
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
   let pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
   for (const stream of streams) {
+    const misnamed = unusable(stream, rules);
+    if (misnamed !== undefined) return misnamed;
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;
     const known = knowledge.stateOf(stream);
@@ -286,6 +293,13 @@ function unproved(stream: StreamKey, { trustsTenantHeader }: Rules): Decision | 
       'the header X-P-Tenant proves nothing about the caller; if Parseable has tenants, have a proxy that knows the tenant set it and start the gateway with --trust-tenant-header',
     stream,
   });
+}
+
+/** A client drops its events after 400. After 503 it would repeat them for ever, and stall its other streams. */
+function unusable(stream: StreamKey, { isDistributed }: Rules): Refused | undefined {
+  if (isDistributed !== true || !isUnusableWhenDistributed(stream)) return undefined;
+  const error = `stream ${nameOf(stream)} cannot be used: ${UNUSABLE_NAME_CAUSE}; choose a name of ASCII letters, digits, - and _`;
+  return refuse({ status: 400, reason: 'INVALID_ARGUMENT', error, stream });
 }
 
 function refuse(refusal: Refusal): Refused {

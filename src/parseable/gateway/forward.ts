@@ -26,6 +26,14 @@ export interface ForwardOptions extends AttemptOptions {
   readonly expectsContinue: boolean;
   /** Sent instead of the client's body, without an encoding. */
   readonly body?: Buffer | undefined;
+  /** The client's body, if the gateway has read its beginning. */
+  readonly begun?: RequestBody | undefined;
+}
+
+/** `whole`: the body, if it has ended before the reader had enough. */
+interface ReadAhead {
+  readonly begun: RequestBody;
+  readonly whole: Buffer | undefined;
 }
 
 const FIRST_LOOKUP_MS_MAX = 15_000;
@@ -41,13 +49,13 @@ export class Forwarder {
     const settings = this.#settings;
     const { pool } = options;
     const startMs = settings.clock.monotonicMs();
-    const body = bodyOf(req, options.body);
+    const body = bodyOf(req, options);
     if (options.expectsContinue) res.writeContinue();
     // Node first parses what has arrived together with the head. Most requests then need no timer.
     await Promise.resolve();
-    const isFromClient = body !== undefined && options.body === undefined;
+    const isFromClient = body !== undefined && options.body === undefined && options.begun === undefined;
     const mustWait = isFromClient && req.readableLength === 0 && !res.destroyed;
-    const late = mustWait ? await this.#waitForBody(body, res, options) : undefined;
+    const late = mustWait ? await this.#waitForBody(res, options, (end) => body.start(end)) : undefined;
     // The time limit for a connection is too short for a slow first lookup. The node keeps half of the time that is left.
     if (late === undefined && pool.isCold) {
       const leftMs = startMs + (options.totalTimeoutMs ?? Infinity) - settings.clock.monotonicMs();
@@ -70,11 +78,31 @@ export class Forwarder {
     return { kind: 'failed', refusal: late ?? (hasReleased ? ONLY_RELEASED : UNREACHABLE) };
   }
 
-  /** Undefined: the body has begun, or the client is gone. */
-  #waitForBody(
-    body: RequestBody,
+  /** Reads the beginning of a body for a later {@link forward}. Also resolves when the client is gone. */
+  async readAhead(
+    req: IncomingMessage,
     res: ServerResponse,
-    { totalTimeoutMs = Infinity }: ForwardOptions,
+    options: Pick<ForwardOptions, 'expectsContinue' | 'totalTimeoutMs'>,
+    wantsMore: (chunk: Buffer, bytes: number) => boolean,
+  ): Promise<ReadAhead | Refusal> {
+    const begun = new RequestBody(req);
+    let whole: Buffer | undefined;
+    const read = (end: () => void): void =>
+      begun.readAhead(wantsMore, (body) => {
+        whole = body;
+        end();
+      });
+    // Node skips the rest of a body by itself only if nobody has begun to read it.
+    res.on('close', () => begun.discard());
+    if (options.expectsContinue) res.writeContinue();
+    return (await this.#waitForBody(res, options, read)) ?? { begun, whole };
+  }
+
+  /** Undefined: `read` has called its argument, or the client is gone. */
+  #waitForBody(
+    res: ServerResponse,
+    { totalTimeoutMs = Infinity }: Pick<ForwardOptions, 'totalTimeoutMs'>,
+    read: (end: () => void) => void,
   ): Promise<Refusal | undefined> {
     const { clock, idleTimeoutMs } = this.#settings;
     const waitMs = Math.min(idleTimeoutMs, totalTimeoutMs);
@@ -85,13 +113,13 @@ export class Forwarder {
         resolve(undefined);
       };
       res.on('close', end);
-      body.start(end);
+      read(end);
     });
   }
 }
 
-/** Changes the headers so that they describe a `replacement`. */
-function bodyOf(req: IncomingMessage, replacement: Buffer | undefined): RequestBody | undefined {
+/** Changes the headers so that they describe a replacement. */
+function bodyOf(req: IncomingMessage, { body: replacement, begun }: ForwardOptions): RequestBody | undefined {
   const { headers } = req;
   if (replacement !== undefined) {
     delete headers['transfer-encoding'];
@@ -99,5 +127,6 @@ function bodyOf(req: IncomingMessage, replacement: Buffer | undefined): RequestB
     headers['content-length'] = String(replacement.length);
   }
   if ((bodyBytesOf(headers) ?? 0) === 0) return undefined;
-  return new RequestBody(replacement === undefined ? req : Readable.from([replacement]));
+  if (replacement !== undefined) return new RequestBody(Readable.from([replacement]));
+  return begun ?? new RequestBody(req);
 }

@@ -25,8 +25,9 @@ import { ClientConnections } from './client-connections.js';
 import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
-import { decide, notReadyBecause, type Decision, type Refused } from './decide.js';
+import { decide, notReadyBecause, type Decision, type Refused, type Rules } from './decide.js';
 import { deleteStream, inUseLines, type DeleteStreamDeps } from './delete-stream.js';
+import { isEmptyBatch, mayBeEmptyBatch, mayStillBeEmptyBatch } from './empty-batch.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
 import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
@@ -42,7 +43,8 @@ import {
 import { hasSmallBody, QueryBodies } from './query-bodies.js';
 import { filterQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
 import { retryLater, type Refusal } from './refusal.js';
-import { maySetRetention } from './retention.js';
+import type { RequestBody } from './request-body.js';
+import { doubtAbout, maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
 import { senderOf } from './sender.js';
 import { answerOn, tunnel } from './web-socket.js';
@@ -68,19 +70,24 @@ interface Exchange {
   readonly wish: Wish;
   /** Monotonic. */
   readonly beganMs: number;
+  /** The body, if the gateway has seen that it is no empty batch. */
+  readonly begun?: RequestBody;
 }
 
 /** What the head of a request asks for, beyond an answer. */
 type Wish = 'nothing' | 'continue' | 'webSocket' | 'unknownExpectation';
 
-/** For the answers to a create and to a query of a dead stream, and for the refusal of a WebSocket. */
+/** For the answers to a create, a retention and a query of a dead stream, and for the refusal of a WebSocket. */
 const SHORT_ANSWER_BYTES_MAX = 1_048_576;
+/** Parseable refuses every other name before it looks at the events. */
+const VALID_NAME = /^[\p{Alphabetic}\p{N}_-]+$/u;
 const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than the timeout of common load balancers. They must close first. */
 const KEEP_ALIVE_MS = 65_000;
 
 export class GatewayServer {
   readonly #deps: GatewayServerDeps;
+  readonly #rules: Rules;
   readonly #forwarder: Forwarder;
   readonly #answers: Answers;
   readonly #server: Server;
@@ -93,6 +100,7 @@ export class GatewayServer {
     this.#deps = deps;
     const { settings, clock, metrics, logger } = deps;
     const { connectTimeoutMs, idleTimeoutMs } = settings;
+    this.#rules = { ...settings, isDistributed: settings.node === undefined };
     this.#answers = new Answers(metrics, deps.crossOrigin);
     this.#connections = new ClientConnections(clock);
     this.#queryBodies = new QueryBodies(clock, idleTimeoutMs);
@@ -204,7 +212,7 @@ export class GatewayServer {
     if (link.isCatchingUp && isChange(route)) await link.caughtUp();
     if (exchange.res.destroyed) return;
     const knowledge = link.knowledge();
-    const decision = decide(route, knowledge, settings);
+    const decision = decide(route, knowledge, this.#rules);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
       const outage = pools.ingest.notReadyBecause(clock.monotonicMs());
@@ -215,11 +223,15 @@ export class GatewayServer {
       return;
     }
     const { requestsMax } = settings;
+    const unexamined = streamOfUnexaminedBatch(exchange);
     if (this.#isStopping && route.kind === 'health')
       this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping'));
     else if (this.#inFlight > requestsMax)
       this.#refuse(exchange, retryLater('TOO_MANY_REQUESTS', `${requestsMax} requests are in flight`));
     else if (decision.kind === 'refuse') await this.#refuseAfterLogin(exchange, decision);
+    else if (unexamined !== undefined) await this.#examineEvents(exchange, unexamined);
+    else if (route.kind === 'detail' && route.removesRetention)
+      await this.#changeRetention(exchange, route.stream, true);
     else if (decision.kind === 'forward') {
       if (route.kind === 'events' && knowledge.unknownBecause !== undefined) metrics.forwardedUnchecked();
       await this.#forward(exchange, decision);
@@ -272,10 +284,29 @@ export class GatewayServer {
   }
 
   #decide(route: Route): Decision {
-    return decide(route, this.#deps.link.knowledge(), this.#deps.settings);
+    return decide(route, this.#deps.link.knowledge(), this.#rules);
   }
 
   // --------------------------------------------------------------------------------------- events
+
+  /** Answers an empty batch, which would end a node. Any other request is decided again, because time has passed. */
+  async #examineEvents(asked: Exchange, stream: StreamKey): Promise<void> {
+    const { req, res, wish } = asked;
+    const options = {
+      expectsContinue: wish === 'continue',
+      totalTimeoutMs: this.#deps.settings.writeTimeoutMs,
+    };
+    const read = await this.#forwarder.readAhead(req, res, options, (chunk, bytes) =>
+      mayStillBeEmptyBatch(req.headers, chunk, bytes),
+    );
+    if ('reason' in read) {
+      this.#refuse(asked, read);
+      return;
+    }
+    const exchange = { ...asked, wish: 'nothing', begun: read.begun } as const;
+    if (read.whole === undefined || !isEmptyBatch(req.headers, read.whole)) await this.#execute(exchange);
+    else if (await this.#hasLogin(exchange, stream)) this.#answers.text(res, 200, '');
+  }
 
   /** The login comes first, so that a stranger cannot block a purge. */
   async #recordEvents(exchange: Exchange, stream: StreamKey): Promise<void> {
@@ -292,13 +323,14 @@ export class GatewayServer {
     body?: Buffer,
   ): Promise<void> {
     const { pools, settings } = this.#deps;
-    const { req, res, route, wish } = exchange;
+    const { req, res, route, wish, begun } = exchange;
     const isWebSocket = wish === 'webSocket';
     const result = await this.#counted(exchange, counts, (onSettled) =>
       this.#forwarder.forward(req, res, {
         pool: pools[to],
         expectsContinue: wish === 'continue',
         body,
+        begun,
         onSettled,
         totalTimeoutMs: counts.length > 0 ? settings.writeTimeoutMs : undefined,
         hasEvents: route.kind === 'events',
@@ -364,7 +396,34 @@ export class GatewayServer {
     const allowed = await maySetRetention(this.#deps.deletes, stream, req.headers, goneSignal(res));
     if (allowed.kind !== 'allowed') this.#decline(exchange, allowed);
     else if (!this.#refuseIfUnwritable(exchange, stream))
-      await this.#forward(exchange, { to: 'query', counts: [stream] });
+      await this.#changeRetention(exchange, stream, false);
+  }
+
+  async #changeRetention(exchange: Exchange, stream: StreamKey, isRemoval: boolean): Promise<void> {
+    const { req, res } = exchange;
+    const result = await this.#changeInNode(exchange, stream);
+    if (result?.kind === 'failed') this.#refuse(exchange, result.refusal);
+    if (result?.kind !== 'whole') return;
+    const change = { stream, isRemoval, headers: req.headers };
+    const doubt =
+      result.status === 200 ? await doubtAbout(this.#deps.deletes, change, goneSignal(res)) : undefined;
+    if (doubt === undefined) this.#answers.pass(res, result);
+    else this.#refuse(exchange, doubt);
+  }
+
+  /** Returns the answer of the query node, which the client has not got yet. Undefined: the request was refused. */
+  #changeInNode(exchange: Exchange, stream: StreamKey): Promise<Forwarded | undefined> {
+    const { pools, settings } = this.#deps;
+    const { req, res, wish } = exchange;
+    return this.#counted(exchange, [stream], (onSettled) =>
+      this.#forwarder.forward(req, res, {
+        pool: pools.query,
+        totalTimeoutMs: settings.writeTimeoutMs,
+        expectsContinue: wish === 'continue',
+        onSettled,
+        answerBytesMax: SHORT_ANSWER_BYTES_MAX,
+      }),
+    );
   }
 
   /** During the calls to the catalog the stream may have been deleted, or the watch may have been lost. */
@@ -375,8 +434,8 @@ export class GatewayServer {
   }
 
   async #create(exchange: Exchange, stream: StreamKey): Promise<void> {
-    const { creates, link, pools, settings } = this.#deps;
-    const { req, res, wish } = exchange;
+    const { creates, link } = this.#deps;
+    const { req, res } = exchange;
     const outcome = await createStream(creates, stream, req.headers, goneSignal(res));
     if (outcome.kind !== 'ready') {
       this.#decline(exchange, outcome);
@@ -384,15 +443,7 @@ export class GatewayServer {
     }
     await link.reached(outcome.stream.revision, OWN_CHANGE_WAIT_MS);
     if (this.#refuseIfUnwritable(exchange, stream)) return;
-    const result = await this.#counted(exchange, [stream], (onSettled) =>
-      this.#forwarder.forward(req, res, {
-        pool: pools.query,
-        totalTimeoutMs: settings.writeTimeoutMs,
-        expectsContinue: wish === 'continue',
-        onSettled,
-        answerBytesMax: SHORT_ANSWER_BYTES_MAX,
-      }),
-    );
+    const result = await this.#changeInNode(exchange, stream);
     if (result?.kind === 'failed') {
       const kept = { facts: { catalog_state: 'ACTIVE' } };
       const error = `${result.refusal.error}. The stream is ACTIVE in the catalog; repeat the request to create it in Parseable too`;
@@ -485,6 +536,16 @@ function flawOf({ headers, httpVersion }: IncomingMessage, wish: Wish): Refusal 
     return { status: 400, reason: 'INVALID_ARGUMENT', error: 'the request has no header Host' };
   if (wish !== 'unknownExpectation') return undefined;
   return { status: 417, reason: 'INVALID_ARGUMENT', error: 'the header Expect can only be 100-continue' };
+}
+
+/** Undefined: the request cannot be an empty batch, or the gateway has already looked. */
+function streamOfUnexaminedBatch({ req, route, begun }: Exchange): StreamKey | undefined {
+  if (route.kind !== 'events' || route.isJson !== true || begun !== undefined) return undefined;
+  // Firehose's name is the last one, and replaces the other.
+  const stream = route.streams.at(-1);
+  return stream !== undefined && mayBeEmptyBatch(req.headers) && VALID_NAME.test(stream.name)
+    ? stream
+    : undefined;
 }
 
 function arrivalOf({ req: { headers }, beganMs }: Exchange): Arrival {

@@ -1,8 +1,8 @@
 /** Reads the bodies of queries into memory, within limits on the size and the time of each one, and on the size of all. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { brotliDecompressSync, gunzipSync, inflateSync, zstdDecompressSync } from 'node:zlib';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
+import { decompress, encodingOf, isCompressed } from './content-encoding.js';
 import { bodyBytesOf } from './headers.js';
 import { lateBodyRefusal, retryLater, type Refusal } from './refusal.js';
 
@@ -13,14 +13,6 @@ const HELD_BYTES_MAX = 256 * 1_048_576;
 /** The gateway examines such a body within a few milliseconds. */
 const SMALL_BODY_BYTES_MAX = 16_384;
 
-/** Parseable takes a body in any other encoding as it is. */
-const DECODERS = new Map<string, (body: Buffer, options: { maxOutputLength: number }) => Buffer>([
-  ['gzip', gunzipSync],
-  ['deflate', inflateSync],
-  ['br', brotliDecompressSync],
-  ['zstd', zstdDecompressSync],
-]);
-
 const TOO_LARGE: Refusal = {
   status: 413,
   reason: 'INVALID_ARGUMENT',
@@ -29,11 +21,7 @@ const TOO_LARGE: Refusal = {
 
 /** Whether the head shows that the body is cheap to examine. */
 export function hasSmallBody({ headers }: IncomingMessage): boolean {
-  return (bodyBytesOf(headers) ?? 0) <= SMALL_BODY_BYTES_MAX && !DECODERS.has(encodingOf(headers));
-}
-
-function encodingOf(headers: IncomingHttpHeaders): string {
-  return headers['content-encoding']?.toLowerCase() ?? 'identity';
+  return (bodyBytesOf(headers) ?? 0) <= SMALL_BODY_BYTES_MAX && !isCompressed(headers);
 }
 
 export class QueryBodies {
@@ -71,7 +59,7 @@ export class QueryBodies {
         if (refusal !== undefined) end(refusal);
       };
       const onEnd = (): void => {
-        const body = decoded(Buffer.concat(chunks), encodingOf(req.headers));
+        const body = decoded(Buffer.concat(chunks), req.headers);
         end(Buffer.isBuffer(body) ? (hold(body.length - bytes) ?? body) : body);
       };
       const timer = this.#clock.setTimer(this.#timeoutMs, () =>
@@ -86,17 +74,10 @@ export class QueryBodies {
   }
 }
 
-function decoded(body: Buffer, encoding: string): Buffer | Refusal {
-  const decode = DECODERS.get(encoding);
-  if (decode === undefined) return body;
-  try {
-    return decode(body, { maxOutputLength: BODY_BYTES_MAX });
-  } catch (error) {
-    if (error instanceof RangeError) return TOO_LARGE;
-    return {
-      status: 400,
-      reason: 'INVALID_ARGUMENT',
-      error: `the query is not valid ${encoding}: ${errorText(error)}`,
-    };
-  }
+function decoded(sent: Buffer, headers: IncomingHttpHeaders): Buffer | Refusal {
+  const body = decompress(sent, headers, { bytesMax: BODY_BYTES_MAX });
+  if (Buffer.isBuffer(body)) return body;
+  if (body instanceof RangeError) return TOO_LARGE;
+  const error = `the query is not valid ${encodingOf(headers)}: ${errorText(body)}`;
+  return { status: 400, reason: 'INVALID_ARGUMENT', error };
 }

@@ -12,6 +12,7 @@ export type RefusalReason =
   | 'STREAM_UNKNOWN'
   | 'STREAM_NOT_FOUND'
   | 'STATE_UNKNOWN'
+  | 'RETENTION_PENDING'
   | 'CONFLICT'
   | 'INTERNAL_CALL'
   | 'AMBIGUOUS_PATH'

@@ -11,11 +11,12 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
   /** undici has taken the end of the body. */
   isSent = false;
   readonly #req: Readable;
-  /** At most one chunk and the end, because the request is paused meanwhile. */
+  /** At most one chunk and the end, because the request is paused meanwhile. Only {@link readAhead} keeps more. */
   readonly #steps: Step[] = [];
   #take: ((step: Step) => void) | undefined;
   #isDiscarded = false;
   #onProgress: (() => void) | undefined;
+  #wantsMore: ((step: Step) => boolean) | undefined;
 
   constructor(req: Readable) {
     this.#req = req;
@@ -34,6 +35,21 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
         .on('end', () => this.#receive({ done: true, value: undefined }));
     }
     this.#onProgress = onProgress;
+  }
+
+  /**
+   * Reads before a node is chosen, while `wantsMore` holds for each chunk and the bytes so far. undici later gets the same chunks.
+   * `onDone` gets the whole body, or undefined if `wantsMore` has failed before the end.
+   */
+  readAhead(wantsMore: (chunk: Buffer, bytes: number) => boolean, onDone: (whole?: Buffer) => void): void {
+    let bytes = 0;
+    this.#wantsMore = ({ done, value }) => {
+      if (done !== true && wantsMore(value, (bytes += value.length))) return true;
+      this.#wantsMore = undefined;
+      onDone(done === true ? Buffer.concat(this.#steps.flatMap((step) => step.value ?? [])) : undefined);
+      return false;
+    };
+    this.start(() => undefined);
   }
 
   /** Some clients read the answer only after they have sent everything. */
@@ -66,7 +82,7 @@ export class RequestBody implements AsyncIterableIterator<Buffer> {
     this.#take = undefined;
     if (take === undefined) {
       this.#steps.push(step);
-      this.#req.pause();
+      if (this.#wantsMore?.(step) !== true) this.#req.pause();
       return;
     }
     this.isSent = step.done === true;

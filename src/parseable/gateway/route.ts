@@ -21,8 +21,8 @@ import type { QueryCall } from './query-filter.js';
 import type { StreamKey } from '../stream-key.js';
 
 export type Route =
-  /** Events for these streams. Parseable itself refuses events without a name. */
-  | { readonly kind: 'events'; readonly streams: readonly StreamKey[] }
+  /** Events for these streams. Parseable itself refuses events without a name. `isJson`: the call takes plain JSON. */
+  | { readonly kind: 'events'; readonly streams: readonly StreamKey[]; readonly isJson?: boolean }
   | { readonly kind: 'create'; readonly stream: StreamKey; readonly isUpdate: boolean }
   | { readonly kind: 'delete'; readonly stream: StreamKey }
   /** Calls between nodes. Clients do not make them. */
@@ -99,7 +99,7 @@ function strictRoute(
   const nameAt = call.prefix.length;
   switch (call.kind) {
     case 'events':
-      return eventsByHeader(head);
+      return eventsByHeader(head, call.isJson);
     case 'stream':
       return streamRoute(head, segments[nameAt]);
     case 'detail':
@@ -130,7 +130,7 @@ function streamRoute(head: RequestHead, name: string | undefined): Route {
   const stream = { tenant: tenantOf(head), name };
   switch (head.method) {
     case 'POST':
-      return { kind: 'events', streams: [stream] };
+      return { kind: 'events', streams: [stream], isJson: true };
     case 'PUT':
       return { kind: 'create', stream, isUpdate: head.headers['x-p-update-stream'] === 'true' };
     case 'DELETE':
@@ -165,7 +165,7 @@ function isTiny({ headers }: RequestHead): boolean {
   return isPlainBody && Number(headers['content-length']) <= EMPTY_RETENTION_BYTES_MAX;
 }
 
-function eventsByHeader(head: RequestHead): Route {
+function eventsByHeader(head: RequestHead, isJson = false): Route {
   if (head.method !== 'POST') return OTHER;
   const tenant = tenantOf(head);
   const names = new Set<string>();
@@ -177,7 +177,7 @@ function eventsByHeader(head: RequestHead): Route {
     if (name === undefined) return ambiguous(`the header ${FIREHOSE_HEADER} cannot be read`);
     names.add(name);
   }
-  return { kind: 'events', streams: [...names].map((name) => ({ tenant, name })) };
+  return { kind: 'events', streams: [...names].map((name) => ({ tenant, name })), isJson };
 }
 
 /**

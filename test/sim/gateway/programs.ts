@@ -166,6 +166,7 @@ export class Gateway {
   #observed(request: Request): CatalogClient {
     const { client, oracle } = this.#deps;
     return {
+      storage: client.storage,
       getStream: (...args) => client.getStream(...args),
       listStreams: (...args) => client.listStreams(...args),
       createStream: (input, options) => {

@@ -62,7 +62,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-sets-a-retention-on-a-held-stream',
     about: 'Parseable gets a retention for a held stream, and deletes its old days.',
-    edits: [{ file: RETENTION, find: 'return named.hold !== undefined;', replace: 'return false;' }],
+    edits: [{ file: RETENTION, find: 'return hold !== undefined;', replace: 'return false;' }],
   },
   {
     name: 'gateway-finds-holds-by-name-alone',
@@ -70,8 +70,8 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
     edits: [
       {
         file: RETENTION,
-        find: 'return ownsPartOf(client.listStreams({ held: true }, { signal }), prefix);',
-        replace: 'return false;',
+        find: 'return owners;',
+        replace: 'return [];',
       },
     ],
   },

@@ -68,6 +68,8 @@ export abstract class ParseableModel {
   tenant: string | undefined;
   /** By stream: the time of creation that the node reports. Default: long ago. */
   readonly createdAt = new Map<string, string>();
+  /** By stream, as JSON. */
+  readonly retentions = new Map<string, string>();
   readonly firstEventAt = new Map<string, string>();
   /** The node in the keys of its objects. */
   protected abstract readonly id: string;
@@ -185,6 +187,9 @@ export abstract class ParseableModel {
     if (method === 'POST' && below === '') return this.post(stream, body);
     if (below === '/hottier' && method === 'GET' && this.hasHotTier && !this.inHotTier.has(stream))
       return { status: 500, body: `Hot tier not found for stream ${name}` };
+    if (below === '/retention' && method === 'PUT') this.retentions.set(stream, body);
+    if (below === '/retention' && method === 'GET')
+      return { status: 200, body: this.retentions.get(stream) ?? '[]', isJson: true };
     if (below !== '/info') return json({ name, below });
     return json({
       createdAt: this.createdAt.get(stream) ?? '2020-01-01T00:00:00.123456789+00:00',

@@ -70,6 +70,10 @@ export async function assembleGateway(
     createStream: (...args) => (calls.createStream ?? absent('createStream'))(...args),
     deleteStream: (...args) => (calls.deleteStream ?? absent('deleteStream'))(...args),
     listStreams: catalog.client.listStreams,
+    storage: {
+      listRetentionWork: (...args) =>
+        (calls.storage?.listRetentionWork ?? absent('listRetentionWork'))(...args),
+    },
     adoptStream: (...args) => (calls.adoptStream ?? absent('adoptStream'))(...args),
   };
   const closings: object[] = [];

@@ -687,7 +687,7 @@ describe('when a node fails', () => {
     const node = await fakeNode();
     node.aboutFault = { kind: 'status', status: 408 };
     const world = await gateway({ node: node.url });
-    const events = await call(world.port, 'POST', '/api/v1/logstream/web', { body: '[]' });
+    const events = await call(world.port, 'POST', '/api/v1/logstream/web', { body: '{}' });
     expect([events.status, reasonOf(events)]).toEqual([503, 'NODE_TIMEOUT']);
     expect((await call(world.port, 'GET', '/api/v1/about')).status).toBe(408);
   });

@@ -31,6 +31,10 @@ export class RetentionWorld {
   isPaused = false;
   isRecovering = false;
   isStoreDown = false;
+  /** The leader does not hear which streams the helper has yet to restore. */
+  areReportsLost = false;
+  /** Runs when the cluster has read a stream in the bucket, before the helper learns the result. */
+  onRead: () => void = () => undefined;
   /** The store has a conditional write, and the cluster may use it. */
   canWriteStore = true;
   graceDays = 7;
@@ -148,6 +152,7 @@ export class RetentionWorld {
     for (const { name } of named) {
       this.cost.read++;
       const found = { hasMetadata: this.stored.has(name), retentionDays: daysOf(this.stored.get(name)) };
+      this.onRead();
       yield { ...this.streams.get(name), kind: 'stream', complete: true, ...found };
     }
   }
@@ -158,13 +163,21 @@ export class RetentionWorld {
       this.#check(
         named ?? [...streams.values()].filter(({ name }) => !releasedOnly || this.#released.has(name)),
       );
-    const listRetentionWork = async ({ changedAfter }: { changedAfter: number }) => ({
+    const changesAfter = (changedAfter: number) => ({
       streams: [...this.#holdChanges].flatMap(([name, revision]) =>
         revision > changedAfter ? { ...streams.get(name), held: streams.get(name)?.hold !== undefined } : [],
       ),
       complete: changedAfter >= this.#leaderSince,
       revision: this.#revision,
     });
+    const listRetentionWork = async (
+      input: { changedAfter: number } | { incarnations: readonly number[] },
+    ) => {
+      if ('changedAfter' in input) return changesAfter(input.changedAfter);
+      const reported = this.areReportsLost ? [] : (this.report?.unrestored ?? []);
+      const pending = input.incarnations.filter((incarnation) => reported.includes(incarnation));
+      return { streams: pending.map((incarnation) => ({ incarnation, pending: true })) };
+    };
     const suspendRetention = async ({ name }: Stream) => {
       if (!this.canWriteStore) throw new SextonError('STORAGE_NOT_READY', 'access denied');
       const stored = this.stored.get(name) ?? [];

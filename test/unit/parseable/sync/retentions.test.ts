@@ -1,5 +1,6 @@
 /** The retentions that the helper changes: those of held streams, and that of `pstats`. */
 import { describe, expect, it } from 'vitest';
+import type { RetentionRules } from '../../../../src/parseable/node-answers.js';
 import { suspensionOf } from '../../../../src/shared/held-retentions.js';
 import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { daysOf, RetentionWorld, rules } from './retention-world.js';
@@ -134,6 +135,47 @@ describe.each(DEPLOYMENTS)('a hold while all of %j are down', (kinds) => {
     for (const node of world.nodes) node.isUp = node === first;
     await after(() => world.hold('web'));
     expect([world.confirmations('web')[0], world.problem]).toEqual([true, undefined]);
+  });
+});
+
+describe.each([['standalone'], ['query']] as const)(
+  'a change on a %s node that the helper has just asked',
+  (kind) => {
+    /** The user acts once: after a question to the node, while the bucket is read. */
+    function interpose({ world, first }: Awaited<ReturnType<typeof started>>, chosen: RetentionRules): void {
+      first.askedAbout.clear();
+      world.onRead = () => {
+        const second = (world.clock.wallMs() / 1_000) % 30;
+        // At other times, the helper would not write to a standalone node.
+        if (!first.askedAbout.has('web') || (kind === 'standalone' && (second < 12 || second >= 25))) return;
+        world.onRead = () => undefined;
+        first.set('web', chosen);
+      };
+    }
+
+    it.each([rules(365), []].map((chosen) => ({ chosen })))(
+      'outlasts the restoring: $chosen',
+      async ({ chosen }) => {
+        const stage = await started(kind);
+        const { world, after, everywhere } = stage;
+        await after(() => world.hold('web'));
+        interpose(stage, chosen);
+        await after(() => world.release('web'));
+        expect([world.retentions('web'), world.report?.unrestored]).toEqual([everywhere(chosen), []]);
+      },
+    );
+  },
+);
+
+describe('a restoring', () => {
+  it('begins only when the leader shows it as pending, because only then does the gateway refuse changes', async () => {
+    const { world, after, days, everywhere } = await started('query');
+    await after(() => world.hold('web'));
+    world.areReportsLost = true;
+    await after(() => world.release('web'));
+    expect(days()).toEqual(everywhere(FOR_EVER));
+    await after(() => (world.areReportsLost = false));
+    expect(days()).toEqual(everywhere(7));
   });
 });
 
