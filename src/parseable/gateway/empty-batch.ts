@@ -13,8 +13,10 @@ import { decompress, isCompressed } from './content-encoding.js';
 import { bodyBytesOf } from './headers.js';
 import { FIREHOSE_HEADER } from './route.js';
 
-/** No larger body is examined, before or after its decompression. */
+/** For a message of Firehose as it is sent, and for any body after its decompression. */
 const BODY_BYTES_MAX = 4_096;
+/** As it is sent. This leaves room for white space, and spares ordinary batches the look. */
+const PLAIN_LIST_BYTES_MAX = 512;
 /** `[]` has 22 bytes in gzip, and a header may add a file's name. Ordinary events are not worth a decompression. */
 const COMPRESSED_LIST_BYTES_MAX = 128;
 const LIST_BYTES: ReadonlySet<number> = new Set(Buffer.from('[], \t\r\n'));
@@ -56,7 +58,8 @@ function hasOnlyListBytes(chunk: Buffer): boolean {
 }
 
 function sentBytesMaxOf(headers: IncomingHttpHeaders): number {
-  return isCompressed(headers) && !isFirehose(headers) ? COMPRESSED_LIST_BYTES_MAX : BODY_BYTES_MAX;
+  if (isFirehose(headers)) return BODY_BYTES_MAX;
+  return isCompressed(headers) ? COMPRESSED_LIST_BYTES_MAX : PLAIN_LIST_BYTES_MAX;
 }
 
 function isFirehose(headers: IncomingHttpHeaders): boolean {

@@ -57,7 +57,7 @@ describe('a batch without events', () => {
     const { bodies, post } = await started();
     for (const target of [INGEST, '/api/v1/logstream/web'])
       for (const framing of FRAMINGS)
-        for (const text of ['[]', ' [\r\n\t]\n', '[[]]', '[[], [[], []]]', `[${' '.repeat(4_000)}]`]) {
+        for (const text of ['[]', ' [\r\n\t]\n', '[[]]', '[[], [[], []]]', `[${' '.repeat(510)}]`]) {
           const answer = await post(encode(text), { 'content-encoding': encoding, ...framing }, target);
           expect([answer.status, answer.body]).toEqual([200, '']);
         }

@@ -24,14 +24,14 @@ async function start(settings: Parameters<typeof gateway>[0] = {}) {
   await untilReady(world);
   const post = async (headers: http.OutgoingHttpHeaders, target = INGEST): Promise<number> =>
     (await call(world.port, 'POST', target, { headers: { ...WEB, ...headers }, body: '{}' })).status;
-  const sendHead = async (): Promise<http.ClientRequest> => {
-    const sent = http.request(`http://127.0.0.1:${world.port}${INGEST}`, {
+  const sendHead = async (target = INGEST): Promise<http.ClientRequest> => {
+    const sent = http.request(`http://127.0.0.1:${world.port}${target}`, {
       method: 'POST',
       headers: WEB,
       agent: false,
     });
     sent.flushHeaders();
-    await until(() => world.link.writesInFlight === 1);
+    await until(() => world.server.requestsInFlight === 1);
     return sent;
   };
   return { node, other, world, post, sendHead };
@@ -54,9 +54,18 @@ describe('a body that begins after its head', () => {
     expect([status, world.link.writesInFlight, world.warnings]).toEqual([503, 0, []]);
   });
 
-  it('delays a purge until its client leaves', async () => {
-    const { world, sendHead } = await start();
+  it('is refused if a purge has begun while the gateway waited to examine it', async () => {
+    const { node, other, world, sendHead } = await start();
     const sent = await sendHead();
+    const revision = world.catalog.drain('web');
+    await until(() => world.sessions.drained(NODE_ID) === revision);
+    const [answer] = (await once(sent.end('{}'), 'response')) as [http.IncomingMessage];
+    expect([answer.resume().statusCode, node.events, other.events]).toEqual([503, [], []]);
+  });
+
+  it('otherwise delays a purge until its client leaves', async () => {
+    const { world, sendHead } = await start();
+    const sent = await sendHead('/v1/logs');
     const revision = world.catalog.drain('web');
     await until(() => world.link.states.revision === revision);
     expect(world.sessions.drained(NODE_ID)).toBeLessThan(revision);
