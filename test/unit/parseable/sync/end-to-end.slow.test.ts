@@ -11,6 +11,7 @@ import {
 } from '../../../../src/client/index.js';
 import type { UnaryCalls, UnaryMethod } from '../../../../src/client/transport/transport.js';
 import { GrpcTransport } from '../../../../src/client/transport/grpc-transport.js';
+import { createParseableGateway } from '../../../../src/parseable/gateway/create.js';
 import { createParseableSync } from '../../../../src/parseable/sync/create.js';
 import type { ParseableSync } from '../../../../src/parseable/sync/parseable-sync.js';
 import { ObjectStoreError, type ObjectStore } from '../../../../src/objectstore/object-store.js';
@@ -26,7 +27,8 @@ import { run as runCommand } from '../../cli/run.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
 import { NodeCluster } from '../../../support/node-cluster.js';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
-import { USER, type Mode } from '../../../support/parseable/parseable-model.js';
+import { call, SETTINGS } from '../gateway/world.js';
+import { EDITOR, USER, type Mode } from '../../../support/parseable/parseable-model.js';
 import { OLD_STREAM_JSON } from '../../../support/parseable/fixtures.js';
 
 const OBJECTS = 50;
@@ -119,12 +121,16 @@ class NamedTransport extends GrpcTransport {
     return super.auditStorage(at(endpoint), ...rest);
   }
 
+  override checkStreams(endpoint: string, ...rest: Rest<'checkStreams'>) {
+    return super.checkStreams(at(endpoint), ...rest);
+  }
+
   override openKeepAlive(endpoint: string, ...rest: Rest<'openKeepAlive'>) {
     return super.openKeepAlive(at(endpoint), ...rest);
   }
 }
 
-type Rest<Name extends 'watchStreams' | 'auditStorage' | 'openKeepAlive'> =
+type Rest<Name extends 'watchStreams' | 'auditStorage' | 'checkStreams' | 'openKeepAlive'> =
   Parameters<NonNullable<ClientTransport[Name]>> extends [string, ...infer Others] ? Others : never;
 
 function newClient(): SextonClient {
@@ -495,4 +501,51 @@ describe('sexton parseable sync', () => {
       expect((await client.sessions.listPage()).releasedNodeIds).toEqual([query.url]);
     },
   );
+});
+
+describe('a retention that is set through the gateway right after a release', () => {
+  const rule = (days: number): string =>
+    JSON.stringify([{ description: '', action: 'delete', duration: `${days}d` }]);
+
+  it('gets 200 only when the helper has restored the earlier one, and stays', async () => {
+    const { retentions } = defaultQueryNode;
+    await createWeb();
+    // Parseable stores each retention in the bucket too.
+    vi.spyOn(retentions, 'set').mockImplementation((name, rules) => {
+      store.put(
+        'web/.stream/.stream.json',
+        `{"version":"v7","retention":${rules},"snapshot":{"manifest_list":[]}}`,
+      );
+      return Map.prototype.set.call(retentions, name, rules) as typeof retentions;
+    });
+    retentions.set('web', rule(7));
+    const helper = help([]);
+    await untilHeld([defaultQueryNode]);
+    const stopping = new AbortController();
+    const listening = Promise.withResolvers<number>();
+    const gateway = createParseableGateway(
+      newClient(),
+      { ...SETTINGS, node: defaultQueryNode.url },
+      () => undefined,
+    );
+    const done = gateway.run(stopping.signal, listening.resolve);
+    ends.push(() => (stopping.abort(new Error('stop')), done));
+    const port = await listening.promise;
+    await until(() => (gateway.status().problem === '' ? true : undefined));
+    const setYear = () =>
+      call(port, 'PUT', '/api/v1/logstream/web/retention', {
+        headers: { authorization: EDITOR },
+        body: rule(365),
+      });
+    await client.guards.hold({ name: 'web', reason: 'case' });
+    await until(() => (retentions.get('web')?.includes('36500d') === true ? true : undefined));
+
+    await helper.stop();
+    await client.guards.release({ name: 'web' });
+    expect((await setYear()).body).toContain('RETENTION_PENDING');
+    help([]);
+    await until(async () => ((await setYear()).status === 200 ? true : undefined));
+    const written = vi.mocked(retentions).set.mock.calls.map(([, rules]) => rules);
+    expect(written.slice(-2)).toEqual([rule(7), rule(365)]);
+  });
 });
