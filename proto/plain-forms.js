@@ -54,7 +54,7 @@ export const PLAIN_FORMS = {
     },
   },
   PauseAnswer: { message: 'PausePurgesResponse', fields: { summary: ALWAYS, note: OMITTED } },
-  RecoveryAnswer: { message: 'FinishRecoveryResponse' },
+  RecoveryAnswer: { message: 'FinishRecoveryResponse', fields: { nextPageToken: OMITTED } },
   RecoveryObjection: {},
 
   // Guards

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { guardS3, SextonClient, type IngestSession, type Stream } from 'sexton';
+import { guardS3, SextonClient, SextonError, type IngestSession, type Stream } from 'sexton';
 import { drainSpool, PAUSE_MS } from './ingest-node/lanes.ts';
 import {
   INGEST_NODE_ID,
@@ -27,21 +27,29 @@ const stopped = once(stopping.signal, 'abort');
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort());
 await mkdir(INGEST_SPOOL, { recursive: true });
 
+// One client outlasts a restore, and refuses an unrelated cluster, which would call every stream gone.
+let sexton = connect();
 while (!stopping.signal.aborted) {
-  // A client is bound to one cluster. With a new one for each session, the program also outlasts a restore.
-  const client = new SextonClient({
+  try {
+    await runSession(sexton);
+  } catch (error) {
+    if (error !== stopping.signal.reason) console.error(`no session: ${String(error)}`);
+    // A new catalog has taken the bucket over. Its numbers mean other things, but this program keeps none.
+    if (error instanceof SextonError && error.metadata['successor_uid'] !== undefined) {
+      sexton.close();
+      sexton = connect();
+    }
+    await sleep(PAUSE_MS);
+  }
+}
+sexton.close();
+
+function connect(): SextonClient {
+  return new SextonClient({
     endpoints: SEXTON_ENDPOINTS,
     ...(SEXTON_TLS_CA_FILE ? { tls: { caFile: SEXTON_TLS_CA_FILE } } : {}),
     ...(SEXTON_TOKEN_FILE ? { tokenFile: SEXTON_TOKEN_FILE } : {}),
   });
-  try {
-    await runSession(client);
-  } catch (error) {
-    if (error !== stopping.signal.reason) console.error(`no session: ${String(error)}`);
-    await sleep(PAUSE_MS);
-  } finally {
-    client.close();
-  }
 }
 
 /** Uploads files until the session is over or the program is stopped. */

@@ -107,7 +107,7 @@ class Pin:
 class Session:
     """One session with one cluster. When it is over, make a new one."""
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, previous_cluster_uid: str = "") -> None:
         # gRPC would otherwise send the calls to the machine's http_proxy.
         options = [("grpc.max_reconnect_backoff_ms", 1000), ("grpc.enable_http_proxy", 0)]
         tls = grpc.ssl_channel_credentials(Path(settings.ca_file).read_bytes()) if settings.ca_file else None
@@ -117,6 +117,7 @@ class Session:
         )
         self._settings = settings
         self._opened = OpenedSession()
+        self._previous_cluster_uid = previous_cluster_uid
         self._cluster_uid = ""
         self._known = 0
         self._pins: list[Pin] = []
@@ -127,12 +128,17 @@ class Session:
         self.is_over = False
         self.is_stopping = False  # The program wants to end: running requests may finish, but begin no more.
 
+    def successor(self) -> Session:
+        """Rule 14: the next session opens only in this cluster, or in one that has taken its bucket over."""
+        return Session(self._settings, self._cluster_uid or self._previous_cluster_uid)
+
     def may_continue(self) -> bool:
         return not self.is_over and not self.is_stopping
 
     async def open(self) -> None:
         """Rules 1 and 2. Tries for as long as it takes, because a restore can last hours."""
         request = OpenSessionRequest(node_id=self._settings.node_id, request_id=str(uuid.uuid4()))
+        request.previous_cluster_uid = self._previous_cluster_uid
         request.upload_deadline.FromSeconds(UPLOAD_DEADLINE_S)
         while not self._opened.session_id and self.may_continue():
             try:
@@ -311,7 +317,8 @@ class Session:
             yield channel, headers
         except (grpc.aio.AioRpcError, OSError) as cause:
             error = CallError(cause)
-            if error.reason in ENDS_THE_SESSION:  # Rules 13 and 14.
+            is_other_cluster = error.reason == "CLUSTER_REPLACED" and not self._cluster_uid  # Try the next.
+            if error.reason in ENDS_THE_SESSION and not is_other_cluster:  # Rules 13 and 14.
                 self.is_over = True
                 self._set_lease(0)
             elif error.reason not in SAME_ON_EVERY_NODE and channel is self._channels[0]:
@@ -337,8 +344,8 @@ async def run_sessions(settings: Settings, work: Callable[[Session], Coroutine[N
     loop = asyncio.get_running_loop()
     for number in (signal.SIGINT, signal.SIGTERM):
         loop.add_signal_handler(number, stop)
+    session = Session(settings)
     while True:
-        session = Session(settings)
         running = asyncio.create_task(run(session))
         try:
             with suppress(asyncio.CancelledError):
@@ -347,3 +354,4 @@ async def run_sessions(settings: Settings, work: Callable[[Session], Coroutine[N
             await session.close()
         if session.is_stopping:
             return
+        session = session.successor()

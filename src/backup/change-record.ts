@@ -29,8 +29,12 @@ import {
 
 /** Between two backups. */
 export const PROTECTIONS_MAX = 10_000;
+/** Further room, of which each principal gets only a share. A busy one therefore cannot take it from the others. */
+export const RESERVE = { entriesMax: 2_000, shareMax: 500 };
 /** A follower does not learn of backups. */
 const FOLLOWER_KEEPS_MS = 10 * MINUTE_MS;
+
+const UNNAMED_KEY = keyOf({ kind: 'unnamed' });
 
 /** A restored cluster repeats these by itself, or has no use for them. */
 const ROUTINE: ReadonlySet<CommandKind> = new Set([
@@ -51,6 +55,8 @@ interface Entry {
   readonly sequence: number;
   /** Committed time. */
   readonly addedMs: number;
+  /** The principal whose command has taken the place. Undefined: there is no access control, or Sexton itself. */
+  readonly by: string | undefined;
 }
 
 export class ChangeRecord {
@@ -58,6 +64,8 @@ export class ChangeRecord {
   readonly changed = new Condition();
   /** By key, in the order of their sequence. */
   readonly #entries = new Map<string, Entry>();
+  /** How many entries each principal has. */
+  readonly #counts = new Map<Entry['by'], number>();
   #changeCount = 0;
   #sequence = 0;
 
@@ -82,13 +90,18 @@ export class ChangeRecord {
         this.#sequence++;
       }
       for (const protection of this.#protectionsOf(command, result, before, catalog))
-        this.#put(protection, catalog);
+        this.#put(protection, 'by' in command ? command.by : undefined, catalog);
     }
     if (this.#sequence > sequence) this.changed.notify();
   }
 
   after(sequence: number): readonly Protection[] {
     return [...this.#entries.values()].flatMap((each) => (each.sequence > sequence ? each.protection : []));
+  }
+
+  /** Whether the latest protections of this principal may have found no room. */
+  isFullFor(by: Entry['by']): boolean {
+    return this.#entries.has(UNNAMED_KEY) && !this.#hasRoomFor(by);
   }
 
   /** A backup has everything up to `sequence`. */
@@ -107,18 +120,33 @@ export class ChangeRecord {
     for (const [key, entry] of this.#entries) {
       if (!isOld(entry)) return;
       this.#entries.delete(key);
+      this.#count(entry.by, -1);
     }
   }
 
-  #put(wanted: Protection, catalog: CatalogReader): void {
+  #count(by: Entry['by'], change: 1 | -1): void {
+    const count = (this.#counts.get(by) ?? 0) + change;
+    if (count === 0) this.#counts.delete(by);
+    else this.#counts.set(by, count);
+  }
+
+  #hasRoomFor(by: Entry['by']): boolean {
+    const beyond = this.#entries.size - PROTECTIONS_MAX;
+    return beyond < 0 || (beyond < RESERVE.entriesMax && (this.#counts.get(by) ?? 0) < RESERVE.shareMax);
+  }
+
+  #put(wanted: Protection, by: Entry['by'], catalog: CatalogReader): void {
     const known = this.#entries.get(keyOf(wanted));
     if (isDeepStrictEqual(known?.protection, wanted)) return;
     const addedMs = readMeta(catalog).committedTimeMs;
-    const fits = known !== undefined || this.#entries.size < PROTECTIONS_MAX;
+    const fits = known !== undefined || this.#hasRoomFor(by);
     const protection: Protection = fits ? wanted : { kind: 'unnamed', timeMs: addedMs };
     const key = keyOf(protection);
+    const replaced = this.#entries.get(key);
+    if (replaced === undefined) this.#count(by, 1);
     this.#entries.delete(key);
-    this.#entries.set(key, { protection, sequence: ++this.#sequence, addedMs });
+    const sequence = ++this.#sequence;
+    this.#entries.set(key, { protection, sequence, addedMs, by: replaced === undefined ? by : replaced.by });
   }
 
   /** They are taken from the state, because a repeated request succeeds even if its effect has been taken back since. */

@@ -3,6 +3,7 @@
  * {@link ResolvedOptions}.
  */
 import { randomUUID } from 'node:crypto';
+import { isClusterUid } from '../rpc/cluster-uid.js';
 import { systemClock, systemTimer, type Clock } from '../shared/clock.js';
 import { invalidArgument } from '../shared/errors.js';
 import { silentLogger, type Logger } from '../shared/logger.js';
@@ -50,7 +51,7 @@ export interface SextonClientOptions extends ClientCredentials {
   /**
    * The cluster to which data that the caller has stored belongs: a revision to watch from, a session, a request id. It
    * is the value that `SextonClient.clusterUid` had at that time. If another cluster has replaced that one, every call
-   * fails with CLUSTER_REPLACED. Default: the first cluster that answers. Has no effect with a custom `transport`.
+   * fails with CLUSTER_REPLACED, also `openIngestSession`. Default: the first cluster that answers. Has no effect with a custom `transport`.
    */
   readonly clusterUid?: string;
   /** Default: gRPC. */
@@ -83,7 +84,8 @@ const callClock: Clock = {
 
 /** Throws INVALID_ARGUMENT, which names the option. */
 export function resolveOptions(options: SextonClientOptions): ResolvedOptions {
-  if (!/^(?:[0-9a-f]{32})?$/.test(options.clusterUid ?? ''))
+  const { clusterUid = '' } = options;
+  if (clusterUid !== '' && !isClusterUid(clusterUid))
     throw invalidArgument(
       'clusterUid',
       'must be 32 lower-case hexadecimal digits: the value of SextonClient.clusterUid',

@@ -227,7 +227,8 @@ export class ScriptedNode {
     violations.throwIfAny();
     const session = this.#deps.cluster().openSession(command.nodeId, requestId);
     this.#deps.judge.opened(session.sessionId, session.openedRevision, receivedMs);
-    return { session };
+    // Each scripted cluster is the successor of the one before.
+    return { session, previousClusterChecked: request.previousClusterUid !== '' };
   }
 
   #keepAlive(call: KeepAliveCall): void {

@@ -10,12 +10,30 @@ export const CLUSTER_UID_HEADER = 'sexton-cluster-uid';
 /** Tokens are base64url and never contain it. */
 const SEPARATOR = '.';
 
+export function isClusterUid(text: string): boolean {
+  return /^[0-9a-f]{32}$/.test(text);
+}
+
 export function clusterReplaced(expected: string, actual: string): SextonError {
   return new SextonError(
     'CLUSTER_REPLACED',
     `this is cluster ${actual}, but the caller expects ${expected}: the cluster was created again, or restored from a backup. ` +
       'Revisions, incarnations, sessions, etags and tokens of the old cluster are not valid here: discard them and start again',
     { metadata: { cluster_uid: actual, expected_cluster_uid: expected } },
+  );
+}
+
+/** A writer of the cluster `previous` gets no session in the cluster `actual`. */
+export function sessionStaysBehind(
+  previous: string,
+  actual: string,
+  why: string,
+  metadata: Readonly<Record<string, string>> = {},
+): SextonError {
+  return new SextonError(
+    'CLUSTER_REPLACED',
+    `keep the data: this is cluster ${actual}, and a writer of cluster ${previous} cannot safely continue here, because ${why}`,
+    { metadata: { cluster_uid: actual, expected_cluster_uid: previous, ...metadata } },
   );
 }
 
@@ -34,7 +52,7 @@ export function unmarkToken(token: string, clusterUid: string | undefined): stri
   if (at === -1) return token;
   const expected = token.slice(at + 1);
   // The end is not a uid, so this is not one of our tokens. The code that decodes it reports that.
-  if (!/^[0-9a-f]{32}$/.test(expected)) return token;
+  if (!isClusterUid(expected)) return token;
   if (clusterUid !== undefined && expected !== clusterUid) throw clusterReplaced(expected, clusterUid);
   return token.slice(0, at);
 }

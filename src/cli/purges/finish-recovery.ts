@@ -51,7 +51,7 @@ export const finishRecoveryCommand = clientCommand({
 
 function answerText(answer: RecoveryAnswer): string {
   if (!answer.outdated && !answer.finished) return 'no recovery is open; nothing was changed\n';
-  return `Why the recovery began: ${printable(answer.cause)}.\n${inheritedText(answer)}${pausedText(answer)}\n${outcomeText(answer)}`;
+  return `Why the recovery began: ${printable(answer.cause)}.\n${inheritedText(answer)}${pausedText(answer)}${writersText(answer)}\n${outcomeText(answer)}`;
 }
 
 function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
@@ -76,6 +76,16 @@ function pausedText({ paused, pausedCount }: RecoveryAnswer): string {
       ]),
     ) +
     (more > 0 ? `and ${count(more)} more\n` : '')
+  );
+}
+
+function writersText({ absentWriters, absentWriterCount }: RecoveryAnswer): string {
+  if (absentWriterCount === 0) return '';
+  const more = absentWriterCount - absentWriters.length;
+  return (
+    `${counted(absentWriterCount, 'writer has', 'writers have')} not returned with a new session. Read the log of each that should run, and restart it if it reports CLUSTER_REPLACED:\n` +
+    absentWriters.map((nodeId) => `  ${printable(nodeId)}\n`).join('') +
+    (more > 0 ? `and ${count(more)} more; 'sexton session list' has them\n` : '')
   );
 }
 

@@ -131,6 +131,15 @@ export class LeaderRouting {
 
   /** Only this member may lack the token. It becomes the last choice, because a cooldown could end before the next call. */
   onTokenRefused(endpoint: string): void {
+    this.#makeLastChoice(endpoint);
+  }
+
+  /** The first choice belongs to a cluster that gives this client no session. Another endpoint may belong to the right one. */
+  onOtherCluster(nowMs: number): void {
+    this.#makeLastChoice(this.next('leader', new Set(), nowMs));
+  }
+
+  #makeLastChoice(endpoint: string): void {
     this.onDenied(endpoint);
     if (this.#order.includes(endpoint))
       this.#order = [...this.#order.filter((each) => each !== endpoint), endpoint];

@@ -126,13 +126,19 @@ export class SessionLeases {
     return Math.max(0, this.#postponedDueMs(lease) - nowMs) + afterLeaseMs;
   }
 
-  /** Sessions whose next step is due, at most `max`. */
-  takeDue(nowMs: number, wallMs: number, max: number): readonly SessionId[] {
+  /** Sessions whose next step is due, at most `max`. `isKept`: an EXPIRED session stays for now. */
+  takeDue(
+    nowMs: number,
+    wallMs: number,
+    max: number,
+    isKept?: (record: SessionRecord) => boolean,
+  ): readonly SessionId[] {
     const due: SessionId[] = [];
     for (const [id, lease] of this.#leases) {
       if (due.length === max) break;
       if (lease.isEnding || !this.#isDue(lease, nowMs)) continue;
       if (lease.record.settledAfterMs !== undefined && wallMs <= lease.record.settledAfterMs) continue;
+      if (lease.record.state === 'EXPIRED' && isKept?.(lease.record) === true) continue;
       lease.isEnding = true;
       due.push(id);
     }

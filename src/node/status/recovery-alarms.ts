@@ -5,6 +5,7 @@ import type { CatalogSummary } from '../../catalog/types.js';
 import { qualifiedName } from '../../shared/text.js';
 import type { AlarmView } from '../api/alarm.js';
 import type { LeaderView } from '../api/cluster-api.js';
+import { some } from '../leader/alarm-text.js';
 import type { PendingPurges } from './pending-purges.js';
 
 const ALARM_OF_PHASE = {
@@ -15,15 +16,21 @@ const ALARM_OF_PHASE = {
   },
 } as const;
 
-/** `backupNote`: what the comparison with the scheduled backups has found. */
+/** `backupNote`: what the comparison with the scheduled backups has found. `absentWriters`: node ids. */
 export function recoveryAlarms(
   summary: CatalogSummary,
   backupNote: string | undefined,
+  absentWriters: readonly string[] = [],
 ): readonly AlarmView[] {
   const phase = recoveryPhaseOf(summary);
   if (phase === 'none') return [];
   const { kind, effect } = ALARM_OF_PHASE[phase];
-  const message = `${effect}: ${whyOutdated(summary)}${backupNote === undefined ? '' : `; ${backupNote}`}`;
+  // Before the resume, no writer can return.
+  const absent =
+    phase === 'unfinished' && absentWriters.length > 0
+      ? `. These writers have not returned: ${some(absentWriters, ', ')}`
+      : '';
+  const message = `${effect}: ${whyOutdated(summary)}${backupNote === undefined ? '' : `; ${backupNote}`}${absent}`;
   return [{ kind, memberId: undefined, message, raisedMs: undefined }];
 }
 

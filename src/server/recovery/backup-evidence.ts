@@ -9,6 +9,7 @@ export interface BackupEvidence {
   readonly compare: (signal: AbortSignal) => Promise<BackupDoubt | undefined>;
   readonly missingProtections: (doubt: BackupDoubt | undefined, signal: AbortSignal) => Promise<Missing>;
   readonly recorded: (limitMs: number) => Promise<string | undefined>;
+  readonly isRecordFullFor: (by: string | undefined) => boolean;
   readonly status: () => BackupStatus;
 }
 
@@ -17,6 +18,7 @@ export function backupEvidence(backups: ScheduledBackups, compared: Compared): B
     compare: (signal) => backups.compare(compared, signal),
     missingProtections: (doubt, signal) => backups.missingProtections(compared, doubt, signal),
     recorded: (limitMs) => backups.recorded(compared.clock, limitMs),
+    isRecordFullFor: (by) => backups.isRecordFullFor(by),
     status: () => backups.status(compared.clock),
   };
 }

@@ -3,7 +3,7 @@
  */
 import { denied, type Principal, sessionOwner } from '../../access/roles.js';
 import { isSessionLimit } from '../../catalog/refusals.js';
-import type { CloseSession, OpenSession, SessionId } from '../../catalog/types.js';
+import type { CloseSession, SessionId } from '../../catalog/types.js';
 import type { ClusterApi } from '../../node/api/cluster-api.js';
 import type { NodeApi } from '../../node/api/node-api.js';
 import { compareSessions, type LeaderSessions, type SessionsApi } from '../../node/api/session-api.js';
@@ -13,10 +13,11 @@ import { asRevision } from '../../shared/ids.js';
 import { ALL_GATEWAYS } from '../../shared/session-holders.js';
 import type { CallAdmission } from '../admission/call-admission.js';
 import { sessionScopeOf } from '../security/principal-limits.js';
-import { toWrite, type WriteRequest } from '../convert/common-fields.js';
+import { toWrite } from '../convert/common-fields.js';
 import type { CallScope } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import { propose } from '../streams/write.js';
+import { assertSuccessor, type SuccessionDeps } from '../recovery/succession.js';
 import { admitWriter, type WriterDeps } from '../recovery/writers.js';
 import { KeepAliveCall } from './keep-alive-call.js';
 import { KeepAliveRelay } from './keep-alive-relay.js';
@@ -35,6 +36,7 @@ export interface SessionHandlersDeps extends WriterDeps, Pick<RenewalDeps, 's3Bu
   readonly members: RelayMembers;
   /** Undefined: sessions are not refused for load. */
   readonly admission?: Pick<CallAdmission, 'admitSession'> | undefined;
+  readonly audits?: { readonly deps: Pick<SuccessionDeps, 'store'> } | undefined;
 }
 
 export function sessionHandlers(
@@ -42,7 +44,7 @@ export function sessionHandlers(
 ): HandlersOf<'OpenSession' | 'KeepAlive' | 'CloseSession' | 'ListSessions'> {
   const relaying = { ...deps, relay: new KeepAliveRelay(deps) };
   return {
-    OpenSession: (request, call) => openSession(deps, fromOpenSession(request), call),
+    OpenSession: (request, call) => openSession(deps, request, call),
     KeepAlive: (call, scope) => new KeepAliveCall(relaying, call, scope).run(),
     CloseSession: (request, call) => closeSession(deps, request, call),
     ListSessions: (request, call) => listSessions(deps, fromListSessions(request), call.principal),
@@ -52,15 +54,19 @@ export function sessionHandlers(
 /** Undefined when this node does not lead. */
 async function openSession(
   deps: SessionHandlersDeps,
-  open: WriteRequest<OpenSession>,
+  request: RequestOf<'OpenSession'>,
   context: CallScope,
 ): Promise<ResponseOf<'OpenSession'> | undefined> {
-  const { sessions, cluster } = deps;
+  const { sessions, cluster, audits } = deps;
+  const open = fromOpenSession(request);
   const held = sessions.asLeader();
   if (held === undefined) return undefined;
   deps.admission?.admitSession();
   // A session that covers earlier drains stands for a program that writes anyway. The first purges after a restore must wait for it.
   if (!open.command.coversEarlier) await admitWriter(deps, context);
+  const previousClusterChecked = request.previousClusterUid !== '';
+  if (previousClusterChecked)
+    await assertSuccessor({ cluster, store: audits?.deps.store }, request, context.signal);
   const scope = sessionScopeOf(context.principal);
   const command = scope === undefined ? open.command : { ...open.command, scope };
   const { session, changed } = await propose(sessions, { ...open, command }, context).catch(
@@ -79,7 +85,11 @@ async function openSession(
   // A repetition was sent later than the request that opened the session. Its holder counts the lease from
   // the repetition, so the leader must do the same.
   const record = changed ? session : await held.renew(session.id);
-  return { session: toSession(record, cluster.clusterUid(), record.ttlMs), s3Bucket: announcedBucket(deps) };
+  return {
+    session: toSession(record, cluster.clusterUid(), record.ttlMs),
+    s3Bucket: announcedBucket(deps),
+    previousClusterChecked,
+  };
 }
 
 /** Undefined when this node does not lead. */

@@ -1,7 +1,7 @@
 /** After a rollback, the generation files and the backups name what was protected (P10). */
 import { execFileSync } from 'node:child_process';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { PROTECTIONS_MAX } from '../../../src/backup/change-record.js';
+import { PROTECTIONS_MAX, RESERVE } from '../../../src/backup/change-record.js';
 import { findMissingProtections } from '../../../src/backup/missing-protections.js';
 import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
 import { readCurrent } from '../../../src/catalog/queries.js';
@@ -357,11 +357,11 @@ it.each([
 });
 
 /** Only the record gets these holds, because a catalog would take seconds to apply them. */
-function holdOthers(first: number, count: number): void {
+function holdOthers(first: number, count: number, by = 'legal'): void {
   const stream = { ...readCurrent(right.catalog, '', 'web')!, hold: { reason: 'case 1', timeMs: 1 } };
   const applied = Array.from({ length: count }, (_, index) => ({
     index,
-    envelope: envelope(HOLD),
+    envelope: envelope(hold('web', { reason: 'case 1', by })),
     before: { stream: undefined, clusterPause: undefined },
     result: { ok: true as const, changed: true, stream: { ...stream, prefix: `${first + index}/` } },
   }));
@@ -388,6 +388,28 @@ it('beyond its limit, the record says that it is incomplete, until a backup has 
   expect(protectionBlocker(protections.at(-1)!).name).toMatch(/^unnamed-/);
   await right.backUp();
   expect(right.changes.after(0)).toEqual([]);
+});
+
+it("a busy client does not push another person's hold out of the record", async () => {
+  holdOthers(0, PROTECTIONS_MAX + RESERVE.entriesMax, 'script');
+  await right.run(HOLD);
+  expect(['script', 'legal'].map((by) => right.changes.isFullFor(by))).toEqual([true, false]);
+  expect(await commands(await rolledBack())).toContain(HOLD_AGAIN);
+});
+
+it('the reserve has a limit for each principal and one for all, until the next backup', async () => {
+  holdOthers(0, PROTECTIONS_MAX, 'script');
+  expect(right.changes.isFullFor('script')).toBe(false);
+  const count = RESERVE.entriesMax / RESERVE.shareMax + 1;
+  for (let at = 1; at <= count; at++) {
+    holdOthers(at * PROTECTIONS_MAX, RESERVE.shareMax + 1, `person-${at}`);
+    expect(right.changes.isFullFor(`person-${at}`)).toBe(true);
+  }
+  expect(right.changes.after(0)).toHaveLength(PROTECTIONS_MAX + RESERVE.entriesMax);
+  expect(right.changes.isFullFor('legal')).toBe(true);
+  await right.backUp();
+  holdOthers(0, PROTECTIONS_MAX + 1, 'script');
+  expect(['script', 'person-1'].map((by) => right.changes.isFullFor(by))).toEqual([true, false]);
 });
 
 it('a follower remembers a protection for ten minutes', () => {

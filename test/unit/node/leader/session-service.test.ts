@@ -487,6 +487,28 @@ it("P10: a writer's session from before a recovery is never renewed, and purges 
   expect(world.mayProceed(dead)).toBe(false);
 });
 
+it('a recovery remembers the writers that have not returned, for hours and across leaders', async () => {
+  await start();
+  world.apply(RAISE_LEVEL);
+  const [crashed, away, back] = ['away', 'away', 'back'].map((nodeId) => world.open({}, nodeId));
+  world.open({}, 'gateway a');
+  expect(world.service.absentWriters()).toEqual([]);
+  world.apply(markOutdated('a backup is newer'));
+  const outlastSessions = () => world.clock.advance(3 * (TTL_MS + DEADLINE_MS));
+  await outlastSessions();
+  world.apply(pause(undefined, false));
+  const inheritedUpTo = world.catalog.index;
+  await world.lead();
+  expect(world.service.absentWriters()).toEqual(['away', 'back']);
+  world.apply(closeSession(world.open({}, 'back'), true));
+  await outlastSessions();
+  expect(world.service.absentWriters()).toEqual(['away']);
+  expect([crashed, away, back].map((id) => world.stateOf(id!))).toEqual(['gone', 'EXPIRED', 'gone']);
+  world.apply({ kind: 'finishRecovery', inheritedUpTo });
+  await world.clock.advance(1_000);
+  expect([world.stateOf(away!), world.service.absentWriters()]).toEqual(['gone', []]);
+});
+
 it('a list stays complete and in order while sessions come and go', async () => {
   const { service } = await start();
   const listed = (countMax = Infinity) =>
