@@ -61,7 +61,7 @@ it('gets a session in the restored cluster, but neither in an unrelated one nor 
   await next.client.resumePurges('cluster');
   expect(await sexton('status')).toContain('have not returned: ingest-1, tied');
   // The unrelated cluster still answers at one of the endpoints.
-  await expect.poll(outcome).toMatchObject({ nodeId: 'ingest-1' });
+  await expect.poll(() => outcome()).toMatchObject({ nodeId: 'ingest-1' });
   await unrelated.cluster.kill();
   expect(writer.clusterUid).toBe(next.client.clusterUid);
   expect(await (await open()).lookUp({ name: 'web' })).toMatchObject({ prefix: web.prefix });

@@ -46,7 +46,7 @@ it.each<[string, Parameters<typeof ask>, string, string?]>([
 });
 
 it('the writer waits while the marker cannot be read', async () => {
-  const down = new ObjectStoreError('UNAVAILABLE', 'down');
+  const down = new ObjectStoreError('TRANSIENT', undefined, 'down');
   await expect(ask(down, RESTORED, 70)).rejects.toMatchObject({ reason: 'SESSION_NOT_READY' });
 });
 
