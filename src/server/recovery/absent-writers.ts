@@ -1,7 +1,7 @@
 /** Asks the leader which writers have not returned, because the finish of a recovery may run on any node. */
 import type { Recovery } from '../../catalog/cluster/recovery.js';
-import { AbsentWriters } from '../../catalog/sessions/absent-writers.js';
 import type { NodeApi } from '../../node/api/node-api.js';
+import { AbsentWriters } from '../../node/leader/absent-writers.js';
 import { unmarkToken } from '../../rpc/cluster-uid.js';
 import type { ResponseOf } from '../../rpc/methods.js';
 import type { CallScope } from '../grpc/call-scope.js';
