@@ -164,7 +164,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     alarms: withMemberAlarms(sources, [
       ...engine.lostEntries.alarms,
       ...engine.digests.alarms,
-      ...recoveryAlarms(summary, sources.recoveryNote?.()),
+      ...recoveryAlarms(summary, sources.recoveryNote?.(), sessions?.absentWriters()),
       // A new leader may still be measuring the other clocks.
       ...(facts.isNewLeader && ownOffsetMs === undefined ? [] : timeAlarms(time, options.clockOffsetAlarmMs)),
       ...guardAlarms(readGuards(storage.catalog), pending),
