@@ -13,7 +13,6 @@ const GRACE_MS = 6 * HOUR_MS;
 async function afterJump(jumpMs: number) {
   const world = new PurgeWorld();
   const { catalog } = world;
-  catalog.enableGuards();
   const stream = world.stream('web', 3);
   catalog.markDeleted('web', GRACE_MS);
   const machine = new SkewedClock(0, world.clock);
@@ -67,7 +66,6 @@ describe('a jump beyond the deadline', () => {
 
 it("an admin ends the wait for a store's clock that is behind", async () => {
   const world = new PurgeWorld();
-  world.catalog.enableGuards();
   const stream = world.stream('web', 3);
   world.catalog.markDeleted('web', GRACE_MS);
   await world.clock.advance(GRACE_MS);
