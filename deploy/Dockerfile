@@ -43,7 +43,7 @@ COPY LICENSE ./
 COPY deploy/health-check.cjs deploy/
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/proto proto
-COPY --from=build /app/src/server/page/browser src/server/page/browser
+COPY --from=build /app/src/addons/page/browser src/addons/page/browser
 COPY --from=build /app/dist dist
 RUN ln -s /app/dist/cli/main.js /usr/local/bin/sexton
 

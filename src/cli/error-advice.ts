@@ -1,7 +1,7 @@
 /** The next command to try after an error. The message says what went wrong; this is where an operator looks next. */
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
-import type { ObjectStoreError, VendorCommand } from '../objectstore/object-store.js';
+import type { ObjectStoreError, VendorCommand } from '../service/objectstore/object-store.js';
 import { DecodeError, NewerVersionError } from '../shared/binary.js';
 import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';

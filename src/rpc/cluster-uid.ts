@@ -1,6 +1,6 @@
 /**
  * How the cluster's uid travels: as a header of requests and answers, the same for every method, and at the
- * end of tokens that callers may keep for a long time. The server's part is `server/grpc/cluster-binding.ts`,
+ * end of tokens that callers may keep for a long time. The server's part is `service/server/grpc/cluster-binding.ts`,
  * the client's part is `grpc-transport.ts`.
  */
 import { SextonError } from '../shared/errors.js';

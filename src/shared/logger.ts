@@ -1,4 +1,4 @@
-/** The log, as the code uses it. `server/process/process-logger.ts` writes it. */
+/** The log, as the code uses it. `service/server/process/process-logger.ts` writes it. */
 import type { LogEvent } from './log-events.js';
 
 /** The loggers write these keys themselves. A field of the same name would hide their value from whoever parses the line. */

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { guardS3, SextonClient } from '../../src/client/index.js';
-import { LocalCluster } from '../../src/demo/local-cluster.js';
+import { LocalCluster } from '../../src/addons/demo/local-cluster.js';
 import { TEST_CREDENTIALS } from '../support/s3-endpoint/endpoint.js';
 import { median } from './suite/statistics.js';
 

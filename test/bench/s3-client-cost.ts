@@ -1,13 +1,13 @@
 /**
  * The processor time that one listing page and one batch delete cost the leader: the AWS SDK's client against the code in
- * `src/objectstore/s3`. Run `npx tsx test/bench/s3-client-cost.ts`. Both talk to the same server in another process.
+ * `src/service/objectstore/s3`. Run `npx tsx test/bench/s3-client-cost.ts`. Both talk to the same server in another process.
  */
 import { DeleteObjectsCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { resolveS3Config } from '../../src/objectstore/s3/config.js';
-import { S3Store } from '../../src/objectstore/s3/store.js';
+import { resolveS3Config } from '../../src/service/objectstore/s3/config.js';
+import { S3Store } from '../../src/service/objectstore/s3/store.js';
 import { systemClock } from '../../src/shared/clock.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { TEST_CREDENTIALS } from '../support/s3-endpoint/endpoint.js';

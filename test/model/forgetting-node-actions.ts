@@ -7,7 +7,7 @@
  * the helper has seen it forgotten for a whole upload deadline. What comes later is written by a node that no barrier
  * covers, and left to the sweeps.
  */
-import type { LifecycleState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/service/catalog/lifecycle.js';
 import * as may from './guards.js';
 import { stopOf, UPLOADS_MAX, withUploads, type State } from './state.js';
 import type { Actions, Emit } from './step.js';

@@ -5,8 +5,8 @@
  *
  * Each answers undefined for "enabled", else why not.
  */
-import type { LifecycleState } from '../../src/catalog/lifecycle.js';
-import type { SessionState } from '../../src/catalog/types.js';
+import type { LifecycleState } from '../../src/service/catalog/lifecycle.js';
+import type { SessionState } from '../../src/service/catalog/types.js';
 import type { Rules } from './rules.js';
 
 export type Verdict = string | undefined;

@@ -2,7 +2,7 @@
 import * as may from './guards.js';
 import { IDLE, newBarrier, stopOf, withPurger, type Leader, type State } from './state.js';
 import type { Actions, Config, Emit } from './step.js';
-import type { LifecycleState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/service/catalog/lifecycle.js';
 
 const LEADERS: readonly Leader[] = ['A', 'B'];
 

@@ -6,7 +6,7 @@
  * Where a run shows less than the model knows, the step is taken for allowed: leases, deadlines and outcomes of
  * uploads are known to their holders alone, and are asked about where their effect is seen.
  */
-import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../src/service/catalog/lifecycle.js';
 import type {
   Policy,
   AdoptStream,
@@ -20,7 +20,7 @@ import type {
   Revision,
   SessionId,
   StreamRecord,
-} from '../../src/catalog/types.js';
+} from '../../src/service/catalog/types.js';
 import { ReplayedIncarnation, ReplayedIncarnations } from './replayed-incarnations.js';
 import { ReplayedSessions, type SeenReports } from './replayed-sessions.js';
 import { ALL_RULES } from './rules.js';

@@ -1,6 +1,6 @@
 /** The incarnations of a replayed run: where the model has each of them, and who has which prefix. */
-import type { LifecycleState } from '../../src/catalog/lifecycle.js';
-import type { Incarnation, Revision } from '../../src/catalog/types.js';
+import type { LifecycleState } from '../../src/service/catalog/lifecycle.js';
+import type { Incarnation, Revision } from '../../src/service/catalog/types.js';
 
 interface Born {
   readonly tenant: string;

@@ -2,10 +2,10 @@
  * A run written by hand, step by step, for the tests of the replay: the log is applied by the production catalog, and
  * what the replay has to say about each step is kept. `forge` plays a catalog that answers what it should not.
  */
-import { NEWEST_LEVEL } from '../../src/catalog/features.js';
-import { lifecycleStateOf, type LifecycleState } from '../../src/catalog/lifecycle.js';
-import { readStreamByIncarnation } from '../../src/catalog/queries.js';
-import type { Command, CommandResult, StreamRecord } from '../../src/catalog/types.js';
+import { NEWEST_LEVEL } from '../../src/service/catalog/features.js';
+import { lifecycleStateOf, type LifecycleState } from '../../src/service/catalog/lifecycle.js';
+import { readStreamByIncarnation } from '../../src/service/catalog/queries.js';
+import type { Command, CommandResult, StreamRecord } from '../../src/service/catalog/types.js';
 import { assertDefined } from '../../src/shared/assert.js';
 import {
   adopt,
@@ -21,7 +21,7 @@ import {
   recordSweep,
   TestCatalog,
   undelete,
-} from '../unit/catalog/support/memory-catalog.js';
+} from '../unit/service/catalog/support/memory-catalog.js';
 import type { Proof } from './guards.js';
 import { Replay } from './replay.js';
 

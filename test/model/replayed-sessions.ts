@@ -1,5 +1,11 @@
 /** The sessions of a replayed run, as far as the log shows them. */
-import type { Command, Revision, SessionCommand, SessionId, SessionState } from '../../src/catalog/types.js';
+import type {
+  Command,
+  Revision,
+  SessionCommand,
+  SessionId,
+  SessionState,
+} from '../../src/service/catalog/types.js';
 import * as may from './guards.js';
 
 /** What a leader has heard when it proposes a purge. */

@@ -10,7 +10,7 @@
  * uploads and requests may follow each other without end.
  */
 import { assert } from '../../src/shared/assert.js';
-import type { LifecycleState } from '../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../src/service/catalog/lifecycle.js';
 import type { Stop, UploadOutcome } from './guards.js';
 import type { Config } from './step.js';
 

@@ -1,7 +1,7 @@
 /** Makes a release store what only an incident causes: a delete under a wrong clock (level 38), and an outdated catalog (level 40). */
 import { cp, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { MemberProcess } from '../../src/demo/local-cluster.js';
+import type { MemberProcess } from '../../src/addons/demo/local-cluster.js';
 import { MINUTE_MS } from '../../src/shared/time-units.js';
 import { S3Endpoint } from '../support/s3-endpoint/endpoint.js';
 import { command, type Run, startMember, until } from './program.js';

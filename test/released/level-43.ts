@@ -1,7 +1,7 @@
 /** Makes a release store what feature level 43 adds: a generation, its witnesses, and a delete that a recovery has paused. */
 import { cp, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { witnessesOf } from '../../src/backup/backup-names.js';
+import { witnessesOf } from '../../src/service/backup/backup-names.js';
 import { fillLevel44, hasLevel44 } from './level-44.js';
 import { hasLevel46 } from './level-46.js';
 import { memberRunner, type Run, until } from './program.js';

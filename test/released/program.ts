@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { runCli } from '../../src/cli/run-cli.js';
 import type { SextonClient } from '../../src/client/index.js';
-import { freePorts, LocalCluster, MemberProcess } from '../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster, MemberProcess } from '../../src/addons/demo/local-cluster.js';
 import { testIo } from '../unit/cli/run.js';
 
 /** The address is stored in the data directory, and therefore cannot be a free port. A single member never dials it. */

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Stream } from '../../src/client/index.js';
-import type { MemberProcess } from '../../src/demo/local-cluster.js';
+import type { MemberProcess } from '../../src/addons/demo/local-cluster.js';
 import { command } from './program.js';
 import type { Release } from './releases.js';
 import { documentsIn } from './surface.js';

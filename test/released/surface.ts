@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
-import { freePorts, type MemberProcess } from '../../src/demo/local-cluster.js';
+import { freePorts, type MemberProcess } from '../../src/addons/demo/local-cluster.js';
 import type { SextonError } from '../../src/shared/errors.js';
 import { checkoutFiles } from '../support/checkout-files.js';
 import { startProcess } from '../support/run-process.js';

@@ -1,10 +1,10 @@
 /** The reasons in docs/operating/troubleshooting.md for which an alarm may outlast the faults of a world. Every other alarm must end. */
-import { readGuards } from '../../src/catalog/guards/state.js';
-import { readSummary } from '../../src/catalog/queries.js';
-import type { StreamRecord } from '../../src/catalog/types.js';
+import { readGuards } from '../../src/service/catalog/guards/state.js';
+import { readSummary } from '../../src/service/catalog/queries.js';
+import type { StreamRecord } from '../../src/service/catalog/types.js';
 import type { Stream } from '../../src/client/index.js';
-import type { AlarmView } from '../../src/node/api/alarm.js';
-import { quorumSize } from '../../src/raft/quorum.js';
+import type { AlarmView } from '../../src/service/node/api/alarm.js';
+import { quorumSize } from '../../src/service/raft/quorum.js';
 import type { Machine } from './machine.js';
 import type { SimulatedBucket } from './object-store.js';
 

@@ -2,7 +2,7 @@
  * Sends a client's calls over the simulated network to the production handlers of a node. Protobuf bytes, conversions and
  * errors are the same as with gRPC, but there are no sockets.
  */
-import { ANYONE, type Principal } from '../../src/access/roles.js';
+import { ANYONE, type Principal } from '../../src/service/access/roles.js';
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { CallLink, CallLinkEvents } from '../../src/client/transport/call-multiplexer.js';
 import { CallStreams } from '../../src/client/transport/call-streams.js';
@@ -27,7 +27,7 @@ import {
   storageServiceDefinition,
   streamServiceDefinition,
 } from '../../src/rpc/proto.js';
-import { forwardingMetadata } from '../../src/server/grpc/call-scope.js';
+import { forwardingMetadata } from '../../src/service/server/grpc/call-scope.js';
 import { multiplexCallsDefinition, type AnswerItem } from '../../src/rpc/multiplexed-calls.js';
 import { decodeCallStatus, fromCallError } from '../../src/rpc/status.js';
 import { SextonError } from '../../src/shared/errors.js';

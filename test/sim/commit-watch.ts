@@ -2,7 +2,7 @@
  * Determines from outside which entries are committed. It checks every node after every event, and knows each entry from the
  * moment at which it is given to a disk or sent. The first node that commits an index determines the entry at that index.
  */
-import type { Entry, LogIndex, MemberId, Term } from '../../src/raft/types.js';
+import type { Entry, LogIndex, MemberId, Term } from '../../src/service/raft/types.js';
 import type { CommittedLog } from './committed-log.js';
 import type { Machine } from './machine.js';
 import type { Checks, ObservedMachine } from './observer.js';

@@ -2,19 +2,19 @@
  * The reference history: every entry in commit order, and the state that the production code produces from them, one entry at a
  * time. The state of each node is compared with this state at the same index.
  */
-import { applyEntry } from '../../src/catalog/apply.js';
-import { decodeEnvelope } from '../../src/catalog/codec.js';
-import { readImage } from '../../src/catalog/image.js';
-import { Overlay } from '../../src/catalog/overlay.js';
-import { readDigest, readStreamByIncarnation } from '../../src/catalog/queries.js';
+import { applyEntry } from '../../src/service/catalog/apply.js';
+import { decodeEnvelope } from '../../src/service/catalog/codec.js';
+import { readImage } from '../../src/service/catalog/image.js';
+import { Overlay } from '../../src/service/catalog/overlay.js';
+import { readDigest, readStreamByIncarnation } from '../../src/service/catalog/queries.js';
 import type {
   CatalogReader,
   CatalogWrite,
   CommandEnvelope,
   CommandResult,
   StreamRecord,
-} from '../../src/catalog/types.js';
-import type { Entry, LogIndex } from '../../src/raft/types.js';
+} from '../../src/service/catalog/types.js';
+import type { Entry, LogIndex } from '../../src/service/raft/types.js';
 import { toKey } from '../support/ordered-map.js';
 
 export interface Committed {

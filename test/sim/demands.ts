@@ -3,9 +3,9 @@
  * stream becomes PURGED, and nothing of it is left. No object of a living stream is missing. The members agree. All answers to
  * clients are linearizable. Watches leave a member that is cut off.
  */
-import { TIME_MS_MAX } from '../../src/catalog/limits.js';
-import { readSummary } from '../../src/catalog/queries.js';
-import type { StreamRecord } from '../../src/catalog/types.js';
+import { TIME_MS_MAX } from '../../src/service/catalog/limits.js';
+import { readSummary } from '../../src/service/catalog/queries.js';
+import type { StreamRecord } from '../../src/service/catalog/types.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 import { checkStreamHistory, type StreamCall } from '../support/linearizability/index.js';

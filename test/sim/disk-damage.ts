@@ -10,10 +10,10 @@
  *   cut       both files of the journal are cut to the same length: their length is known
  *   identity  in the identity file: its own checksum must find it
  */
-import { IDENTITY_FILE } from '../../src/storage/files/identity-file.js';
-import { logRange } from '../../src/storage/keys.js';
-import { BLOCK_BYTES, JOURNAL_FILES, LAYOUT } from '../../src/storage/journal/layout.js';
-import { decodeHeader } from '../../src/storage/journal/record-copies.js';
+import { IDENTITY_FILE } from '../../src/service/storage/files/identity-file.js';
+import { logRange } from '../../src/service/storage/keys.js';
+import { BLOCK_BYTES, JOURNAL_FILES, LAYOUT } from '../../src/service/storage/journal/layout.js';
+import { decodeHeader } from '../../src/service/storage/journal/record-copies.js';
 import type { DiskDatabase } from './disk-database.js';
 import type { DiskFiles } from './disk-files.js';
 import { toKey } from '../support/ordered-map.js';

@@ -1,11 +1,11 @@
 /**
  * The database on a simulated disk. `visible` is what its process reads. `durable` is the minimum that is left after a power
  * failure. The batches in between are kept in the order in which they took effect. A crash keeps a prefix of them, as the
- * interface promises (src/storage/key-value-store.ts).
+ * interface promises (src/service/storage/key-value-store.ts).
  *
  * Each batch is atomic, because LevelDB's log replays a record completely or not at all.
  */
-import type { Operation } from '../../src/storage/key-value-store.js';
+import type { Operation } from '../../src/service/storage/key-value-store.js';
 import type { CrashKind } from './disk-queue.js';
 import { copyOf, OrderedMap, toKey } from '../support/ordered-map.js';
 import type { Prng } from './prng.js';

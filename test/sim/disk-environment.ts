@@ -3,18 +3,21 @@
  * its calls are never answered.
  */
 import { assert } from '../../src/shared/assert.js';
-import type { DurableFiles, SlotFile } from '../../src/storage/files/durable-file.js';
+import type { DurableFiles, SlotFile } from '../../src/service/storage/files/durable-file.js';
 import type {
   IterateOptions,
   KeyValueSnapshot,
   KeyValueStore,
   Operation,
-} from '../../src/storage/key-value-store.js';
-import { lockedError } from '../../src/storage/level-store.js';
-import { unusable } from '../../src/storage/directory/local-environment.js';
-import { damageError } from '../../src/storage/files/rejoin-advice.js';
-import type { DirectoryOwner } from '../../src/storage/files/rejoin-advice.js';
-import type { OpenedDatabase, StorageEnvironment } from '../../src/storage/directory/storage-environment.js';
+} from '../../src/service/storage/key-value-store.js';
+import { lockedError } from '../../src/service/storage/level-store.js';
+import { unusable } from '../../src/service/storage/directory/local-environment.js';
+import { damageError } from '../../src/service/storage/files/rejoin-advice.js';
+import type { DirectoryOwner } from '../../src/service/storage/files/rejoin-advice.js';
+import type {
+  OpenedDatabase,
+  StorageEnvironment,
+} from '../../src/service/storage/directory/storage-environment.js';
 import type { SimulatedDisk } from './disk.js';
 import { changesOf } from './disk-database.js';
 import type { Change, Records } from './disk-database.js';

@@ -1,11 +1,11 @@
 /** One simulated disk and the process that uses it, for the tests of the disk. */
 import { silentLogger } from '../../src/shared/logger.js';
-import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
-import type { DurableFiles } from '../../src/storage/files/durable-file.js';
-import type { KeyValueStore } from '../../src/storage/key-value-store.js';
-import type { NodeStorage } from '../../src/storage/node-storage.js';
+import { openNodeStorageIn } from '../../src/service/storage/directory/open-node-storage.js';
+import type { DurableFiles } from '../../src/service/storage/files/durable-file.js';
+import type { KeyValueStore } from '../../src/service/storage/key-value-store.js';
+import type { NodeStorage } from '../../src/service/storage/node-storage.js';
 import { settle } from '../support/clocks.js';
-import { VOTERS } from '../unit/storage/node-fixture.js';
+import { VOTERS } from '../unit/service/storage/node-fixture.js';
 import { healthyDisk, SimulatedDisk, type DiskFaults } from './disk.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';

@@ -5,7 +5,7 @@
  * The worlds in `recovery/` continue from there.
  */
 import { describe, expect, it } from 'vitest';
-import type { SextonNode } from '../../src/node/node.js';
+import type { SextonNode } from '../../src/service/node/node.js';
 import { caseSeeds } from '../support/suite/random-cases.js';
 import type { Machine } from './machine.js';
 import { ALL, CALL, create, deleteWithoutGrace, Trio, WITHIN_MS } from './trio.js';

@@ -1,5 +1,5 @@
 /** The sizes of a node's storage in one life of its process. Most are so small that a simulated workload crosses them. */
-import { DEFAULT_SIZES, type StorageSizes } from '../../src/storage/sizes.js';
+import { DEFAULT_SIZES, type StorageSizes } from '../../src/service/storage/sizes.js';
 import type { Prng } from './prng.js';
 
 export function drawSizes(random: Prng): StorageSizes {

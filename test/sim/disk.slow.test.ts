@@ -1,10 +1,10 @@
 /** Tests the simulated disk: it makes the same promises as LevelDB and a file system, and each fault behaves as described. */
 import { describe, expect, it } from 'vitest';
 import { FatalError } from '../../src/shared/fatal.js';
-import type { Operation } from '../../src/storage/key-value-store.js';
+import type { Operation } from '../../src/service/storage/key-value-store.js';
 import { settle } from '../support/clocks.js';
 import { caseSeeds, SEED } from '../support/suite/random-cases.js';
-import { keyValueStoreSuite } from '../unit/storage/key-value-store-suite.js';
+import { keyValueStoreSuite } from '../unit/service/storage/key-value-store-suite.js';
 import {
   append,
   commands,
@@ -12,7 +12,7 @@ import {
   put as write,
   readCatalog,
   readLog,
-} from '../unit/storage/node-fixture.js';
+} from '../unit/service/storage/node-fixture.js';
 import { Machine } from './disk-fixture.js';
 import { Prng } from './prng.js';
 import { ProcessScope } from './process-scope.js';

@@ -9,8 +9,8 @@
  * There are no real files and timers. One scheduler and one random generator determine everything.
  */
 import { assert, assertDefined } from '../../src/shared/assert.js';
-import type { KeyRange } from '../../src/storage/key-value-store.js';
-import type { DirectoryOwner } from '../../src/storage/files/rejoin-advice.js';
+import type { KeyRange } from '../../src/service/storage/key-value-store.js';
+import type { DirectoryOwner } from '../../src/service/storage/files/rejoin-advice.js';
 import { DAMAGE_PLACES, damageOf } from './disk-damage.js';
 import type { DiskDamage } from './disk-damage.js';
 import { DiskDatabase } from './disk-database.js';

@@ -3,8 +3,8 @@
  * prove a purge complete. Only the bucket id in the catalog prevents that (P9).
  */
 import { describe, expect, it } from 'vitest';
-import type { StreamRecord } from '../../src/catalog/types.js';
-import type { SextonNode } from '../../src/node/node.js';
+import type { StreamRecord } from '../../src/service/catalog/types.js';
+import type { SextonNode } from '../../src/service/node/node.js';
 import { caseSeeds } from '../support/suite/random-cases.js';
 import type { SimulatedBucket } from './object-store.js';
 import { ALL, CALL, create, deleteWithoutGrace, Trio } from './trio.js';

@@ -5,7 +5,7 @@
  */
 import type { SextonClient } from '../../src/client/sexton-client.js';
 import { delay } from '../../src/shared/clock.js';
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
 import { SextonError } from '../../src/shared/errors.js';
 import type { Uploader } from './object-store.js';
 import type { Prng } from './prng.js';

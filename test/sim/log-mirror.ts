@@ -3,8 +3,8 @@
  * belongs to the directory and not to the process, so it survives a crash. After a restart it shows whether a confirmed entry
  * is missing.
  */
-import type { Entry, HardState, LogIndex, Term } from '../../src/raft/types.js';
-import type { LogBatch } from '../../src/storage/node-storage.js';
+import type { Entry, HardState, LogIndex, Term } from '../../src/service/raft/types.js';
+import type { LogBatch } from '../../src/service/storage/node-storage.js';
 
 /** The terms of all entries after the compacted ones, by index. */
 export class LogMirror {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { SCAN_MUTANTS } from '../unit/reports/scan/mutants.js';
+import { SCAN_MUTANTS } from '../unit/addons/reports/scan/mutants.js';
 import { CHECK_MUTANTS } from './live/mutants.js';
 import { MUTANTS } from './mutants/index.js';
 import { mutate } from './mutants/mutant.js';

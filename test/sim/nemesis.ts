@@ -5,8 +5,8 @@
  */
 import { healthyDisk } from './disk.js';
 import { healthyBucket, type BucketFaults, type SimulatedBucket } from './object-store.js';
-import type { PeerItem } from '../../src/transport/transport.js';
-import type { Message } from '../../src/raft/types.js';
+import type { PeerItem } from '../../src/service/transport/transport.js';
+import type { Message } from '../../src/service/raft/types.js';
 import type { Machine } from './machine.js';
 import type { Network, NetworkFaults } from './network.js';
 import type { ObservedMachine } from './observer.js';

@@ -1,6 +1,6 @@
 /** The settings of a simulated node. Times are short, so that a run reaches what they delay. */
-import type { NodeSettings } from '../../src/node/api/options.js';
-import type { PurgeOptions } from '../../src/purge/options.js';
+import type { NodeSettings } from '../../src/service/node/api/options.js';
+import type { PurgeOptions } from '../../src/service/purge/options.js';
 import type { Plan } from './plan.js';
 
 export function nodeSettingsOf(plan: Plan, member: number, initialVoters: readonly number[]): NodeSettings {

@@ -1,5 +1,5 @@
 /**
- * The object store interface of one process, connected to a simulated bucket, like `objectstore/s3/store.ts` for a real one. It
+ * The object store interface of one process, connected to a simulated bucket, like `service/objectstore/s3/store.ts` for a real one. It
  * signs deletes with the time from the bucket's answers (P11), using the production code for that. Each request has a deadline,
  * and nothing is retried.
  */
@@ -9,7 +9,7 @@ import {
   checkObjectSize,
   deleteExpiryMs,
   pageKeys,
-} from '../../src/objectstore/limits.js';
+} from '../../src/service/objectstore/limits.js';
 import type {
   CallOptions,
   Capabilities,
@@ -25,9 +25,9 @@ import type {
   ReadOptions,
   UploadInfo,
   VersionPage,
-} from '../../src/objectstore/object-store.js';
-import { deleteExpiry, onlyOnce } from '../../src/objectstore/prepared-delete.js';
-import { StoreTime } from '../../src/objectstore/store-time.js';
+} from '../../src/service/objectstore/object-store.js';
+import { deleteExpiry, onlyOnce } from '../../src/service/objectstore/prepared-delete.js';
+import { StoreTime } from '../../src/service/objectstore/store-time.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { firstVersionToken } from '../support/bucket-contents.js';
 import { failure, type Caller } from './object-store-wire.js';

@@ -2,7 +2,7 @@
  * Executes a delete request at a simulated bucket. The effect on a key and the answer about it can differ (P4, P6): a key may
  * be reported as deleted and still exist, or it may be deleted and missing in the answer.
  */
-import type { DeleteOutcome, DeleteTarget } from '../../src/objectstore/object-store.js';
+import type { DeleteOutcome, DeleteTarget } from '../../src/service/objectstore/object-store.js';
 import { etagOf } from '../support/bucket-contents.js';
 import type { BucketContents } from '../support/bucket-contents.js';
 import type { BucketCounts, BucketFaults } from './object-store-faults.js';

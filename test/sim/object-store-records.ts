@@ -1,5 +1,5 @@
 /** The bucket's records of every request that could delete or add something. The invariants use them as evidence. */
-import type { DeleteTarget } from '../../src/objectstore/object-store.js';
+import type { DeleteTarget } from '../../src/service/objectstore/object-store.js';
 
 export interface DeleteRecord {
   readonly sequence: number;

@@ -2,7 +2,7 @@
  * The uploads of a simulated ingest node. The bucket enforces the expiry of each upload: it never appears later, however late
  * its data arrives. To abandon a multipart upload, the node does nothing more with it.
  */
-import type { UploadInfo } from '../../src/objectstore/object-store.js';
+import type { UploadInfo } from '../../src/service/objectstore/object-store.js';
 import type { SimulatedBucket } from './object-store.js';
 import { failure } from './object-store-wire.js';
 import type { Caller } from './object-store-wire.js';

@@ -3,8 +3,8 @@
  * also takes time. In the meantime the caller may abort, reach its deadline, be paused or die. The request is executed anyway,
  * and with some faults much later.
  */
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
-import type { StoreErrorKind } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
+import type { StoreErrorKind } from '../../src/service/objectstore/object-store.js';
 import type { BucketCounts, BucketFaults } from './object-store-faults.js';
 import type { Prng } from './prng.js';
 import type { ProcessScope } from './process-scope.js';

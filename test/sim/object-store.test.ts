@@ -1,11 +1,11 @@
 /** Tests the simulated bucket: it follows the contract of every object store, and each fault behaves as described. */
 import { setMaxListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { DELETE_EXPIRY_MS } from '../../src/objectstore/limits.js';
-import type { DeleteOutcome, ObjectStore, Page } from '../../src/objectstore/object-store.js';
+import { DELETE_EXPIRY_MS } from '../../src/service/objectstore/limits.js';
+import type { DeleteOutcome, ObjectStore, Page } from '../../src/service/objectstore/object-store.js';
 import { SkewedClock, settle } from '../support/clocks.js';
 import { caseSeeds, SEED } from '../support/suite/random-cases.js';
-import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../unit/objectstore/contract.js';
+import { objectStoreContract, ODD_KEYS, PATH_LIKE_KEYS } from '../unit/service/objectstore/contract.js';
 import {
   healthyBucket,
   SimulatedBucket,

@@ -6,7 +6,7 @@
  * Like S3 it is strongly consistent: a listing shows the contents at the moment when it is executed. Only the members' bucket tokens
  * may be listed late. For data, such a listing would weaken the proof of a purge, as the manual says.
  */
-import { checkKey, PAGE_KEYS_MAX } from '../../src/objectstore/limits.js';
+import { checkKey, PAGE_KEYS_MAX } from '../../src/service/objectstore/limits.js';
 import {
   ObjectStoreError,
   type Capabilities,
@@ -15,8 +15,8 @@ import {
   type ObjectInfo,
   type ObjectStore,
   type UploadInfo,
-} from '../../src/objectstore/object-store.js';
-import { SCRATCH_PREFIX } from '../../src/objectstore/reserved-keys.js';
+} from '../../src/service/objectstore/object-store.js';
+import { SCRATCH_PREFIX } from '../../src/service/objectstore/reserved-keys.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { BucketContents, etagOf, type StoredUpload } from '../support/bucket-contents.js';
 import { VIRTUAL_EPOCH_MS } from '../support/clocks.js';

@@ -9,9 +9,9 @@ import type {
   ObjectStore,
   Page,
   PreparedDelete,
-} from '../../src/objectstore/object-store.js';
-import type { PurgeCluster } from '../../src/purge/purge-cluster.js';
-import type { StreamRecord } from '../../src/catalog/types.js';
+} from '../../src/service/objectstore/object-store.js';
+import type { PurgeCluster } from '../../src/service/purge/purge-cluster.js';
+import type { StreamRecord } from '../../src/service/catalog/types.js';
 import type { Machine } from './machine.js';
 import type { Checks } from './observer.js';
 import type { ProcessScope } from './process-scope.js';

@@ -1,6 +1,6 @@
 /** Connects the observer to a node's storage. The calls are passed on unchanged, and are recorded before and after. */
-import { readDigest } from '../../src/catalog/queries.js';
-import type { NodeStorage, SnapshotInstall } from '../../src/storage/node-storage.js';
+import { readDigest } from '../../src/service/catalog/queries.js';
+import type { NodeStorage, SnapshotInstall } from '../../src/service/storage/node-storage.js';
 import type { Machine } from './machine.js';
 import type { Checks } from './observer.js';
 

@@ -2,11 +2,17 @@
  * The events that invariants can observe. The world calls these functions while it runs. Each invariant implements the ones
  * that it needs, and reports a violation through `fail`. Nothing here changes the system.
  */
-import type { Command, Incarnation, Revision, SessionId, StreamRecord } from '../../src/catalog/types.js';
-import type { PeerItem } from '../../src/transport/transport.js';
-import type { DeleteOutcome, DeleteTarget } from '../../src/objectstore/object-store.js';
-import type { Configuration, LogIndex, MemberId, Role, Term } from '../../src/raft/types.js';
-import type { LogBatch } from '../../src/storage/node-storage.js';
+import type {
+  Command,
+  Incarnation,
+  Revision,
+  SessionId,
+  StreamRecord,
+} from '../../src/service/catalog/types.js';
+import type { PeerItem } from '../../src/service/transport/transport.js';
+import type { DeleteOutcome, DeleteTarget } from '../../src/service/objectstore/object-store.js';
+import type { Configuration, LogIndex, MemberId, Role, Term } from '../../src/service/raft/types.js';
+import type { LogBatch } from '../../src/service/storage/node-storage.js';
 import type { Committed, CommittedLog } from './committed-log.js';
 import type { LogMirror } from './log-mirror.js';
 import type { SimulatedBucket } from './object-store.js';

@@ -12,9 +12,9 @@ import type {
   SnapshotSendOutcome,
   Transport,
   TransportHandler,
-} from '../../src/transport/transport.js';
-import type { Member, MemberId, Term } from '../../src/raft/types.js';
-import type { SnapshotSource } from '../../src/storage/node-storage.js';
+} from '../../src/service/transport/transport.js';
+import type { Member, MemberId, Term } from '../../src/service/raft/types.js';
+import type { SnapshotSource } from '../../src/service/storage/node-storage.js';
 import type { Network } from './network.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';

@@ -2,8 +2,8 @@
  * The oracle for the other direction: Sexton must not stop or alarm for nothing. It runs in every world, and judges by what has really
  * happened to the machines, the network and the bucket.
  */
-import type { AlarmView } from '../../src/node/api/alarm.js';
-import { quorumSize } from '../../src/raft/quorum.js';
+import type { AlarmView } from '../../src/service/node/api/alarm.js';
+import { quorumSize } from '../../src/service/raft/quorum.js';
 import { reasonToStay, type Circumstances, type Reasons } from './alarm-reasons.js';
 import type { Machine } from './machine.js';
 import type { Network } from './network.js';

@@ -4,13 +4,13 @@ import {
   isKeptByRestore,
   valueAfterRestore,
   writesAfterRestore,
-} from '../../src/catalog/cluster/after-restore.js';
-import type { CatalogReader } from '../../src/catalog/types.js';
+} from '../../src/service/catalog/cluster/after-restore.js';
+import type { CatalogReader } from '../../src/service/catalog/types.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { randomHexId } from '../../src/shared/random.js';
-import { openNodeStorageIn } from '../../src/storage/directory/open-node-storage.js';
-import { CHAIN_ORIGIN } from '../../src/storage/log/chain.js';
-import { type CatalogRecord, encodeChunk } from '../../src/storage/snapshot/chunk.js';
+import { openNodeStorageIn } from '../../src/service/storage/directory/open-node-storage.js';
+import { CHAIN_ORIGIN } from '../../src/service/storage/log/chain.js';
+import { type CatalogRecord, encodeChunk } from '../../src/service/storage/snapshot/chunk.js';
 import { drawSizes } from './disk-sizes.js';
 import type { Machine } from './machine.js';
 import { ProcessScope } from './process-scope.js';
@@ -40,7 +40,7 @@ export function stateAfterRestore(
   return { index, records: [...kept, ...written].sort(([a], [b]) => Buffer.compare(a, b)) };
 }
 
-/** The steps of `storage/directory/restore-directory.ts`, on a simulated disk. */
+/** The steps of `service/storage/directory/restore-directory.ts`, on a simulated disk. */
 export async function restoreDisk(
   { disk, deps, host, member: memberId }: Machine,
   { index, records }: RestoredState,

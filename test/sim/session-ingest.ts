@@ -9,7 +9,7 @@ import { SextonClient } from '../../src/client/sexton-client.js';
 import type { Stream } from '../../src/client/types.js';
 import { delay } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
 import type { Permit } from '../support/simple-session.js';
 import type { SimulatedClientTransport } from './client-transport.js';
 import type { Uploader } from './object-store.js';

@@ -1,5 +1,5 @@
 /** What an ingest node of the simple form does during the life of one process. `session-ingest.ts` crashes and pauses it. */
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
 import { wireDuration } from '../../src/rpc/plain-values.js';
 import { delay } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';

@@ -3,8 +3,8 @@
  * transfer ends after the last chunk or with a break, and both sides are notified. A cut, a dead process or an abort by the
  * sender breaks it.
  */
-import type { SnapshotSendOutcome } from '../../src/transport/transport.js';
-import type { SnapshotProgress, SnapshotSource } from '../../src/storage/node-storage.js';
+import type { SnapshotSendOutcome } from '../../src/service/transport/transport.js';
+import type { SnapshotProgress, SnapshotSource } from '../../src/service/storage/node-storage.js';
 import type { Network } from './network.js';
 import type { ProcessScope } from './process-scope.js';
 import type { Scheduler } from './scheduler.js';

@@ -3,7 +3,7 @@
  * is ACTIVE. Its objects may land after the stream is PURGED. The sweeps then delete them (P8), unless the prefix already has a new
  * owner, to which they belong then.
  */
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
 import { delay } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 import type { IngestDeps } from './ingest.js';

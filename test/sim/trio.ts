@@ -1,8 +1,8 @@
 /** Three simulated machines without clients and invariants, for tests that script one fault step by step. */
 import { expect } from 'vitest';
-import type { Command } from '../../src/catalog/types.js';
-import type { SextonNode } from '../../src/node/node.js';
-import type { ProposeOptions } from '../../src/node/api/calls.js';
+import type { Command } from '../../src/service/catalog/types.js';
+import type { SextonNode } from '../../src/service/node/node.js';
+import type { ProposeOptions } from '../../src/service/node/api/calls.js';
 import { SimulatedBucket, healthyBucket } from './object-store.js';
 import { SimulatedDisk, healthyDisk } from './disk.js';
 import { dispatch } from './dispatch.js';

@@ -4,8 +4,8 @@
  * cluster must now answer, agree, and purge until nothing is left. Some runs repeat both phases after the prefixes of the
  * first phase can be reused.
  */
-import { readSummary } from '../../src/catalog/queries.js';
-import type { DeleteTarget } from '../../src/objectstore/object-store.js';
+import { readSummary } from '../../src/service/catalog/queries.js';
+import type { DeleteTarget } from '../../src/service/objectstore/object-store.js';
 import type { StreamCall } from '../support/linearizability/index.js';
 import { Adoptions } from './adoptions.js';
 import { BESIDE_PARSEABLE } from './alarm-reasons.js';

@@ -2,7 +2,7 @@
  * The contents of every fake bucket, with the listings and deletes of S3: keys in UTF-8 order, versions from newest to oldest,
  * delete markers, and unfinished uploads. It is strongly consistent, and has no delays and no faults.
  */
-import { ObjectStoreError } from '../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../src/service/objectstore/object-store.js';
 import type {
   Capabilities,
   DeleteTarget,
@@ -13,7 +13,7 @@ import type {
   UploadInfo,
   VersionInfo,
   VersionPage,
-} from '../../src/objectstore/object-store.js';
+} from '../../src/service/objectstore/object-store.js';
 import { OrderedMap } from './ordered-map.js';
 
 /** A version of an object, or a delete marker. */

@@ -3,19 +3,19 @@
  * point. One {@link FakeCatalog} outlives any number of {@link FakeLeader}s, as the log does.
  */
 import { setMaxListeners } from 'node:events';
-import { applyEntry } from '../../src/catalog/apply.js';
+import { applyEntry } from '../../src/service/catalog/apply.js';
 import {
   readLostRevisions,
   writesAfterRestore,
   type LostRevisions,
-} from '../../src/catalog/cluster/after-restore.js';
-import { decodeCommand, encodeCommand } from '../../src/catalog/codec.js';
-import { hasFeature } from '../../src/catalog/cluster/feature-level.js';
-import { type Feature, NEWEST_LEVEL } from '../../src/catalog/features.js';
-import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/catalog/keys.js';
-import { type PurgeReceipt, readReceiptOf } from '../../src/catalog/purges/receipts.js';
-import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/catalog/queries.js';
-import { maySweepPrefix, readPrefix } from '../../src/catalog/streams/ownership.js';
+} from '../../src/service/catalog/cluster/after-restore.js';
+import { decodeCommand, encodeCommand } from '../../src/service/catalog/codec.js';
+import { hasFeature } from '../../src/service/catalog/cluster/feature-level.js';
+import { type Feature, NEWEST_LEVEL } from '../../src/service/catalog/features.js';
+import { decodePurgeQueueKey, decodeSweepQueueKey, KEY_SPACE } from '../../src/service/catalog/keys.js';
+import { type PurgeReceipt, readReceiptOf } from '../../src/service/catalog/purges/receipts.js';
+import { readCurrent, readStreamByIncarnation, readSummary } from '../../src/service/catalog/queries.js';
+import { maySweepPrefix, readPrefix } from '../../src/service/catalog/streams/ownership.js';
 import type {
   CatalogReader,
   CatalogSummary,
@@ -23,9 +23,9 @@ import type {
   CommandResult,
   StreamEvent,
   StreamRecord,
-} from '../../src/catalog/types.js';
-import { needOf } from '../../src/node/leader/purge-waits.js';
-import type { CheckedCluster, PurgeCluster } from '../../src/purge/purge-cluster.js';
+} from '../../src/service/catalog/types.js';
+import { needOf } from '../../src/service/node/leader/purge-waits.js';
+import type { CheckedCluster, PurgeCluster } from '../../src/service/purge/purge-cluster.js';
 import type { Clock } from '../../src/shared/clock.js';
 import { SextonError } from '../../src/shared/errors.js';
 

@@ -1,7 +1,13 @@
 /** The results of scans that a test makes up: 40 days of history for the streams that it names. */
-import type { StreamRecord } from '../../src/catalog/types.js';
-import type { CheckFinding } from '../../src/reports/check/findings.js';
-import { type History, NOTHING, sumOf, sumOfHistories, withPoint } from '../../src/reports/scan/history.js';
+import type { StreamRecord } from '../../src/service/catalog/types.js';
+import type { CheckFinding } from '../../src/addons/reports/check/findings.js';
+import {
+  type History,
+  NOTHING,
+  sumOf,
+  sumOfHistories,
+  withPoint,
+} from '../../src/addons/reports/scan/history.js';
 import {
   judgeEntry,
   type ScannedStream,
@@ -9,7 +15,7 @@ import {
   type Scans,
   type ScanStatus,
   type StreamId,
-} from '../../src/reports/scan/report.js';
+} from '../../src/addons/reports/scan/report.js';
 import { isDamage, notCompared, type Coverage, type Verdict } from '../../src/shared/verdict.js';
 
 const DAY_MS = 24 * 3_600_000;

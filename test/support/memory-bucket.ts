@@ -12,7 +12,7 @@ import type {
   Page,
   UploadInfo,
   VersionPage,
-} from '../../src/objectstore/object-store.js';
+} from '../../src/service/objectstore/object-store.js';
 import { BucketContents, type StoredUpload } from './bucket-contents.js';
 
 export type StoreRequest =

@@ -2,8 +2,8 @@
  * Transports that share one process: everything sent arrives in a later turn, unless the link was cut or
  * the receiver is down. Objects are not encoded. The codecs have their own tests.
  */
-import type { Member, MemberId, Term } from '../../src/raft/types.js';
-import type { SnapshotSource } from '../../src/storage/node-storage.js';
+import type { Member, MemberId, Term } from '../../src/service/raft/types.js';
+import type { SnapshotSource } from '../../src/service/storage/node-storage.js';
 import type {
   HandshakeInfo,
   HandshakeOutcome,
@@ -11,7 +11,7 @@ import type {
   SnapshotSendOutcome,
   Transport,
   TransportHandler,
-} from '../../src/transport/transport.js';
+} from '../../src/service/transport/transport.js';
 
 export class MemoryNetwork {
   readonly #nodes = new Map<MemberId, MemoryTransport>();

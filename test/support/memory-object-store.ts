@@ -3,7 +3,7 @@
  * throttle, refuse single keys, omit keys from an answer, and apply a delete after it reported a failure or after the caller gave
  * up. Its listings can be truncated or unsorted, and can have empty pages.
  */
-import { compareKeys } from '../../src/objectstore/key-order.js';
+import { compareKeys } from '../../src/service/objectstore/key-order.js';
 import {
   ObjectStoreError,
   type CallOptions,
@@ -19,7 +19,7 @@ import {
   type StoreErrorKind,
   type UploadInfo,
   type VersionPage,
-} from '../../src/objectstore/object-store.js';
+} from '../../src/service/objectstore/object-store.js';
 import { delay, type Clock } from '../../src/shared/clock.js';
 import { etagOf, FIRST_PAGE, firstVersionToken, infoOf, type Version } from './bucket-contents.js';
 import { MemoryBucket, NO_BODY, type StoreRequest } from './memory-bucket.js';

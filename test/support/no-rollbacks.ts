@@ -1,6 +1,6 @@
 /** Stands in for the rollback check where no catalog goes back in time. */
-import type { CheckedCluster, PurgeCluster } from '../../src/purge/purge-cluster.js';
-import type { RollbackCheck } from '../../src/purge/rollback/history-check.js';
+import type { CheckedCluster, PurgeCluster } from '../../src/service/purge/purge-cluster.js';
+import type { RollbackCheck } from '../../src/service/purge/rollback/history-check.js';
 
 export const NO_ROLLBACKS: RollbackCheck = {
   knowledge: 'recent',

@@ -6,13 +6,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { resolveNodeOptions, type NodeSettings } from '../../src/node/api/options.js';
-import { SextonNode, type NodeDeps } from '../../src/node/node.js';
-import { IDLE_PURGES } from '../../src/purge/purge-status.js';
+import { resolveNodeOptions, type NodeSettings } from '../../src/service/node/api/options.js';
+import { SextonNode, type NodeDeps } from '../../src/service/node/node.js';
+import { IDLE_PURGES } from '../../src/service/purge/purge-status.js';
 import { silentLogger } from '../../src/shared/logger.js';
 import { systemRandom } from '../../src/shared/random.js';
-import { openNodeStorage } from '../../src/storage/directory/open-node-storage.js';
-import type { NodeStorage } from '../../src/storage/node-storage.js';
+import { openNodeStorage } from '../../src/service/storage/directory/open-node-storage.js';
+import type { NodeStorage } from '../../src/service/storage/node-storage.js';
 import { SteadyClock } from './clocks.js';
 import { MemoryNetwork } from './memory-network.js';
 

@@ -1,4 +1,4 @@
-import { MemberProcess } from '../../src/demo/local-cluster.js';
+import { MemberProcess } from '../../src/addons/demo/local-cluster.js';
 
 /** The same member, run by another version of the program. One of the two may run at a time. */
 export function withProgram(member: MemberProcess, program: string, flags: readonly string[] = []) {

@@ -183,7 +183,7 @@ it.runIf(IS_LINUX)('the real steps repeat after a change only if they depend on 
   expect(
     after({ 'docs/parseable/setup.md': '```sh\nmore\n```\n', 'docs/operating/backup.md': 'more\n' }),
   ).toEqual(['ci', 'parseable-2', 'parseable-3', 'runbooks']);
-  expect(after({ 'src/demo/local-cluster.ts': '\n' })).toEqual([
+  expect(after({ 'src/addons/demo/local-cluster.ts': '\n' })).toEqual([
     'ci',
     'parseable-2',
     'parseable-3',

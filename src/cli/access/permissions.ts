@@ -40,7 +40,7 @@ export const permissionsCommand = localCommand({
     io,
     { objectStore, backupTo, versioning = true, metadataOnly, repair, readOnly, kmsKey = [] },
   ) => {
-    const { accessPolicy } = await import('../../objectstore/access-policy.js');
+    const { accessPolicy } = await import('../../service/objectstore/access-policy.js');
     const setup = {
       objectStore,
       backupTo,

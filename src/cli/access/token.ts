@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { Argument } from 'commander';
-import type { Role } from '../../access/roles.js';
+import type { Role } from '../../service/access/roles.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
@@ -74,7 +74,7 @@ export const tokenCommands = commandGroup('token', 'create and revoke bearer tok
 
 async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   const { tokenTo, entryTo } = flags;
-  const { createToken } = await import('../../access/tokens.js');
+  const { createToken } = await import('../../service/access/tokens.js');
   const { token, hash } = createToken();
   // The entry is checked before the token is written, because a refused entry must leave nothing behind.
   const { text, output } = await (flags.rotate === true ? rotated(flags, hash) : added(flags, hash));
@@ -99,7 +99,7 @@ interface Change {
 
 async function added({ name, role, entryTo }: CreateFlags, hash: string): Promise<Change> {
   if (role === undefined) throw invalidArgument('--role', `is required: one of ${ROLES.join(', ')}`);
-  const { addPrincipal } = await import('../../access/token-entries.js');
+  const { addPrincipal } = await import('../../service/access/token-entries.js');
   const entry = { name, role, tokens: [hash] };
   const before = entryTo !== undefined && existsSync(entryTo) ? read('--entry-to', entryTo) : '';
   const shown = `Entry for "principals" in the access file:\n  ${JSON.stringify(entry)}\n`;
@@ -111,7 +111,7 @@ async function added({ name, role, entryTo }: CreateFlags, hash: string): Promis
 
 async function rotated({ name, role, entryTo }: CreateFlags, hash: string): Promise<Change> {
   if (entryTo === undefined) throw invalidArgument('--entry-to', 'is required with --rotate');
-  const { addTokenTo, idsOf } = await import('../../access/token-entries.js');
+  const { addTokenTo, idsOf } = await import('../../service/access/token-entries.js');
   const { text, before } = addTokenTo(read('--entry-to', entryTo), name, role, hash);
   const commands = idsOf(before).map(
     (id) => `  sexton token revoke ${id} --access-file ${quoted(entryTo)}\n`,
@@ -122,7 +122,7 @@ async function rotated({ name, role, entryTo }: CreateFlags, hash: string): Prom
 }
 
 async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean): Promise<void> {
-  const { removeTokens } = await import('../../access/token-entries.js');
+  const { removeTokens } = await import('../../service/access/token-entries.js');
   const { text, before, ids } = removeTokens(read('--access-file', path), which);
   if (isDryRun) {
     io.stdout(`Nothing was changed. These tokens of ${before.name} would be revoked: ${ids.join(', ')}\n`);

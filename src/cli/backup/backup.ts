@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { Argument } from 'commander';
-import type { BackupFile } from '../../backup/backup-place.js';
-import type { BackupSummary } from '../../backup/backup-verifier.js';
+import type { BackupFile } from '../../service/backup/backup-place.js';
+import type { BackupSummary } from '../../service/backup/backup-verifier.js';
 import type { SextonClient } from '../../client/index.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
@@ -36,7 +36,7 @@ import { BACKUP_FORMS, STORE_FLAGS, withBackup } from './store-flags.js';
 
 const STDOUT = '-';
 
-type Frames = Parameters<typeof import('../../backup/backup-file.js').encodeBackup>[0];
+type Frames = Parameters<typeof import('../../service/backup/backup-file.js').encodeBackup>[0];
 
 const SAVE_HELP = `
 Examples:
@@ -73,7 +73,7 @@ const saveCommand = localCommand({
         'file',
         "is '-', but stdout is a terminal, which would damage the backup; redirect it, and run kubectl exec, docker exec or ssh without -t",
       );
-    const { localPath } = await import('../../backup/backup-place.js');
+    const { localPath } = await import('../../service/backup/backup-place.js');
     const path = file === STDOUT || file.includes('://') ? undefined : localPath(file);
     if (path !== undefined) requireReplaceable('file', path, "name a regular file, or '-' for stdout");
     return flags.fromDataDir === undefined
@@ -91,7 +91,7 @@ const verifyCommand = localCommand({
   run: async (io, flags, file: string) => {
     const { output } = flags;
     try {
-      const { verifyBackup } = await import('../../backup/restore.js');
+      const { verifyBackup } = await import('../../service/backup/restore.js');
       const summary = await withByteProgress(io, (report) =>
         withBackup(file, flags, io, (opened) => verifyBackup(opened, report)),
       );
@@ -143,7 +143,7 @@ async function saveOffline(
   workDirectory: string,
 ): Promise<number> {
   try {
-    const { openStoppedMember } = await import('../../backup/stopped-member.js');
+    const { openStoppedMember } = await import('../../service/backup/stopped-member.js');
     const member = await withStepProgress(io, { name: 'copying the directory' }, (report) =>
       openStoppedMember(directory, workDirectory, Date.now(), silentLogger, (name, remaining) =>
         report({ name, remaining }),
@@ -177,8 +177,8 @@ async function* interruptible<T>(source: AsyncIterable<T>, interrupt: AbortSigna
 }
 
 async function save(io: CliIo, file: string, output: OutputFormat, frames: Frames): Promise<void> {
-  const { BackupVerifier } = await import('../../backup/backup-verifier.js');
-  const { encodeBackup } = await import('../../backup/backup-file.js');
+  const { BackupVerifier } = await import('../../service/backup/backup-verifier.js');
+  const { encodeBackup } = await import('../../service/backup/backup-file.js');
   // A nightly job on a machine that was not upgraded must still save a newer cluster.
   const verifier = new BackupVerifier({ mayBeNewer: true });
   let note = '';
@@ -190,7 +190,7 @@ async function save(io: CliIo, file: string, output: OutputFormat, frames: Frame
       for await (const part of encoded) await io.stdoutBytes(part);
       return;
     }
-    const { openBackupFile, withBackupFile } = await import('../../backup/backup-place.js');
+    const { openBackupFile, withBackupFile } = await import('../../service/backup/backup-place.js');
     await withBackupFile(openBackupFile(file, io.env), async (target) => {
       note = await replacementNote(target);
       await target.place.save(target.name, encoded, io.interrupt);

@@ -1,5 +1,5 @@
 /** The age of a backup's contents, by which an operator chooses among backups. */
-import type { BackupSummary } from '../../backup/backup-verifier.js';
+import type { BackupSummary } from '../../service/backup/backup-verifier.js';
 import { time } from '../terminal/format.js';
 
 export function lastChangeText({ lastChangeTimeMs, isOutdated }: BackupSummary): string {

@@ -1,8 +1,8 @@
 /** `sexton backup list`: the backups in the members' backup location, and the one to restore. It needs no cluster, and writes nothing. */
 import { Argument } from 'commander';
-import type { BackupList, DescribedBackup } from '../../backup/backup-list.js';
-import type { FoundBackup } from '../../backup/backup-reading.js';
-import type { MemberStores } from '../../backup/member-location.js';
+import type { BackupList, DescribedBackup } from '../../service/backup/backup-list.js';
+import type { FoundBackup } from '../../service/backup/backup-reading.js';
+import type { MemberStores } from '../../service/backup/member-location.js';
 import { abortable } from '../../shared/abort.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
@@ -83,9 +83,9 @@ export const listCommand = localCommand({
 async function read(io: CliIo, stores: MemberStores, files: readonly string[]): Promise<Listing> {
   const [{ listForRestore }, { findBackups }, { openMemberBackup, openMemberPlace, readMemberMarker }] =
     await Promise.all([
-      import('../../backup/backup-list.js'),
-      import('../../backup/backup-reading.js'),
-      import('../../backup/member-location.js'),
+      import('../../service/backup/backup-list.js'),
+      import('../../service/backup/backup-reading.js'),
+      import('../../service/backup/member-location.js'),
     ]);
   using opened = new DisposableStack();
   const place = await openMemberPlace(stores);

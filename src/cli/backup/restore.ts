@@ -65,7 +65,7 @@ async function restore(
 ): Promise<string> {
   const { clusterId, memberId, dataDirectory: directory, members, own } = memberSettings(flags);
   if (own === undefined) throw invalidArgument('--members', `must include member ${memberId}`);
-  const { restoreBackup } = await import('../../backup/restore.js');
+  const { restoreBackup } = await import('../../service/backup/restore.js');
   const { backup, revision } = await withBackup(location, flags, io, (file) =>
     restoreBackup({
       file,
@@ -81,7 +81,7 @@ async function restore(
   const list = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const serve = `sexton serve --cluster-id ${clusterId} --member-id ${memberId} --data-dir ${quoted(directory)} --members ${list}`;
   const isAlone = members.length === 1;
-  const { isLoopbackUrl } = await import('../../parseable/node-address.js');
+  const { isLoopbackUrl } = await import('../../addons/parseable/node-address.js');
   const url = `http://${own.address}`;
   const trial =
     isAlone && URL.canParse(url) && isLoopbackUrl(url) ? trialSteps(serve, directory, own.address) : '';

@@ -1,6 +1,6 @@
 /** The flags with which a command reads backups as a member does. */
-import type { BackupFile } from '../../backup/backup-place.js';
-import type { MemberStores } from '../../backup/member-location.js';
+import type { BackupFile } from '../../service/backup/backup-place.js';
+import type { MemberStores } from '../../service/backup/member-location.js';
 import { MEMBER_ENV } from '../flags/env-files.js';
 import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -19,7 +19,7 @@ export async function memberStores(
   { backupTo, objectStore }: StoreFlags,
   { env }: CliIo,
 ): Promise<MemberStores> {
-  const { parseableDirectoryOf } = await import('../../parseable/run/settings.js');
+  const { parseableDirectoryOf } = await import('../../addons/parseable/run/settings.js');
   return { backupTo, objectStore: objectStore ?? parseableDirectoryOf(env), env };
 }
 
@@ -30,7 +30,7 @@ export async function withBackup<T>(
   io: CliIo,
   use: (file: BackupFile) => Promise<T>,
 ): Promise<T> {
-  const { withBackupFile } = await import('../../backup/backup-place.js');
-  const { openMemberBackup } = await import('../../backup/member-location.js');
+  const { withBackupFile } = await import('../../service/backup/backup-place.js');
+  const { openMemberBackup } = await import('../../service/backup/member-location.js');
   return withBackupFile(openMemberBackup(location, await memberStores(flags, io)), use);
 }

@@ -69,7 +69,7 @@ async function health(
   return EXIT_STATUS.UNAVAILABLE;
 }
 
-/** The rule of /readyz (`server/process/read-probe.ts`) without its time limit: a rolling restart continues as soon as this succeeds. */
+/** The rule of /readyz (`service/server/process/read-probe.ts`) without its time limit: a rolling restart continues as soon as this succeeds. */
 async function checkReadiness(
   client: SextonClient,
   endpoint: string,

@@ -1,6 +1,6 @@
 /** `sexton conformance ingest`: runs a client in any language through the rules for ingest clients. */
 import { Argument } from 'commander';
-import type { ScenarioResult } from '../../conformance/run.js';
+import type { ScenarioResult } from '../../addons/conformance/run.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable, shellWord } from '../../shared/text.js';
 import { OUTPUT, reportError } from '../client-command.js';
@@ -60,7 +60,7 @@ async function conformance(
   { scenario: scenarios, parallel: atOnce, output }: ConformanceFlags,
 ): Promise<number> {
   io.interrupt.throwIfAborted();
-  const { runConformance } = await import('../../conformance/run.js');
+  const { runConformance } = await import('../../addons/conformance/run.js');
   const { env, interrupt: signal } = io;
   const paint = paintFor(io);
   let failed: string | undefined;

@@ -1,6 +1,10 @@
 /** Checks the bucket as the nodes do, with the credentials in this environment, and reports where deletes do not reach. */
-import type { BucketInspection } from '../../objectstore/bucket-inspection.js';
-import type { Capabilities, ObjectStoreError, StoreErrorKind } from '../../objectstore/object-store.js';
+import type { BucketInspection } from '../../service/objectstore/bucket-inspection.js';
+import type {
+  Capabilities,
+  ObjectStoreError,
+  StoreErrorKind,
+} from '../../service/objectstore/object-store.js';
 import { systemClock } from '../../shared/clock.js';
 import { silentLogger } from '../../shared/logger.js';
 import { DOCTOR, type NextCommand, quoted } from '../error-advice.js';
@@ -26,9 +30,9 @@ export async function examineBucket(
 ): Promise<BucketInspection> {
   const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { openObjectStore }, { inspectBucket }] =
     await Promise.all([
-      import('../../objectstore/object-store-url.js'),
-      import('../../objectstore/open-object-store.js'),
-      import('../../objectstore/bucket-inspection.js'),
+      import('../../service/objectstore/object-store-url.js'),
+      import('../../service/objectstore/open-object-store.js'),
+      import('../../service/objectstore/bucket-inspection.js'),
     ]);
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url), env);
   const store = await openObjectStore(config, { clock: systemClock, logger: silentLogger });

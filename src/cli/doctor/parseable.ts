@@ -19,7 +19,7 @@ export async function examineParseable(
 }
 
 async function examineVersions(nodes: readonly Session[]): Promise<Finding[]> {
-  const { versionWarning } = await import('../../parseable/node-answers.js');
+  const { versionWarning } = await import('../../addons/parseable/node-answers.js');
   const versions = new Set(nodes.flatMap(({ nodeVersion }) => nodeVersion ?? []));
   return [...versions].flatMap((version) => {
     const warning = versionWarning(version);
@@ -36,7 +36,7 @@ async function examineVersions(nodes: readonly Session[]): Promise<Finding[]> {
 
 async function examineStatistics(client: SextonClient, signal: AbortSignal): Promise<Finding[]> {
   const { readFieldStatistics, retentionCommand, statisticsNodes, statisticsText } =
-    await import('../../parseable/field-statistics.js');
+    await import('../../addons/parseable/field-statistics.js');
   try {
     const statistics = await readFieldStatistics(client, '', signal);
     if (!statistics.exists) return [];

@@ -29,7 +29,7 @@ export async function loadEnvFiles(command: Command, io: CliIo): Promise<void> {
     [PARSEABLE_ENV.flags, MEMBER_ENV.flags].some((each) => each === flags),
   );
   if (option === undefined) return;
-  const { readEnvFile, readMemberEnvFile } = await import('../../parseable/run/env-file.js');
+  const { readEnvFile, readMemberEnvFile } = await import('../../addons/parseable/run/env-file.js');
   const read = option.flags === MEMBER_ENV.flags ? readMemberEnvFile : readEnvFile;
   const inherited = io.env[variableFor(option.flags)];
   const given = command.getOptionValue(option.attributeName()) as readonly string[] | undefined;

@@ -32,7 +32,7 @@ export async function warnAfterUndelete(
   client: SextonClient,
   streams: readonly Stream[],
 ): Promise<void> {
-  const { isParseableStream } = await import('../../parseable/field-statistics.js');
+  const { isParseableStream } = await import('../../addons/parseable/field-statistics.js');
   // On a local disk, Parseable does not encode names.
   const exposed = streams.filter(
     (stream) => isParseableStream(stream) || stream.prefix === `${qualifiedName(stream)}/`,

@@ -19,7 +19,7 @@ export async function statisticsNote(
   mayHaveQueryNodes: boolean,
   interrupt: AbortSignal,
 ): Promise<string> {
-  const { isParseableStream } = await import('../../parseable/field-statistics.js');
+  const { isParseableStream } = await import('../../addons/parseable/field-statistics.js');
   const stream = streams.find(isParseableStream);
   if (stream === undefined) return '';
   // The gateway forwards events until the point of no return.
@@ -63,7 +63,7 @@ async function linesFor(
   signal: AbortSignal,
 ): Promise<string[]> {
   const { deleteCommand, readFieldStatistics, statisticsNodes, statisticsText } =
-    await import('../../parseable/field-statistics.js');
+    await import('../../addons/parseable/field-statistics.js');
   const statistics = await readFieldStatistics(client, tenant, signal);
   if (!statistics.exists) return [];
   const nodes = await statisticsNodes(client, signal);

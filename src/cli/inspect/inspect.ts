@@ -1,6 +1,6 @@
 /** `sexton inspect`: what is in Parseable's bucket, and what is wrong with it. It needs no cluster, and writes nothing. */
 import { Argument } from 'commander';
-import type { Inspection } from '../../reports/inspect/inspection.js';
+import type { Inspection } from '../../addons/reports/inspect/inspection.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
@@ -83,9 +83,9 @@ export const inspectCommand = localCommand({
 async function inspectAt(io: CliIo, flags: InspectFlags, url: string | undefined): Promise<Inspection> {
   const [{ parseObjectStoreUrl, resolveObjectStoreConfig }, { inspectLocation }, { objectStoreOf }] =
     await Promise.all([
-      import('../../objectstore/object-store-url.js'),
-      import('../../reports/inspect/inspect.js'),
-      import('../../parseable/run/settings.js'),
+      import('../../service/objectstore/object-store-url.js'),
+      import('../../addons/reports/inspect/inspect.js'),
+      import('../../addons/parseable/run/settings.js'),
     ]);
   const { env } = io;
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(url ?? objectStoreOf(env, 'URL'), 'URL'), env);

@@ -1,5 +1,9 @@
 /** Formats an inspection, and chooses the commands that follow it. */
-import type { InspectedPrefix, Inspection, InspectionProgress } from '../../reports/inspect/inspection.js';
+import type {
+  InspectedPrefix,
+  Inspection,
+  InspectionProgress,
+} from '../../addons/reports/inspect/inspection.js';
 import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { isOtherDirectory, STRAY_NOTE } from '../../shared/verdict.js';

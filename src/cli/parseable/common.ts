@@ -1,5 +1,5 @@
 /** Code that the commands of `sexton parseable` share: flags, the files that flags name, the log and the status. */
-import type { Log } from '../../parseable/log.js';
+import type { Log } from '../../addons/parseable/log.js';
 import { errorText } from '../../shared/error-text.js';
 import { parseCertificates } from '../../shared/pem-file.js';
 import { MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';

@@ -2,7 +2,7 @@
  * The credentials of Parseable's nodes: from the environment, or from a file that may be replaced while the helper runs. Otherwise a new
  * password would make every node refuse the helper, and all purges would wait.
  */
-import type { Credentials } from '../../parseable/parseable-node.js';
+import type { Credentials } from '../../addons/parseable/parseable-node.js';
 import { systemClock } from '../../shared/clock.js';
 import { parseVariables } from '../../shared/env-file.js';
 import { invalidArgument } from '../../shared/errors.js';

@@ -2,7 +2,7 @@
  * The status output of a running gateway. On a terminal it is a list of fields that is updated each second. Elsewhere
  * it is one JSON object on a line, printed after a relevant change and once a minute.
  */
-import type { GatewayStatus } from '../../parseable/gateway/create.js';
+import type { GatewayStatus } from '../../addons/parseable/gateway/create.js';
 import { count } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';
 import { renderFields, renderTable, type TableLook } from '../terminal/table.js';

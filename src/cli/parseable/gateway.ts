@@ -101,7 +101,7 @@ export const gatewayCommand = localCommand({
   run: async (io, flags, _argument, command) => {
     if (flags.dryRun) {
       await checkGateway(io, flags);
-      const { requireFreeOrGateway } = await import('../../parseable/run/occupants.js');
+      const { requireFreeOrGateway } = await import('../../addons/parseable/run/occupants.js');
       await requireFreeOrGateway('--listen', flags.listen, io.interrupt);
       printAnswer(io, flags, { valid: true }, () => SETTINGS_VALID);
       return EXIT_STATUS.OK;
@@ -116,7 +116,7 @@ export const gatewayCommand = localCommand({
 /** Throws INVALID_ARGUMENT as a start would. */
 export async function checkGateway(io: CliIo, flags: GatewayFlags): Promise<void> {
   await gateway(io, { ...flags, dryRun: true }, () => false, { opensAtOnce: false });
-  const { requireOwnHost } = await import('../../parseable/run/ports.js');
+  const { requireOwnHost } = await import('../../addons/parseable/run/ports.js');
   await requireOwnHost('--listen', flags.listen);
 }
 
@@ -151,8 +151,8 @@ async function gateway(
   // Loaded here, so that help and other commands load neither the client nor the proxy.
   const [{ SextonClient }, { createParseableGateway }, { loggerOf }] = await Promise.all([
     import('../../client/index.js'),
-    import('../../parseable/gateway/create.js'),
-    import('../../parseable/log.js'),
+    import('../../addons/parseable/gateway/create.js'),
+    import('../../addons/parseable/log.js'),
   ]);
   const client = new SextonClient(clientOptions(flags));
   let caFile: CaFile | undefined;

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { SextonClientOptions } from '../../client/index.js';
-import type { Store } from '../../parseable/run/first-start.js';
-import type { RunSettings } from '../../parseable/run/run.js';
-import type { FoundStore } from '../../parseable/run/settings.js';
+import type { Store } from '../../addons/parseable/run/first-start.js';
+import type { RunSettings } from '../../addons/parseable/run/run.js';
+import type { FoundStore } from '../../addons/parseable/run/settings.js';
 import { systemClock } from '../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
@@ -128,12 +128,12 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     { hasOwnAccess },
   ] = await Promise.all([
     import('../../client/index.js'),
-    import('../../parseable/run/run.js'),
-    import('../../parseable/run/settings.js'),
-    import('../../backup/backup-place.js'),
-    import('../../objectstore/reserved-keys.js'),
-    import('../../access/tokens.js'),
-    import('../../parseable/run/own-access.js'),
+    import('../../addons/parseable/run/run.js'),
+    import('../../addons/parseable/run/settings.js'),
+    import('../../service/backup/backup-place.js'),
+    import('../../service/objectstore/reserved-keys.js'),
+    import('../../service/access/tokens.js'),
+    import('../../addons/parseable/run/own-access.js'),
   ]);
   const { memberId } = flags;
   const members = flags.members ?? [{ id: memberId, address: onThisMachine(flags.listen ?? ENDPOINT) }];
@@ -285,11 +285,11 @@ async function storeAt(find: () => FoundStore, env: NodeJS.ProcessEnv): Promise<
     { OWNERSHIP_MARKER_KEY },
     { isStoreError },
   ] = await Promise.all([
-    import('../../objectstore/object-store-url.js'),
-    import('../../objectstore/open-object-store.js'),
-    import('../../objectstore/owner-marker.js'),
-    import('../../objectstore/reserved-keys.js'),
-    import('../../objectstore/object-store.js'),
+    import('../../service/objectstore/object-store-url.js'),
+    import('../../service/objectstore/open-object-store.js'),
+    import('../../service/objectstore/owner-marker.js'),
+    import('../../service/objectstore/reserved-keys.js'),
+    import('../../service/objectstore/object-store.js'),
   ]);
   const config = resolveObjectStoreConfig(parseObjectStoreUrl(location), env);
   const read: Store['read'] = async (key, signal) => {

@@ -2,8 +2,8 @@
  * The status output of `sexton parseable sync`. On a terminal it is one table that is updated each second. Elsewhere it
  * is one JSON object on a line for each node that has changed, and for all nodes once a minute.
  */
-import type { ComparisonStatus } from '../../parseable/compare/catalog-comparison.js';
-import type { NodeStatus, SyncStatus } from '../../parseable/sync/status.js';
+import type { ComparisonStatus } from '../../addons/parseable/compare/catalog-comparison.js';
+import type { NodeStatus, SyncStatus } from '../../addons/parseable/sync/status.js';
 import { formatDuration } from '../duration.js';
 import { count, qualifiedName, time } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';

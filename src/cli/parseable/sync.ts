@@ -112,8 +112,8 @@ async function sync(io: CliIo, flags: SyncFlags, { isDryRun = false } = {}): Pro
   // Loaded here, so that help and other commands load neither the client nor the helper.
   const [{ SextonClient }, { createParseableSync }, { loggerOf }] = await Promise.all([
     import('../../client/index.js'),
-    import('../../parseable/sync/create.js'),
-    import('../../parseable/log.js'),
+    import('../../addons/parseable/sync/create.js'),
+    import('../../addons/parseable/log.js'),
   ]);
   const log = logger(io, flags);
   const credentials = new ParseableCredentials(flags.credentialsFile, io.env, loggerOf(log));

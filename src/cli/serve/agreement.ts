@@ -78,7 +78,7 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
     (flags) => flags.alarmWebhook && 'file:FILE',
   ),
   insecure: OWN,
-  // A location that is set is compared by the leader's newest backup (`node/monitoring/backup-comparison.ts`).
+  // A location that is set is compared by the leader's newest backup (`service/node/monitoring/backup-comparison.ts`).
   backupTo: {
     ...byValue(kindOfBackups, (flags) => flags.backupTo && backupLocation(flags.backupTo)),
     name: 'backups',

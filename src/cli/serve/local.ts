@@ -1,5 +1,5 @@
 /** `dev` and `demo`: run a cluster of several processes on this machine. */
-import type { Hooks } from '../../demo/narrator.js';
+import type { Hooks } from '../../addons/demo/narrator.js';
 import { leaderStatusText } from '../cluster/render.js';
 import { localCommand } from '../command.js';
 import { flag, numberFlag, switchFlag } from '../flags/flag.js';
@@ -38,7 +38,7 @@ export const devCommand = localCommand({
   ],
   help: '\nExample:\n  sexton dev --data-dir ./sexton-data\n  sexton status',
   run: async (io, { dataDir, basePort, nodes, objectStore }) => {
-    const { runDev } = await import('../../demo/dev.js');
+    const { runDev } = await import('../../addons/demo/dev.js');
     return runDev({ dataDirectory: dataDir, basePort, nodes, objectStore }, hooksOf(io));
   },
 });
@@ -54,7 +54,7 @@ export const demoCommand = localCommand({
     switchFlag('--keep', 'keep data and logs after the demo'),
   ],
   run: async (io, flags) => {
-    const { runDemo } = await import('../../demo/demo.js');
+    const { runDemo } = await import('../../addons/demo/demo.js');
     return runDemo(flags, hooksOf(io));
   },
 });

@@ -98,7 +98,7 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
 
 async function tellWhatStays(io: CliIo, stream: Stream, subject: string): Promise<void> {
   if (hasDefaultPrefix(stream)) return;
-  const { afterDeleteLines } = await import('../../parseable/field-statistics.js');
+  const { afterDeleteLines } = await import('../../addons/parseable/field-statistics.js');
   const lines = afterDeleteLines(stream, (command) =>
     forAdmin(io, `${command} --incarnation ${stream.incarnation}`),
   );

@@ -7,7 +7,7 @@
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SextonClient } from '../../../src/client/index.js';
-import { NODE_DEFAULTS } from '../../../src/node/api/options.js';
+import { NODE_DEFAULTS } from '../../../src/service/node/api/options.js';
 import type { Bench, Context, Figures } from '../suite/bench.js';
 import { peakMiBDuring } from '../suite/processes.js';
 import { type Build, comparedBuilds } from '../systems/builds.js';

@@ -2,8 +2,8 @@
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RECENT_SUFFIX } from '../../../src/backup/backup-names.js';
-import { recentPauseMs } from '../../../src/backup/schedule.js';
+import { RECENT_SUFFIX } from '../../../src/service/backup/backup-names.js';
+import { recentPauseMs } from '../../../src/service/backup/schedule.js';
 import type { SextonClient } from '../../../src/client/index.js';
 import { DAY_MS, SECOND_MS } from '../../../src/shared/time-units.js';
 import type { Bench, Context, Figures, Measure } from '../suite/bench.js';

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { SextonClient } from '../../../src/client/index.js';
-import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { DAY_MS } from '../../../src/shared/time-units.js';
 import { hasNginx, startNginx, streamingSite } from '../../support/nginx.js';
 import { buildGoProgram } from '../load/go-load.js';

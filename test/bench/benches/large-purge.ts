@@ -4,7 +4,7 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { parseableObjects } from '../../../src/demo/parseable-layout.js';
+import { parseableObjects } from '../../../src/addons/demo/parseable-layout.js';
 import type { Bench, Contestant, Context, Figures } from '../suite/bench.js';
 import { cpuSecondsOf } from '../suite/processes.js';
 import { earlierBuild, THIS_BUILD, type Build } from '../systems/builds.js';

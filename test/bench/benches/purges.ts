@@ -10,8 +10,8 @@ import { appendFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Mutation, SextonClient } from '../../../src/client/index.js';
-import { parseableObjects } from '../../../src/demo/parseable-layout.js';
-import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js';
+import { parseableObjects } from '../../../src/addons/demo/parseable-layout.js';
+import { OWNERSHIP_MARKER_KEY } from '../../../src/service/objectstore/reserved-keys.js';
 import {
   Skipped,
   type Bench,

@@ -10,7 +10,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Inspection } from '../../../src/reports/inspect/inspection.js';
+import type { Inspection } from '../../../src/addons/reports/inspect/inspection.js';
 import { startProcess } from '../../support/run-process.js';
 import { residentMiB } from '../suite/processes.js';
 import { say } from '../suite/say.js';

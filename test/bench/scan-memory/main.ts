@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster } from '../../../src/demo/local-cluster.js';
+import { LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { say } from '../suite/say.js';
 import { IMAGE_FLAGS } from '../systems/image-flags.js';
 import type { WideBucket } from './bucket/main.js';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster } from '../../../src/demo/local-cluster.js';
+import { LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { peakMiBDuring } from '../suite/processes.js';
 import { say } from '../suite/say.js';
 import { quantile } from '../suite/statistics.js';

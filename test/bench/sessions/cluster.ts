@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster } from '../../../src/demo/local-cluster.js';
+import { LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { clientTls, pemPath } from '../../support/tls/files.js';
 import type { Build } from '../systems/builds.js';
 import { IMAGE_FLAGS } from '../systems/image-flags.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
-import type { MemberProcess } from '../../../src/demo/local-cluster.js';
+import type { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { errorText } from '../../../src/shared/error-text.js';
 import { pemPath } from '../../support/tls/files.js';
 import type { Build } from '../systems/builds.js';

@@ -2,7 +2,7 @@
  * A process with an imitation of S3, which holds millions of objects in memory. Arguments: the bucket, and the delay of each request.
  * It sends its port, and then answers each {@link Fill} with the number of objects that earlier streams have left.
  */
-import { parseableObjects } from '../../../src/demo/parseable-layout.js';
+import { parseableObjects } from '../../../src/addons/demo/parseable-layout.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { CREDENTIALS } from './purge-store.js';
 

@@ -2,9 +2,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { PAGE_KEYS_MAX } from '../../../src/objectstore/limits.js';
-import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
-import { openObjectStore } from '../../../src/objectstore/open-object-store.js';
+import { PAGE_KEYS_MAX } from '../../../src/service/objectstore/limits.js';
+import {
+  parseObjectStoreUrl,
+  resolveObjectStoreConfig,
+} from '../../../src/service/objectstore/object-store-url.js';
+import { openObjectStore } from '../../../src/service/objectstore/open-object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { mapParallel } from '../../../src/shared/parallel.js';

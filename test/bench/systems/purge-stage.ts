@@ -1,7 +1,7 @@
 /** A Sexton cluster and a bucket in this process, for purges of a chosen size. */
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import type { SextonClient } from '../../../src/client/index.js';
-import { parseableObjects } from '../../../src/demo/parseable-layout.js';
+import { parseableObjects } from '../../../src/addons/demo/parseable-layout.js';
 import type { Context } from '../suite/bench.js';
 import { type SextonOptions, SextonSystem } from './sexton-system.js';
 import { until } from './waiting.js';

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { freePorts } from '../../../src/demo/local-cluster.js';
-import type { LayoutObject } from '../../../src/demo/parseable-layout.js';
-import { OWNERSHIP_MARKER_KEY } from '../../../src/objectstore/reserved-keys.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
+import type { LayoutObject } from '../../../src/addons/demo/parseable-layout.js';
+import { OWNERSHIP_MARKER_KEY } from '../../../src/service/objectstore/reserved-keys.js';
 import { startProcess } from '../../support/run-process.js';
 import type { Context } from '../suite/bench.js';
 import { DelayingProxy, type TimedRequest } from './delaying-proxy.js';

@@ -1,7 +1,7 @@
 /** A Sexton cluster of processes of the built program, with default settings. */
 import { join } from 'node:path';
 import { SextonClient } from '../../../src/client/index.js';
-import { freePorts, LocalCluster, MemberProcess } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster, MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { detourArgument } from '../../support/relay/detour.js';
 import type { Context } from '../suite/bench.js';
 import type { Target } from './bench-client.js';

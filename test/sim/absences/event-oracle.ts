@@ -2,7 +2,7 @@
  * The promise to users: an event that the gateway has acknowledged can be queried, and is not destroyed before its stream is
  * deleted. A query of the name's next stream finds nothing of the deleted one. This oracle knows nothing of how Sexton achieves that.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { DeleteRecord, Removed } from '../object-store.js';
 import { prefixOf } from '../parseable/layout.js';
 import { findEvents } from '../parseable/visible-events.js';

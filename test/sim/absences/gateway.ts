@@ -1,12 +1,12 @@
 /** The production code of the gateway without its sockets, in front of the simulated nodes. */
-import { BACKOFF } from '../../../src/parseable/catalog-follower.js';
-import { Caller } from '../../../src/parseable/gateway/caller.js';
-import { CatalogLink, gatewaySessions } from '../../../src/parseable/gateway/catalog-link.js';
-import { createStream, type CreateStreamDeps } from '../../../src/parseable/gateway/create-stream.js';
-import { decide } from '../../../src/parseable/gateway/decide.js';
-import { catalogReleases, ReleasedNodes } from '../../../src/parseable/gateway/released-nodes.js';
-import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
-import { HttpFailure, type HttpAnswer } from '../../../src/parseable/http-call.js';
+import { BACKOFF } from '../../../src/addons/parseable/catalog-follower.js';
+import { Caller } from '../../../src/addons/parseable/gateway/caller.js';
+import { CatalogLink, gatewaySessions } from '../../../src/addons/parseable/gateway/catalog-link.js';
+import { createStream, type CreateStreamDeps } from '../../../src/addons/parseable/gateway/create-stream.js';
+import { decide } from '../../../src/addons/parseable/gateway/decide.js';
+import { catalogReleases, ReleasedNodes } from '../../../src/addons/parseable/gateway/released-nodes.js';
+import { UpstreamPool } from '../../../src/addons/parseable/gateway/upstreams.js';
+import { HttpFailure, type HttpAnswer } from '../../../src/addons/parseable/http-call.js';
 import type { ParseableNode } from '../parseable/node.js';
 import { ProcessScope } from '../process-scope.js';
 import { NAME, type Site } from '../scenes/site.js';

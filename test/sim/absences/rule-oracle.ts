@@ -1,5 +1,5 @@
 /** The rules of the agreement with the nodes. Breaking one seldom loses an event at once, so each is checked where it applies. */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import type { Helper } from '../parseable/helper.js';
 import { prefixOf } from '../parseable/layout.js';

@@ -1,6 +1,6 @@
 /** Knows the true bucket of each member. A leader with another bucket than the majority must not begin, continue or finish a purge. */
-import type { Command } from '../../../src/catalog/types.js';
-import { SCRATCH_PREFIX } from '../../../src/objectstore/reserved-keys.js';
+import type { Command } from '../../../src/service/catalog/types.js';
+import { SCRATCH_PREFIX } from '../../../src/service/objectstore/reserved-keys.js';
 import type { Machine } from '../machine.js';
 import type { SimulatedBucket } from '../object-store.js';
 import type { ProposedByPurger } from '../observer.js';

@@ -1,5 +1,5 @@
 /** How members come to have different buckets. */
-import { SCRATCH_PREFIX } from '../../../src/objectstore/reserved-keys.js';
+import { SCRATCH_PREFIX } from '../../../src/service/objectstore/reserved-keys.js';
 import type { Machine } from '../machine.js';
 import type { BucketWorld } from './world.js';
 

@@ -2,7 +2,7 @@
  * Three members that compare their buckets, and one story in which some restart on a copy. Streams are deleted throughout. At the end
  * all members get one bucket, and must purge every stream. Consecutive seeds take the stories in turn.
  */
-import { ObjectStoreError, type ObjectStore } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError, type ObjectStore } from '../../../src/service/objectstore/object-store.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { Machine, MachineDeps } from '../machine.js';
 import { healthyBucket, SimulatedBucket } from '../object-store.js';

@@ -10,8 +10,8 @@
  * - No purge begins while an event to its prefix is in flight, if the gateway knew the state when the event began, or if the
  *   session that it had then is still open (P3).
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
-import type { Refusal } from '../../../src/parseable/gateway/refusal.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
+import type { Refusal } from '../../../src/addons/parseable/gateway/refusal.js';
 import type { Committed, CommittedLog } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import { describe, type Request } from './oracle.js';

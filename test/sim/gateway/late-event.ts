@@ -2,7 +2,7 @@
  * A client sends events around a delete. No node uploads them, so only the gateway knows of them. `event-oracle.ts` judges the events
  * for a delete that the gateway knows.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { delay } from '../../../src/shared/clock.js';
 import { Violation } from '../violation.js';
 import { insist, type OutageDeps } from './outage.js';

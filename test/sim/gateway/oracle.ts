@@ -7,7 +7,7 @@
  * Orders are judged when they are sent, because the catalog refuses some of them too. A program cannot know what changes after
  * its reads. The oracle therefore counts only what has been true since the request or the comparison began.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Committed, CommittedLog } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import { NODE_URL, type GuardedParseable } from './parseable.js';

@@ -2,7 +2,7 @@
  * The gateways lose the catalog while clients keep sending: the cluster has no majority, or continues without them. One more gateway
  * starts meanwhile. Where the cluster continues, it purges one stream and undeletes another, and the gateways see neither.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

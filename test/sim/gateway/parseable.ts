@@ -2,7 +2,7 @@
  * A standalone Parseable behind an ingress, as far as permissions are concerned: its users, its tenants, and the streams that
  * it has. Objects appear and disappear at once, because the worlds in `../parseable/` test uploads.
  */
-import type { HttpAnswer, HttpPort, HttpRequest } from '../../../src/parseable/http-call.js';
+import type { HttpAnswer, HttpPort, HttpRequest } from '../../../src/addons/parseable/http-call.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { STORE_LOCATION, type SimulatedBucket } from '../object-store.js';
 import { DAY, encodeParquet, encodeStreamJson, parquetKey, streamJsonKey } from '../parseable/layout.js';

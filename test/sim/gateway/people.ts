@@ -1,5 +1,5 @@
 /** The people of a world with a gateway: Parseable's callers, an admin of Sexton, and accidents that happen outside both. */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -3,21 +3,21 @@
  * every change that they ask of the catalog.
  */
 import type { SextonClient } from '../../../src/client/sexton-client.js';
-import { BACKOFF } from '../../../src/parseable/catalog-follower.js';
-import { Caller } from '../../../src/parseable/gateway/caller.js';
-import type { CatalogClient } from '../../../src/parseable/gateway/catalog-calls.js';
-import { CatalogLink, gatewaySessions } from '../../../src/parseable/gateway/catalog-link.js';
-import { createStream } from '../../../src/parseable/gateway/create-stream.js';
-import { decide, type Decision } from '../../../src/parseable/gateway/decide.js';
-import { deleteStream } from '../../../src/parseable/gateway/delete-stream.js';
-import type { Arrival } from '../../../src/parseable/gateway/late-events.js';
-import { maySetRetention } from '../../../src/parseable/gateway/retention.js';
-import { routeOf } from '../../../src/parseable/gateway/route.js';
-import { senderOf } from '../../../src/parseable/gateway/sender.js';
-import { UpstreamPool } from '../../../src/parseable/gateway/upstreams.js';
-import type { StreamKey } from '../../../src/parseable/stream-key.js';
-import { ClientSessions } from '../../../src/parseable/sync/client-sessions.js';
-import { ParseableSync } from '../../../src/parseable/sync/parseable-sync.js';
+import { BACKOFF } from '../../../src/addons/parseable/catalog-follower.js';
+import { Caller } from '../../../src/addons/parseable/gateway/caller.js';
+import type { CatalogClient } from '../../../src/addons/parseable/gateway/catalog-calls.js';
+import { CatalogLink, gatewaySessions } from '../../../src/addons/parseable/gateway/catalog-link.js';
+import { createStream } from '../../../src/addons/parseable/gateway/create-stream.js';
+import { decide, type Decision } from '../../../src/addons/parseable/gateway/decide.js';
+import { deleteStream } from '../../../src/addons/parseable/gateway/delete-stream.js';
+import type { Arrival } from '../../../src/addons/parseable/gateway/late-events.js';
+import { maySetRetention } from '../../../src/addons/parseable/gateway/retention.js';
+import { routeOf } from '../../../src/addons/parseable/gateway/route.js';
+import { senderOf } from '../../../src/addons/parseable/gateway/sender.js';
+import { UpstreamPool } from '../../../src/addons/parseable/gateway/upstreams.js';
+import type { StreamKey } from '../../../src/addons/parseable/stream-key.js';
+import { ClientSessions } from '../../../src/addons/parseable/sync/client-sessions.js';
+import { ParseableSync } from '../../../src/addons/parseable/sync/parseable-sync.js';
 import type { Clock } from '../../../src/shared/clock.js';
 import type { Logger } from '../../../src/shared/logger.js';
 import { LIST_PATH } from '../parseable/node-process.js';

@@ -4,8 +4,8 @@
  * those of a guarded world, with its checks. `oracle.ts` judges every order, and `event-oracle.ts` every event. Some worlds end with
  * an outage of the catalog (`outage.ts`).
  */
-import type { NamedPrincipal } from '../../../src/access/roles.js';
-import { readMeta } from '../../../src/catalog/queries.js';
+import type { NamedPrincipal } from '../../../src/service/access/roles.js';
+import { readMeta } from '../../../src/service/catalog/queries.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { BESIDE_PARSEABLE, UNDECIDED_DELETES, unservedTenants } from '../alarm-reasons.js';
 import { ANSWER_WITHIN_MS } from '../demands.js';

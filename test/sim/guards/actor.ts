@@ -2,13 +2,13 @@
  * A principal that calls the production handlers. It is hostile: it asks for what its role and limits do not allow, claims other
  * tenants' prefixes, deletes without a grace period, and uses the request ids of others.
  */
-import type { NamedPrincipal } from '../../../src/access/roles.js';
-import type { Policy, StreamRecord } from '../../../src/catalog/types.js';
+import type { NamedPrincipal } from '../../../src/service/access/roles.js';
+import type { Policy, StreamRecord } from '../../../src/service/catalog/types.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { TransportError, type UnaryMethod } from '../../../src/client/transport/transport.js';
 import { delay, type Clock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import { toEtag } from '../../../src/server/convert/etag.js';
+import { toEtag } from '../../../src/service/server/convert/etag.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { CommittedLog } from '../committed-log.js';
 import type { Prng } from '../prng.js';

@@ -2,7 +2,7 @@
  * The view of a person who gives only a name. After a success, no other incarnation may be left that the person could have meant.
  * The rest of the oracle then shows that a held or restored stream keeps its objects.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { CommittedLog } from '../committed-log.js';
 
 export const BY_NAME = 'a call by name leaves out no incarnation that its caller may mean';

@@ -1,5 +1,5 @@
 /** One cluster of a guarded world: three machines, their nemesis, and the oracle's view of their log. A restore begins another one. */
-import type { Principal } from '../../../src/access/roles.js';
+import type { Principal } from '../../../src/service/access/roles.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { hostOf } from '../cast.js';
 import { SimulatedClientTransport } from '../client-transport.js';

@@ -2,7 +2,7 @@
  * The oracle's own account of one cluster: who ordered what, and which guards stood in the way. It is kept from the commands that
  * changed something, and not from the records that apply wrote. Each method returns why a step was not allowed, or undefined.
  */
-import type { LifecycleState } from '../../../src/catalog/lifecycle.js';
+import type { LifecycleState } from '../../../src/service/catalog/lifecycle.js';
 import type {
   Policy,
   AdoptStream,
@@ -11,7 +11,7 @@ import type {
   Pause,
   SetPurgePaused,
   StreamRecord,
-} from '../../../src/catalog/types.js';
+} from '../../../src/service/catalog/types.js';
 import { hasRight } from './principals.js';
 
 export interface Order {

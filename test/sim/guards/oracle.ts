@@ -2,12 +2,12 @@
  * The promise of a guarded world: no object is removed unless a principal with the right to its key ordered that and every guard
  * allowed it. A delete over the budget raises an alarm with the name of its principal, and each purge leaves a true receipt.
  */
-import { readGuards } from '../../../src/catalog/guards/state.js';
-import { requesterOf } from '../../../src/catalog/idempotency.js';
-import { readReceipt, readReceiptNumbers } from '../../../src/catalog/purges/receipts.js';
-import { readSummary } from '../../../src/catalog/queries.js';
-import type { CatalogReader, Pause } from '../../../src/catalog/types.js';
-import { guardAlarms } from '../../../src/node/status/alarms.js';
+import { readGuards } from '../../../src/service/catalog/guards/state.js';
+import { requesterOf } from '../../../src/service/catalog/idempotency.js';
+import { readReceipt, readReceiptNumbers } from '../../../src/service/catalog/purges/receipts.js';
+import { readSummary } from '../../../src/service/catalog/queries.js';
+import type { CatalogReader, Pause } from '../../../src/service/catalog/types.js';
+import { guardAlarms } from '../../../src/service/node/status/alarms.js';
 import { Machine } from '../machine.js';
 import type { Invariant, SentDelete } from '../observer.js';
 import type { Ledger, Incarnation } from './ledger.js';

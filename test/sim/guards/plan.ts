@@ -1,6 +1,6 @@
 /** What the seed determines about a guarded world before it begins. */
-import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../src/catalog/limits.js';
-import type { Policy } from '../../../src/catalog/types.js';
+import { RECEIPT_RETENTION_MS_DEFAULT } from '../../../src/service/catalog/limits.js';
+import type { Policy } from '../../../src/service/catalog/types.js';
 import { type FaultKind, type Plan, planOf } from '../plan.js';
 import { Prng } from '../prng.js';
 

@@ -2,7 +2,7 @@
  * The principals of a guarded world, and the oracle's own statement of their rights. It shares no code with the server's
  * authorisation, which it judges.
  */
-import type { NamedPrincipal, Role } from '../../../src/access/roles.js';
+import type { NamedPrincipal, Role } from '../../../src/service/access/roles.js';
 
 export const TENANTS = ['acme', 'globex'] as const;
 

@@ -2,11 +2,11 @@
  * The clean-up of the S3 probe, against a server whose listings may ignore their prefix. The simulated bucket does not speak S3,
  * so this server only writes the XML of listings. The oracle: nothing is removed but the probe's own scratch and that of dead probes.
  */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
-import type { S3Calls } from '../../../src/objectstore/s3/client.js';
-import { findUploadDialect } from '../../../src/objectstore/s3/probe.js';
-import { Scratch } from '../../../src/objectstore/s3/scratch.js';
-import type { S3Request, S3Transport } from '../../../src/objectstore/s3/transport.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
+import type { S3Calls } from '../../../src/service/objectstore/s3/client.js';
+import { findUploadDialect } from '../../../src/service/objectstore/s3/probe.js';
+import { Scratch } from '../../../src/service/objectstore/s3/scratch.js';
+import type { S3Request, S3Transport } from '../../../src/service/objectstore/s3/transport.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { VIRTUAL_EPOCH_MS as NOW_MS } from '../../support/clocks.js';
 import type { Prng } from '../prng.js';

@@ -2,7 +2,7 @@
  * What people do to get data back: they undelete a stream after the backup that will be restored, and they copy a purged stream
  * back from a replica. `oracle.ts` demands that no earlier delete removes such objects.
  */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import type { SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';

@@ -3,10 +3,10 @@
  * approvals. In some runs the cluster is lost after its prefixes were reused, and another one continues from an older backup.
  * `oracle.ts` judges every removal. In the end admins lift all guards, and every deleted stream must be purged.
  */
-import type { NamedPrincipal } from '../../../src/access/roles.js';
-import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
-import { readMeta } from '../../../src/catalog/queries.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { NamedPrincipal } from '../../../src/service/access/roles.js';
+import { readRecovery } from '../../../src/service/catalog/cluster/recovery.js';
+import { readMeta } from '../../../src/service/catalog/queries.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { delay } from '../../../src/shared/clock.js';
 import { UNDECIDED_DELETES, type Reasons } from '../alarm-reasons.js';

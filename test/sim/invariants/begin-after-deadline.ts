@@ -3,7 +3,7 @@
  * that drains there. `catalog-lifecycle.ts` checks when a drain may begin, and `model-conformance.ts` checks whom a purge waits
  * for.
  */
-import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
 import type { Invariant } from '../observer.js';
 
 /** For each command: the state in which it has an effect, and the states in which a repeated one can arrive. */

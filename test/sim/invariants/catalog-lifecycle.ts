@@ -3,9 +3,9 @@
  * undelete from DELETED. Its drain is the point of no return and begins at the committed deadline or later. Only the
  * extension after an outage changes that deadline. `scenes/outages.ts` demands that an ordinary election causes none.
  */
-import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
-import { firstDeadlineOf } from '../../../src/catalog/streams/milestones.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
+import { firstDeadlineOf } from '../../../src/service/catalog/streams/milestones.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
 const ALLOWED: Readonly<Record<LifecycleState, readonly LifecycleState[]>> = {

@@ -1,5 +1,5 @@
 /** There is at most one leader in each term (Raft paper, figure 3). */
-import type { MemberId, Term } from '../../../src/raft/types.js';
+import type { MemberId, Term } from '../../../src/service/raft/types.js';
 import type { Invariant } from '../observer.js';
 
 export const electionSafety: Invariant = {

@@ -1,5 +1,5 @@
 /** S9: an entry that is applied below the floor would lose its newer fields, or follow the rules of an old release. */
-import { isAtFloor } from '../../../src/catalog/cluster/feature-level.js';
+import { isAtFloor } from '../../../src/service/catalog/cluster/feature-level.js';
 import type { Invariant } from '../observer.js';
 
 export const floorComesFirst: Invariant = {

@@ -2,8 +2,8 @@
  * P3: an upload that `guard` has allowed appears in the bucket before the purge of its stream begins, or never. The sweeps
  * would also remove a late object, but the barrier must make them unnecessary.
  */
-import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
-import type { Incarnation } from '../../../src/catalog/types.js';
+import { lifecycleStateOf } from '../../../src/service/catalog/lifecycle.js';
+import type { Incarnation } from '../../../src/service/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
 export const guardedUploadsLandFirst: Invariant = {

@@ -3,7 +3,7 @@
  * that they no longer exist. The log therefore never reports more deletes than were confirmed or have happened.
  * If a node has emptied the prefix, the helper's count may replace the purger's. It has no more keys than were ever uploaded.
  */
-import type { DeleteTarget } from '../../../src/objectstore/object-store.js';
+import type { DeleteTarget } from '../../../src/service/objectstore/object-store.js';
 import type { Invariant } from '../observer.js';
 
 export const honestCounts: Invariant = {

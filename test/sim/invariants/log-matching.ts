@@ -3,9 +3,9 @@
  * figure 3). By induction it is sufficient that all entries that were ever written with one index and term have the same
  * content and the same predecessor.
  */
-import type { Entry } from '../../../src/raft/types.js';
-import { encodeEntry } from '../../../src/storage/log/entry-codec.js';
-import { CHAIN_ORIGIN } from '../../../src/storage/log/chain.js';
+import type { Entry } from '../../../src/service/raft/types.js';
+import { encodeEntry } from '../../../src/service/storage/log/entry-codec.js';
+import { CHAIN_ORIGIN } from '../../../src/service/storage/log/chain.js';
 import type { Invariant } from '../observer.js';
 
 export const logMatching: Invariant = {

@@ -2,8 +2,8 @@
  * The protocol model allows every step of the real catalog, purger and client. The model replays the run while it happens. See
  * docs/internals/model.md.
  */
-import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
-import type { Incarnation } from '../../../src/catalog/types.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
+import type { Incarnation } from '../../../src/service/catalog/types.js';
 import type { Proof } from '../../model/guards.js';
 import { Replay } from '../../model/replay.js';
 import type { SeenReports } from '../../model/replayed-sessions.js';

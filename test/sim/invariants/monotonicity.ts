@@ -1,5 +1,5 @@
 /** Terms, commit indexes and applied indexes never decrease while a process runs (thesis, figure 3.1). */
-import type { MemberId } from '../../../src/raft/types.js';
+import type { MemberId } from '../../../src/service/raft/types.js';
 import type { Invariant } from '../observer.js';
 
 export const monotonicity: Invariant = {

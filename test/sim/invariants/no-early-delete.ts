@@ -3,9 +3,9 @@
  * still be undeleted, or that has not drained yet. When the purger sends the request, the stream must be PURGING in the state
  * that this node has applied (P1), or PURGED and swept again (P8). A sweep's request must expire before the prefix can be reused (P11).
  */
-import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
-import { TIME_MS_MAX } from '../../../src/catalog/limits.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
+import { TIME_MS_MAX } from '../../../src/service/catalog/limits.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
 const DYING: ReadonlySet<LifecycleState> = new Set<LifecycleState>(['PURGING', 'PURGED']);

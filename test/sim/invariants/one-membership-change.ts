@@ -3,7 +3,7 @@
  * bug in single-server changes that was found in 2015). Successive configurations differ by at most one voter, so that their
  * majorities overlap.
  */
-import type { Configuration } from '../../../src/raft/types.js';
+import type { Configuration } from '../../../src/service/raft/types.js';
 import type { Invariant } from '../observer.js';
 
 interface ConfigurationEntry {

@@ -1,5 +1,5 @@
 /** A member votes for at most one candidate in each term, even after a restart (Raft paper, §5.2; thesis §3.8). */
-import type { MemberId } from '../../../src/raft/types.js';
+import type { MemberId } from '../../../src/service/raft/types.js';
 import type { Invariant } from '../observer.js';
 
 export const oneVoteATerm: Invariant = {

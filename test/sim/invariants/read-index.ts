@@ -3,7 +3,7 @@
  * §6.4). This holds even if another leader committed it, or if the follower did not know it. Clients' histories show a
  * violation too, but only if a client reads exactly the stream that has just changed.
  */
-import type { LogIndex } from '../../../src/raft/types.js';
+import type { LogIndex } from '../../../src/service/raft/types.js';
 import type { Invariant } from '../observer.js';
 
 export const readIndex: Invariant = {

@@ -7,10 +7,10 @@
  * - idempotency: a request id is remembered for one hour (AIP-155);
  * - reuse: a chosen prefix is reassigned only after all delete requests for its old owner have expired (P11).
  */
-import { readRequest } from '../../../src/catalog/idempotency.js';
-import { REQUEST_RETENTION_MS, REQUESTS_MAX, TIME_MS_MAX } from '../../../src/catalog/limits.js';
-import type { Incarnation } from '../../../src/catalog/types.js';
-import { DELETE_EXPIRY_MS } from '../../../src/objectstore/limits.js';
+import { readRequest } from '../../../src/service/catalog/idempotency.js';
+import { REQUEST_RETENTION_MS, REQUESTS_MAX, TIME_MS_MAX } from '../../../src/service/catalog/limits.js';
+import type { Incarnation } from '../../../src/service/catalog/types.js';
+import { DELETE_EXPIRY_MS } from '../../../src/service/objectstore/limits.js';
 import type { Committed } from '../committed-log.js';
 import type { Invariant } from '../observer.js';
 

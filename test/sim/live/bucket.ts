@@ -1,5 +1,5 @@
 /** A bucket that answers at once. A test makes time pass, changes the bucket or fails a request in {@link LiveBucket.around}. */
-import type { Capabilities } from '../../../src/objectstore/object-store.js';
+import type { Capabilities } from '../../../src/service/objectstore/object-store.js';
 import { MemoryBucket } from '../../support/memory-bucket.js';
 
 export type Request = `${'list' | 'get' | 'put' | 'uploads'} ${string}`;

@@ -1,5 +1,5 @@
 /** What the earlier checks of a world could see, and so which losses a later one may and must report. */
-import type { StreamCheck } from '../../../src/reports/check/findings.js';
+import type { StreamCheck } from '../../../src/addons/reports/check/findings.js';
 import { dayOfKey, HOUR_MS } from './files.js';
 import { POLICY_KEY, PREFIX, type StreamState } from './stream-state.js';
 

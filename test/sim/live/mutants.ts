@@ -1,13 +1,13 @@
 /** Bugs in the check that the simulated writer must expose: one for each finding, and one for each rule against false alarms. */
 import { pathToFileURL } from 'node:url';
-import { SEVERITIES } from '../../../src/bucket-layout/live-format.js';
+import { SEVERITIES } from '../../../src/service/bucket-layout/live-format.js';
 import { buildSimulator } from '../build.js';
 import { ACTIVE_MUTANT, type Edit, type Mutant } from '../mutants/mutant.js';
 import { switchesFor } from '../mutants/switches.js';
 import type { runWorld } from './world.js';
 
 const edit = (file: string, find: string, replace: string): Edit => ({
-  file: `src/reports/check/${file}.ts`,
+  file: `src/addons/reports/check/${file}.ts`,
   find,
   replace,
 });

@@ -4,7 +4,7 @@
  * A fact is true if it does not come from an upload or a deletion that is under way. The check may report only facts that were
  * true at some moment. It must report those that were true all the time, unless a stated limit applies.
  */
-import type { CheckMemo, StreamCheck } from '../../../src/reports/check/findings.js';
+import type { CheckMemo, StreamCheck } from '../../../src/addons/reports/check/findings.js';
 import { DAY_MS, dayAt, dayOfKey, HOUR_MS, type DataFile, type Entry, type Policy } from './files.js';
 import type { Losses } from './losses.js';
 import { POLICY_KEY, PREFIX, type StreamState } from './stream-state.js';

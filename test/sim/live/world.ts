@@ -2,12 +2,12 @@
  * One world for the check: a few days of a stream's life, and three checks that share a memo. While a request of the check is
  * under way, time passes and the writer continues. Half of the worlds have accidents that damage the stream.
  */
-import { Lister } from '../../../src/reports/audit/lister.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
-import { checkStream } from '../../../src/reports/check/check-stream.js';
-import type { CheckMemo, StreamCheck } from '../../../src/reports/check/findings.js';
-import type { CheckDeps } from '../../../src/reports/check/options.js';
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { Lister } from '../../../src/service/audit/lister.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
+import { checkStream } from '../../../src/addons/reports/check/check-stream.js';
+import type { CheckMemo, StreamCheck } from '../../../src/addons/reports/check/findings.js';
+import type { CheckDeps } from '../../../src/addons/reports/check/options.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import type { Clock } from '../../../src/shared/clock.js';
 import { Prng } from '../prng.js';
 import { LiveBucket, type Request } from './bucket.js';

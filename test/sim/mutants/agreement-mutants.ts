@@ -1,11 +1,11 @@
 import type { Edit, Mutant } from './mutant.js';
 
-const HEALTH = 'src/node/parseable/session-health.ts';
-const JOB = 'src/purge/streams/purge-job.ts';
-const KEEPER = 'src/parseable/session-keeper.ts';
-const PERMISSION = 'src/parseable/sync/forget-permission.ts';
-const PLAN = 'src/parseable/sync/confirmation-plan.ts';
-const WORKER = 'src/parseable/sync/node-worker.ts';
+const HEALTH = 'src/service/node/parseable/session-health.ts';
+const JOB = 'src/service/purge/streams/purge-job.ts';
+const KEEPER = 'src/addons/parseable/session-keeper.ts';
+const PERMISSION = 'src/addons/parseable/sync/forget-permission.ts';
+const PLAN = 'src/addons/parseable/sync/confirmation-plan.ts';
+const WORKER = 'src/addons/parseable/sync/node-worker.ts';
 
 function mutant(name: string, about: string, ...edits: readonly Edit[]): Mutant {
   return { name, about, edits, world: 'absences' };
@@ -14,7 +14,7 @@ function mutant(name: string, about: string, ...edits: readonly Edit[]): Mutant 
 /** Each one breaks a rule of the agreement with Parseable's nodes (P14, P15). */
 export const AGREEMENT_MUTANTS: readonly Mutant[] = [
   mutant('helper-session-expires', 'Purges continue without a helper that has been away for its TTL.', {
-    file: 'src/node/leader/session-leases.ts',
+    file: 'src/service/node/leader/session-leases.ts',
     find: "holderOf(lease.record) !== 'helper'",
     replace: 'true',
   }),
@@ -43,17 +43,17 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     replace: 'wasClosed',
   }),
   mutant('released-node-gets-events', 'The gateway sends events to a node for which no purge waits.', {
-    file: 'src/parseable/gateway/upstreams.ts',
+    file: 'src/addons/parseable/gateway/upstreams.ts',
     find: 'each.isReleased || ',
     replace: '',
   }),
   mutant('release-never-ends', 'The gateway avoids a node that the helper has identified again.', {
-    file: 'src/parseable/gateway/released-nodes.ts',
+    file: 'src/addons/parseable/gateway/released-nodes.ts',
     find: 'isIdentified === true',
     replace: 'false',
   }),
   mutant('query-node-not-awaited', 'A name becomes free although a query node has not confirmed.', {
-    file: 'src/node/parseable/confirmations.ts',
+    file: 'src/service/node/parseable/confirmations.ts',
     find: " || record.nodeKind === 'QUERY'",
     replace: '',
   }),
@@ -114,7 +114,7 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     'delete-after-purged',
     'The helper mends a node that still has a purged stream by a delete, which hits the next stream.',
     {
-      file: 'src/parseable/sync/stale-streams.ts',
+      file: 'src/addons/parseable/sync/stale-streams.ts',
       find: '      this.#foundTotal += 1;',
       replace:
         'await this.#deps.node.forget({ scope: suspect.tombstone.prefix }, suspect.tombstone, signal);',
@@ -153,7 +153,7 @@ export const AGREEMENT_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant('two-helpers-work-at-once', 'The session of a second helper does not replace that of the first.', {
-    file: 'src/node/parseable/node-roster.ts',
+    file: 'src/service/node/parseable/node-roster.ts',
     find: 'record.id < held.id || ',
     replace: '',
   }),

@@ -1,15 +1,17 @@
 import type { Mutant } from './mutant.js';
 
-const COMPARISON = 'src/node/monitoring/bucket-comparison.ts';
-const MAJORITY = 'src/node/monitoring/bucket-majority.ts';
-const TOKENS = 'src/purge/store/bucket-tokens.ts';
-const WATCH = 'src/purge/store/store-watch.ts';
+const COMPARISON = 'src/service/node/monitoring/bucket-comparison.ts';
+const MAJORITY = 'src/service/node/monitoring/bucket-majority.ts';
+const TOKENS = 'src/service/purge/store/bucket-tokens.ts';
+const WATCH = 'src/service/purge/store/store-watch.ts';
 
 export const BUCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'doubt-about-the-bucket-ignored',
     about: 'A leader purges whatever the other voters have found (P9).',
-    edits: [{ file: 'src/node/engine.ts', find: '() => agreement.bucketDoubt', replace: '() => undefined' }],
+    edits: [
+      { file: 'src/service/node/engine.ts', find: '() => agreement.bucketDoubt', replace: '() => undefined' },
+    ],
     world: 'buckets',
   },
   {
@@ -23,7 +25,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     about: 'A running purge continues after the majority has moved (P9).',
     edits: [
       {
-        file: 'src/purge/pass/prefix-deletion.ts',
+        file: 'src/service/purge/pass/prefix-deletion.ts',
         find: 'cluster.bucketDoubt() !== undefined',
         replace: 'false',
       },
@@ -128,7 +130,7 @@ export const BUCKET_MUTANTS: readonly Mutant[] = [
     about: 'A purge lists the empty bucket of a server that has lost its volume, and reports PURGED (P4).',
     edits: [
       {
-        file: 'src/purge/streams/purge-job.ts',
+        file: 'src/service/purge/streams/purge-job.ts',
         find: ', assertSameBucket(attempt.deletion)',
         replace: '',
       },

@@ -6,7 +6,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A stream can be undeleted after some of its objects were deleted (C2).',
     edits: [
       {
-        file: 'src/catalog/lifecycle.ts',
+        file: 'src/service/catalog/lifecycle.ts',
         find: '    undelete: PURGE_STARTED,',
         replace: "    undelete: move('ACTIVE', 'UNDELETED'),",
       },
@@ -17,7 +17,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A stream can be undeleted after its nodes were asked to forget it (C2, P3).',
     edits: [
       {
-        file: 'src/catalog/lifecycle.ts',
+        file: 'src/service/catalog/lifecycle.ts',
         find: '    undelete: DRAIN_STARTED,',
         replace: "    undelete: move('ACTIVE', 'UNDELETED'),",
       },
@@ -28,14 +28,14 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'beginDrain is accepted for a stream that is ACTIVE again (C2).',
     edits: [
       {
-        file: 'src/catalog/lifecycle.ts',
+        file: 'src/service/catalog/lifecycle.ts',
         find: `    undelete: refuse('STREAM_NOT_DELETED', 'is ACTIVE; there is nothing to undelete'),
     beginDrain: NOT_DELETED,`,
         replace: `    undelete: refuse('STREAM_NOT_DELETED', 'is ACTIVE; there is nothing to undelete'),
     beginDrain: move('PURGING', 'PURGE_STARTED'),`,
       },
       {
-        file: 'src/purge/streams/due-time.ts',
+        file: 'src/service/purge/streams/due-time.ts',
         find: "    case 'ACTIVE':\n    case 'PURGED':\n      return NEVER;",
         replace: "    case 'PURGED':\n      return NEVER;\n    case 'ACTIVE':",
       },
@@ -46,7 +46,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A repeated request id is not recognised (AIP-155; fluree/db #1839).',
     edits: [
       {
-        file: 'src/catalog/apply.ts',
+        file: 'src/service/catalog/apply.ts',
         find: 'if (known === undefined) return',
         replace: 'if (known === undefined || known !== null) return',
       },
@@ -57,7 +57,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'Apply uses the clock of its own machine (C3; Redpanda’s grace period).',
     edits: [
       {
-        file: 'src/catalog/apply.ts',
+        file: 'src/service/catalog/apply.ts',
         find: 'const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs);',
         replace:
           'const nowMs = Math.max(Math.min(envelope.stampMs, TIME_MS_MAX), before.committedTimeMs) + Math.floor(performance.now() * 1_000) % 7;',
@@ -69,7 +69,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A prefix can be reassigned before its last owner was purged (C1).',
     edits: [
       {
-        file: 'src/catalog/streams/ownership.ts',
+        file: 'src/service/catalog/streams/ownership.ts',
         find: "if (own.ownerLive) return overlapWith(reader, claim, liveOwnerOf(own), 'equal');",
         replace: '',
       },
@@ -80,7 +80,7 @@ export const CATALOG_MUTANTS: readonly Mutant[] = [
     about: 'A purged prefix can be reassigned while delete requests for it may still land (P11).',
     edits: [
       {
-        file: 'src/catalog/streams/ownership.ts',
+        file: 'src/service/catalog/streams/ownership.ts',
         find: 'if (isFenced(own.fencedUntilMs, nowMs)) return fenced(claim, claim.prefix, own.fencedUntilMs);',
         replace: '',
       },

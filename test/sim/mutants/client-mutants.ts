@@ -33,7 +33,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
       'A node that is cut off keeps its watches. Their sessions never see a tombstone, and hold up every purge.',
     edits: [
       {
-        file: 'src/node/calls/freshness.ts',
+        file: 'src/service/node/calls/freshness.ts',
         find: 'return this.#checks - this.#confirmedCheck <= MISSED_CHECKS_MAX;',
         replace: 'return true;',
       },

@@ -9,7 +9,7 @@ const mutant = (name: string, about: string, edit: Edit): Mutant => ({
 
 export const DISK_MUTANTS: readonly Mutant[] = [
   mutant('leader-leaves-an-equally-slow-disk', 'A leader steps down although no other disk is faster.', {
-    file: 'src/node/engine.ts',
+    file: 'src/service/node/engine.ts',
     find: 'laggingLeader.measureMs()',
     replace: 'writer.inFlightMs',
   }),
@@ -17,29 +17,29 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     'leader-stays-on-a-hung-disk',
     'A leader that cannot write keeps sending heartbeats (etcd #13527).',
     {
-      file: 'src/node/engine.ts',
+      file: 'src/service/node/engine.ts',
       find: 'laggingLeader.measureMs()',
       replace: '0',
     },
   ),
   mutant('elections-never-wait-longer', 'Each election times out before its votes are on disk.', {
-    file: 'src/raft/state.ts',
+    file: 'src/service/raft/state.ts',
     find: ' * 2 ** doublings',
     replace: '',
   }),
   mutant('stalled-voter-counts-for-a-change', 'R28: a removal leaves a majority that cannot store.', {
-    file: 'src/raft/leader-membership.ts',
+    file: 'src/service/raft/leader-membership.ts',
     find: 'voters.length - problems.length',
     replace:
       'voters.length - problems.length + voters.filter(({ id }) => state.stalledMembers.includes(id)).length',
   }),
   mutant('stalled-voter-is-the-successor', 'A leader chooses a successor that cannot store its vote.', {
-    file: 'src/node/membership/member-services.ts',
+    file: 'src/service/node/membership/member-services.ts',
     find: '.filter((id) => this.whyCannotServe(id) === undefined)',
     replace: '',
   }),
   mutant('idle-disk-is-never-tested', 'The status of a disk is as old as the latest write of a client.', {
-    file: 'src/node/monitoring/member-disks.ts',
+    file: 'src/service/node/monitoring/member-disks.ts',
     find: 'if (writer.idleMs >= testAfterMs) writer.requestTest();',
     replace: '',
   }),
@@ -47,7 +47,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     'log-dropped-after-a-snapshot',
     'The leader drops the entries that a follower needs after its snapshot.',
     {
-      file: 'src/node/engine.ts',
+      file: 'src/service/node/engine.ts',
       find: 'if (ok) catchUps.begin(to, index);',
       replace: '',
     },

@@ -5,9 +5,9 @@
 import { mutant } from './guard-mutants.js';
 import type { Edit, Mutant } from './mutant.js';
 
-const PRUNE = 'src/backup/prune.ts';
-const ABORTS = 'src/purge/pass/abort-uploads.ts';
-const SCRATCH = 'src/objectstore/s3/scratch.ts';
+const PRUNE = 'src/service/backup/prune.ts';
+const ABORTS = 'src/service/purge/pass/abort-uploads.ts';
+const SCRATCH = 'src/service/objectstore/s3/scratch.ts';
 
 const abortWithoutGate = (state: 'PURGING' | 'PURGED'): Edit => ({
   file: ABORTS,
@@ -16,13 +16,13 @@ const abortWithoutGate = (state: 'PURGING' | 'PURGED'): Edit => ({
 });
 
 const ANY_LISTED_KEY_ACCEPTED: Edit = {
-  file: 'src/objectstore/s3/listing-answer.ts',
+  file: 'src/service/objectstore/s3/listing-answer.ts',
   find: 'if (key.startsWith(this.#prefix)) return key;',
   replace: "if (key !== '') return key;",
 };
 
 const STRAY_KEY_ACCEPTED: Edit = {
-  file: 'src/objectstore/lister.ts',
+  file: 'src/service/objectstore/lister.ts',
   find: 'if (stray !== undefined) throw',
   replace: 'if (false) throw',
 };
@@ -32,7 +32,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'adoption-of-an-occupied-prefix',
     'A complete stream, a backup or a dot folder is adopted as DELETED.',
     {
-      file: 'src/reports/audit/adoption.ts',
+      file: 'src/service/audit/adoption.ts',
       find: "occupant: occupant === undefined ? 'none' : 'other',",
       replace: "occupant: 'none',",
     },
@@ -41,7 +41,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'number-taken-for-a-proof',
     'A folder of another program is residue, because its name is a past log index.',
     {
-      file: 'src/reports/audit/adoption.ts',
+      file: 'src/service/audit/adoption.ts',
       find: '(await deps.catalog.hasReceipt(prefix, signal))',
       replace: 'true',
     },
@@ -50,7 +50,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'older-folder-purged-with-a-new-stream',
     'A stream gets the number of a folder of another program, and its purge deletes that folder.',
     {
-      file: 'src/purge/evidence/findings.ts',
+      file: 'src/service/purge/evidence/findings.ts',
       find: 'rules.isInOlderNumberedFolder(relative, writtenMs, isCurrent)',
       replace: 'false',
     },
@@ -79,7 +79,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
     'backup-from-the-future-counts',
     'A backup that a wrong clock has named pushes out one of the newest.',
     {
-      file: 'src/backup/schedule.ts',
+      file: 'src/service/backup/schedule.ts',
       find: 'backupsUntil(saved.atMs, clusterId,',
       replace: 'backupsUntil(Infinity, clusterId,',
     },
@@ -113,7 +113,7 @@ export const GATE_MUTANTS: readonly Mutant[] = [
   mutant(
     'probe-aborts-what-is-listed',
     'The probe aborts old uploads of streams on a server that ignores the prefix of a listing.',
-    { file: 'src/objectstore/s3/probe.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
+    { file: 'src/service/objectstore/s3/probe.ts', find: 'if (isScratch && upload', replace: 'if (upload' },
     STRAY_KEY_ACCEPTED,
     ANY_LISTED_KEY_ACCEPTED,
   ),

@@ -1,12 +1,12 @@
 import type { Mutant } from './mutant.js';
 
-const CALLER = 'src/parseable/gateway/caller.ts';
-const DELETE = 'src/parseable/gateway/delete-stream.ts';
-const DECIDE = 'src/parseable/gateway/decide.ts';
-const LATE = 'src/parseable/gateway/late-events.ts';
-const LINK = 'src/parseable/gateway/catalog-link.ts';
-const RETENTION = 'src/parseable/gateway/retention.ts';
-const FOLLOW = 'src/parseable/compare/stream-actions.ts';
+const CALLER = 'src/addons/parseable/gateway/caller.ts';
+const DELETE = 'src/addons/parseable/gateway/delete-stream.ts';
+const DECIDE = 'src/addons/parseable/gateway/decide.ts';
+const LATE = 'src/addons/parseable/gateway/late-events.ts';
+const LINK = 'src/addons/parseable/gateway/catalog-link.ts';
+const RETENTION = 'src/addons/parseable/gateway/retention.ts';
+const FOLLOW = 'src/addons/parseable/compare/stream-actions.ts';
 
 const IGNORES_DENIAL = {
   find: "if (allowed.kind !== 'allowed') return allowed;",
@@ -29,7 +29,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-creates-without-permission',
     about: 'The gateway creates or adopts a stream for a caller whom Parseable has refused.',
-    edits: [{ file: 'src/parseable/gateway/create-stream.ts', ...IGNORES_DENIAL }],
+    edits: [{ file: 'src/addons/parseable/gateway/create-stream.ts', ...IGNORES_DENIAL }],
   },
   {
     name: 'gateway-ignores-holds',
@@ -104,7 +104,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
       "A deleted name is created again with another prefix, and the gateway forwards events to the deleted stream's prefix.",
     edits: [
       {
-        file: 'src/parseable/gateway/stream-states.ts',
+        file: 'src/addons/parseable/gateway/stream-states.ts',
         find: '(incarnation) => incarnation.hasParseablePrefix',
         replace: '() => false',
       },
@@ -175,7 +175,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
       'A stream passes its point of no return before a gateway that accepts its events has heard of the delete (P14).',
     edits: [
       {
-        file: 'src/node/parseable/session-health.ts',
+        file: 'src/service/node/parseable/session-health.ts',
         find: ' ?? unheardDelete(health, stream)',
         replace: '',
       },
@@ -189,12 +189,14 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'drain-overtakes-the-record-of-events',
     about: 'Events that are recorded after the last look do not stop the point of no return (P14).',
-    edits: [{ file: 'src/catalog/purges/commands.ts', find: 'refusedWhileInUse(before) ??', replace: '' }],
+    edits: [
+      { file: 'src/service/catalog/purges/commands.ts', find: 'refusedWhileInUse(before) ??', replace: '' },
+    ],
   },
   {
     name: 'undelete-keeps-the-record-of-events',
     about: 'The next delete of the stream waits for a decision about events that it has not received.',
-    edits: [{ file: 'src/catalog/streams/commands.ts', find: 'lateEvents: undefined,', replace: '' }],
+    edits: [{ file: 'src/service/catalog/streams/commands.ts', find: 'lateEvents: undefined,', replace: '' }],
   },
   {
     name: 'gateway-misses-a-discard',
@@ -245,7 +247,7 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
       'A deleted name is created again with another prefix, and the purge begins although the node holds the stream (P3).',
     edits: [
       {
-        file: 'src/parseable/catalog-access.ts',
+        file: 'src/addons/parseable/catalog-access.ts',
         find: 'current?.stream.prefix === prefix',
         replace: 'current !== undefined',
       },

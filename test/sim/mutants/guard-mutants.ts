@@ -5,18 +5,18 @@ export function mutant(name: string, about: string, ...edits: Mutant['edits']): 
   return { name, about, edits, world: 'guarded' };
 }
 
-const GUARDS = 'src/catalog/guards/rules.ts';
-const GUARD_COMMANDS = 'src/catalog/guards/commands.ts';
-const STREAM_COMMANDS = 'src/catalog/streams/commands.ts';
-const INCARNATIONS = 'src/catalog/streams/incarnations.ts';
-const BY_NAME = 'src/node/calls/by-name.ts';
+const GUARDS = 'src/service/catalog/guards/rules.ts';
+const GUARD_COMMANDS = 'src/service/catalog/guards/commands.ts';
+const STREAM_COMMANDS = 'src/service/catalog/streams/commands.ts';
+const INCARNATIONS = 'src/service/catalog/streams/incarnations.ts';
+const BY_NAME = 'src/service/node/calls/by-name.ts';
 
 export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'limits-check-only-the-name',
     "A limited principal gives its stream another tenant's prefix, and has it purged.",
     {
-      file: 'src/server/security/principal-limits.ts',
+      file: 'src/service/server/security/principal-limits.ts',
       find: 'if (isExtra(streams, prefix) || isInFolders(streams, tenant, prefix)) return;',
       replace: 'if (prefix !== undefined) return;',
     },
@@ -25,7 +25,7 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     'new-writes-discarded-by-an-operator',
     'An operator discards new writes although a policy reserves that for admins.',
     {
-      file: 'src/catalog/execute.ts',
+      file: 'src/service/catalog/execute.ts',
       find: 'refusedWithoutAdmin(context, command) ?? retryPurge(context, command)',
       replace: 'retryPurge(context, command)',
     },
@@ -34,13 +34,13 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     'limited-principal-resumes-anything',
     "A limited principal pauses and resumes other tenants' purges.",
     {
-      file: 'src/server/methods.ts',
+      file: 'src/service/server/methods.ts',
       find: 'if (target) requireStream(principal, target);',
       replace: 'if (target) return;',
     },
   ),
   mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', {
-    file: 'src/catalog/purges/commands.ts',
+    file: 'src/service/catalog/purges/commands.ts',
     find: "!command.paused || !hasFeature(context.reader, 'pauseReason')",
     replace: "!hasFeature(context.reader, 'pauseReason')",
   }),
@@ -64,7 +64,7 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant('grace-ended-by-an-operator', 'An operator ends a grace period.', {
-    file: 'src/server/methods.ts',
+    file: 'src/service/server/methods.ts',
     find: "EndGracePeriod: { permission: 'administer'",
     replace: "EndGracePeriod: { permission: 'operate'",
   }),
@@ -149,18 +149,18 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     'request-id-of-another-principal',
     "A principal's request is refused because another one has used its id.",
     {
-      file: 'src/catalog/apply.ts',
+      file: 'src/service/catalog/apply.ts',
       find: 'findRequest(context.reader, requestId, by)',
       replace: 'findRequest(context.reader, requestId, undefined)',
     },
   ),
   mutant('session-delays-other-tenants', "One tenant's silent session stops all purges.", {
-    file: 'src/node/leader/session-group.ts',
+    file: 'src/service/node/leader/session-group.ts',
     find: 'return isInScope(this.#scope, purge);',
     replace: 'return isInScope(undefined, purge);',
   }),
   mutant('purge-without-a-receipt', 'A purge leaves no receipt (C8).', {
-    file: 'src/catalog/purges/commands.ts',
+    file: 'src/service/catalog/purges/commands.ts',
     find: 'if (!readMeta(reader).hasGuards) return outcome;',
     replace: 'if (readMeta(reader).hasGuards) return outcome;',
   }),

@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { temporaryDirectory, type TemporaryDirectory } from '../../unit/storage/temporary-directory.js';
+import {
+  temporaryDirectory,
+  type TemporaryDirectory,
+} from '../../unit/service/storage/temporary-directory.js';
 import { hunt, type Hunt } from './hunt.js';
 
 let lastHits: TemporaryDirectory;

@@ -1,10 +1,10 @@
 /** Bugs in the last look before a purge (P14), and in what a sweep takes for a late upload (P8). `scenes/stories.ts` has their stories. */
 import type { Mutant } from './mutant.js';
 
-const LAST_LOOK = 'src/purge/streams/last-look.ts';
-const OUTAGES = 'src/node/leader/outages.ts';
-const RULES = 'src/purge/evidence/rules.ts';
-const FINDINGS = 'src/purge/evidence/findings.ts';
+const LAST_LOOK = 'src/service/purge/streams/last-look.ts';
+const OUTAGES = 'src/service/node/leader/outages.ts';
+const RULES = 'src/service/purge/evidence/rules.ts';
+const FINDINGS = 'src/service/purge/evidence/findings.ts';
 
 function mutant(name: string, about: string, ...edits: Mutant['edits']): Mutant {
   return { name, about, edits, world: 'scenes' };
@@ -34,7 +34,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'standalone-node-empties-data-of-others',
     'A delete without a grace period gets no look, and a standalone node empties a folder with data of others.',
     {
-      file: 'src/purge/streams/scheduler.ts',
+      file: 'src/service/purge/streams/scheduler.ts',
       find: 'if (!(await this.#passesLook(look, slot))) return;',
       replace:
         'if (stream.purgeAfterMs !== stream.deleteTimeMs && !(await this.#passesLook(look, slot))) return;',
@@ -54,7 +54,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'grace-period-begins-by-one-clock',
     "A grace period ends when the only member's slow clock is corrected.",
     {
-      file: 'src/purge/streams/delete-times.ts',
+      file: 'src/service/purge/streams/delete-times.ts',
       find: 'if (!isWrong) return;',
       replace: 'if (!isAhead) return;',
     },
@@ -70,7 +70,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     replace: 'if (!stream.purge.discardNewWrites && isTooEarlyForStore(env, stream))',
   }),
   mutant('outage-ends-grace-period', 'A stream is purged before anybody can undelete it after an outage.', {
-    file: 'src/purge/streams/scheduler.ts',
+    file: 'src/service/purge/streams/scheduler.ts',
     find: 'if (await extendAfterOutage(this.#env, stream)) return false;',
     replace: '',
   }),
@@ -80,7 +80,7 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     replace: 'gapMs === Infinity',
   }),
   mutant('election-taken-for-an-outage', 'Every new leader moves the deadlines that it finds.', {
-    file: 'src/node/engine.ts',
+    file: 'src/service/node/engine.ts',
     find: 'parts.core.leader !== undefined) parts.outages',
     replace: "parts.core.role === 'leader') parts.outages",
   }),
@@ -97,13 +97,13 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     'purge-on-a-copy',
     'A purge begins although a session has reported that its node uses another store.',
     {
-      file: 'src/node/leader/purge-waits.ts',
+      file: 'src/service/node/leader/purge-waits.ts',
       find: 'this.#nodes.objectionTo(stream)',
       replace: 'undefined',
     },
   ),
   mutant('look-at-the-first-range', 'The look divides a prefix into ranges, and lists only the first.', {
-    file: 'src/purge/pass/range-listing.ts',
+    file: 'src/service/purge/pass/range-listing.ts',
     find: 'for (const each of ranges) this.#begin(each, each.after);',
     replace: '',
   }),

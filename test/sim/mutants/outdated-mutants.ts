@@ -5,16 +5,16 @@ function mutant(name: string, about: string, ...edits: Edit[]): Mutant {
   return { name, about, edits, world: 'recovery' };
 }
 
-const RECOVERY = 'src/catalog/cluster/recovery.ts';
-const WRITERS = 'src/server/recovery/writers.ts';
-const WITNESSES = 'src/backup/witnesses.ts';
-const HISTORY = 'src/purge/rollback/history-check.ts';
-const MARKER = 'src/purge/rollback/marker-evidence.ts';
-const FINISH = 'src/server/recovery/finish.ts';
+const RECOVERY = 'src/service/catalog/cluster/recovery.ts';
+const WRITERS = 'src/service/server/recovery/writers.ts';
+const WITNESSES = 'src/service/backup/witnesses.ts';
+const HISTORY = 'src/service/purge/rollback/history-check.ts';
+const MARKER = 'src/service/purge/rollback/marker-evidence.ts';
+const FINISH = 'src/service/server/recovery/finish.ts';
 
 export const OUTDATED_MUTANTS: readonly Mutant[] = [
   mutant('lost-entries-only-pause', 'Lost committed entries cause an ordinary pause, and no recovery.', {
-    file: 'src/node/monitoring/lost-entries.ts',
+    file: 'src/service/node/monitoring/lost-entries.ts',
     find: '      markOutdated(',
     replace: '      ((reason) => ({ ...markOutdated(reason), isOutdated: undefined }))(',
   }),
@@ -60,7 +60,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'bucket-taken-back-unnoticed',
     'An old catalog takes the bucket back before its look has read the marker.',
     {
-      file: 'src/purge/store/ownership-marker.ts',
+      file: 'src/service/purge/store/ownership-marker.ts',
       find: 'await this.#deps.identity?.foundSuccessor(marker.clusterId);',
       replace: ';',
     },
@@ -95,7 +95,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     },
   ),
   mutant('default-prefix-repeats', 'A new stream gets the folder of a lost one.', {
-    file: 'src/server/streams/stream-writes.ts',
+    file: 'src/service/server/streams/stream-writes.ts',
     find: 'request.checkPrefix || isRecovering',
     replace: 'request.checkPrefix',
   }),
@@ -103,7 +103,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'session-outlives-a-rollback',
     'A writer keeps its session, and with it its view of the lost history.',
     {
-      file: 'src/node/leader/session-service.ts',
+      file: 'src/service/node/leader/session-service.ts',
       find: 'isOutdatedSession(this.#deps.storage.catalog, held)',
       replace: 'false',
     },
@@ -119,7 +119,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     replace: "Promise.resolve('recent')",
   }),
   mutant('all-is-well-before-the-check', 'A leader reports no alarm while it looks for a newer backup.', {
-    file: 'src/node/status/cluster-calls.ts',
+    file: 'src/service/node/status/cluster-calls.ts',
     find: 'this.#deps.historyObstacle?.();',
     replace: 'undefined;',
   }),
@@ -127,7 +127,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'helper-deletes-before-the-check',
     'The helper makes a standalone node delete a stream without a recent look of the leader.',
     {
-      file: 'src/server/purges/handlers.ts',
+      file: 'src/service/server/purges/handlers.ts',
       find: 'await history.refresh(storeWaitMs(caller), caller.signal)',
       replace: "'recent'",
     },
@@ -171,7 +171,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     replace: '!stream',
   }),
   mutant('resume-ends-the-alarm', 'The cluster says that all is well once the writers work again.', {
-    file: 'src/node/status/recovery-alarms.ts',
+    file: 'src/service/node/status/recovery-alarms.ts',
     find: "if (phase === 'none') return [];",
     replace: "if (phase !== 'writersWait') return [];",
   }),
@@ -179,7 +179,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'resume-hides-lost-streams',
     "After a rollback and the resume, the audit takes a lost stream for another program's folder.",
     {
-      file: 'src/catalog/streams/ownership.ts',
+      file: 'src/service/catalog/streams/ownership.ts',
       find: "(phase === 'unfinished' && own.owner === undefined)",
       replace: 'false',
     },
@@ -188,7 +188,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'backups-of-the-predecessor-ignored',
     'A restored cluster does not notice that a newer backup exists.',
     {
-      file: 'src/backup/lacking-backups.ts',
+      file: 'src/service/backup/lacking-backups.ts',
       find: 'LACKS[origin(backup)][state].some(',
       replace: "(origin(backup) === 'own' || state !== 'healthy') && LACKS[origin(backup)][state].some(",
     },
@@ -197,7 +197,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'second-restore-hides-a-backup',
     'Only the last restore of a recovery is compared with the backups.',
     {
-      file: 'src/backup/lacking-backups.ts',
+      file: 'src/service/backup/lacking-backups.ts',
       find: 'after < revision && revision < upTo',
       replace: 'false',
     },
@@ -229,7 +229,7 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     'delete-marker-taken-for-a-successor',
     "The markers of a standalone node's delete end an inherited purge, and all versions stay.",
     {
-      file: 'src/purge/pass/listing.ts',
+      file: 'src/service/purge/pass/listing.ts',
       find: 'if (!isDeleteMarker) deletion',
       replace: 'deletion',
     },

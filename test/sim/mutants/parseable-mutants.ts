@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.js';
 
-const CHECK = 'src/parseable/sync/forget-permission.ts';
-const MARKER = 'src/purge/streams/writers-delete.ts';
+const CHECK = 'src/addons/parseable/sync/forget-permission.ts';
+const MARKER = 'src/service/purge/streams/writers-delete.ts';
 
 /** Bugs that harm an unpatched Parseable. */
 export const PARSEABLE_MUTANTS: readonly Mutant[] = [
@@ -11,7 +11,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'The helper makes nodes forget a stream that can still be undeleted. Staged and listed data is lost.',
     edits: [
       {
-        file: 'src/parseable/catalog-step.ts',
+        file: 'src/addons/parseable/catalog-step.ts',
         find: "    case 'ACTIVE':\n    case 'DELETED':\n",
         replace: "    case 'DELETED':\n      return { kind: 'draining', tombstone };\n    case 'ACTIVE':\n",
       },
@@ -30,7 +30,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about: 'A sweep deletes a life that the writer began after PURGED, as if it were residue (P12).',
     edits: [
       {
-        file: 'src/purge/evidence/rules.ts',
+        file: 'src/service/purge/evidence/rules.ts',
         find: "return counts('newIncarnation', stream);",
         replace: "return counts('newIncarnation', stream) && stream.state !== 'PURGED';",
       },
@@ -42,7 +42,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
     about: 'A node stays drained although clients make it load the stream again (P3).',
     edits: [
       {
-        file: 'src/node/leader/session-barrier.ts',
+        file: 'src/service/node/leader/session-barrier.ts',
         find: 'return this.#isDrained(purge) && this.#naming(incarnation, purge).length === 0;',
         replace: 'return this.#isDrained(purge);',
       },
@@ -55,7 +55,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'The helper reports a node as drained when it has forgotten the stream, although uploads and new events may be on the way (P3).',
     edits: [
       {
-        file: 'src/parseable/sync/forget-plan.ts',
+        file: 'src/addons/parseable/sync/forget-plan.ts',
         find: 'askedMs >= task.quietSinceMs + uploadDeadlineMs',
         replace: 'askedMs >= task.quietSinceMs',
       },
@@ -93,7 +93,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'The helper takes 202 for a node that did not hold the stream, and does not begin the upload deadline again (P3).',
     edits: [
       {
-        file: 'src/parseable/parseable-node.ts',
+        file: 'src/addons/parseable/parseable-node.ts',
         find: 'answer.status < 300) return true;',
         replace: 'answer.status < 300) return answer.status === 200;',
       },
@@ -153,7 +153,11 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'A standalone node has emptied the prefix, and the receipt says that exactly 0 objects were deleted.',
     edits: [
       { file: CHECK, find: 'await this.#deps.amender.recordContents(tombstone, signal);', replace: '' },
-      { file: 'src/purge/streams/purge-job.ts', find: 'totals.objectsDeleted > 0 ||', replace: 'true ||' },
+      {
+        file: 'src/service/purge/streams/purge-job.ts',
+        find: 'totals.objectsDeleted > 0 ||',
+        replace: 'true ||',
+      },
     ],
     world: 'parseable',
   },
@@ -163,7 +167,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'A purge begins without a node that was given up, and its receipt does not name the events on that node.',
     edits: [
       {
-        file: 'src/catalog/purges/given-up-nodes.ts',
+        file: 'src/service/catalog/purges/given-up-nodes.ts',
         find: 'incarnation < givenUpRevision',
         replace: 'false',
       },
@@ -176,7 +180,7 @@ export const PARSEABLE_MUTANTS: readonly Mutant[] = [
       'An ingest node restarts after its drain and keeps the stream. It cannot record the events of the next one.',
     edits: [
       {
-        file: 'src/node/parseable/confirmations.ts',
+        file: 'src/service/node/parseable/confirmations.ts',
         find: "record.nodeKind === 'INGEST' || ",
         replace: '',
       },

@@ -12,15 +12,15 @@ function mutant(
   return { name, about, edits: [{ file, find, replace }, ...more], world: 'protections' };
 }
 
-const RECORDER = 'src/backup/recorder.ts';
-const MISSING = 'src/backup/missing-protections.ts';
-const RECORDED = 'src/server/recovery/recorded.ts';
+const RECORDER = 'src/service/backup/recorder.ts';
+const MISSING = 'src/service/backup/missing-protections.ts';
+const RECORDED = 'src/service/server/recovery/recorded.ts';
 
 export const PROTECTION_MUTANTS: readonly Mutant[] = [
   mutant(
     'answer-before-the-record',
     'A hold is answered before its generation file is saved.',
-    'src/backup/leader-backups.ts',
+    'src/service/backup/leader-backups.ts',
     'if (term.recorder.isCurrent) return undefined;',
     'if (term.recorder) return undefined;',
   ),
@@ -41,7 +41,7 @@ export const PROTECTION_MUTANTS: readonly Mutant[] = [
   mutant(
     'file-before-its-generation',
     'The file is saved before its generation is committed, and accuses a healthy catalog.',
-    'src/backup/witnesses.ts',
+    'src/service/backup/witnesses.ts',
     "await this.#deps.propose({ kind: 'raiseGeneration', generation });",
     "void delay(this.#deps.clock, 50).then(() => this.#deps.propose({ kind: 'raiseGeneration', generation })).catch(() => undefined);",
   ),

@@ -2,16 +2,16 @@
 import { mutant } from './guard-mutants.js';
 import type { Mutant } from './mutant.js';
 
-const LAST_LOOK = 'src/purge/streams/last-look.ts';
-const RULES = 'src/purge/evidence/rules.ts';
-const FINDINGS = 'src/purge/evidence/findings.ts';
+const LAST_LOOK = 'src/service/purge/streams/last-look.ts';
+const RULES = 'src/service/purge/evidence/rules.ts';
+const FINDINGS = 'src/service/purge/evidence/findings.ts';
 
 export const RECOVERY_MUTANTS: readonly Mutant[] = [
   mutant(
     'lost-undelete-only-below-chosen-prefixes',
     'After a restore, a revived stream with a default prefix is purged (P10).',
     {
-      file: 'src/catalog/cluster/after-restore.ts',
+      file: 'src/service/catalog/cluster/after-restore.ts',
       find: "stream.state === 'DELETED' &&",
       replace: "stream.state === 'DELETED' && stream.prefixReusable &&",
     },

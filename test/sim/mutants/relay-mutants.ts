@@ -1,9 +1,9 @@
 import type { Mutant } from './mutant.js';
 
-const CALL = 'src/server/sessions/keep-alive-call.ts';
-const RELAY = 'src/server/sessions/keep-alive-relay.ts';
-const WIRE = 'src/server/sessions/relay-call.ts';
-const SERVICE = 'src/node/leader/session-service.ts';
+const CALL = 'src/service/server/sessions/keep-alive-call.ts';
+const RELAY = 'src/service/server/sessions/keep-alive-relay.ts';
+const WIRE = 'src/service/server/sessions/relay-call.ts';
+const SERVICE = 'src/service/node/leader/session-service.ts';
 
 export const RELAY_MUTANTS: readonly Mutant[] = [
   {

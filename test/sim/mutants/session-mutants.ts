@@ -6,7 +6,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     about: 'A purge begins immediately after its drain, although sessions may still upload (P3).',
     edits: [
       {
-        file: 'src/node/leader/session-barrier.ts',
+        file: 'src/service/node/leader/session-barrier.ts',
         find: '    if (this.#isFree(incarnation, wanted)) {',
         replace: '    if (incarnation > 0) {',
       },
@@ -18,7 +18,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
       'A purge begins when a helper has seen the tombstone, although its node still holds the stream (P3).',
     edits: [
       {
-        file: 'src/node/leader/session-group.ts',
+        file: 'src/service/node/leader/session-group.ts',
         find: 'this.#countsDeletes ? purge.tombstoneRevision : purge.drainRevision',
         replace: 'purge.tombstoneRevision',
       },
@@ -31,12 +31,12 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
       'Uploads that a session allowed before it expired are not waited for (P3; thesis §6.3 has no such uploads).',
     edits: [
       {
-        file: 'src/catalog/sessions/commands.ts',
+        file: 'src/service/catalog/sessions/commands.ts',
         find: 'const settledAfterMs = nowMs + leaseLeftMs + before.uploadDeadlineMs;',
         replace: 'const settledAfterMs = nowMs;',
       },
       {
-        file: 'src/node/leader/session-leases.ts',
+        file: 'src/service/node/leader/session-leases.ts',
         find: 'leaseOverMs(record, known, nowMs)) + record.uploadDeadlineMs',
         replace: 'leaseOverMs(record, known, nowMs))',
       },
@@ -69,7 +69,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     about: 'A leader that was deposed refuses a session without confirming its leadership (P3).',
     edits: [
       {
-        file: 'src/node/leader/session-service.ts',
+        file: 'src/service/node/leader/session-service.ts',
         find: '    await this.#rounds.answer();\n    return judge();',
         replace: '    return judge();',
       },

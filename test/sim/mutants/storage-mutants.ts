@@ -6,7 +6,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'The term is stored, but not the vote in it (Raft paper, figure 2; liferaft).',
     edits: [
       {
-        file: 'src/storage/durable-node-storage.ts',
+        file: 'src/service/storage/durable-node-storage.ts',
         find: 'const hardState = batch.hardState ?? this.#hardState;',
         replace: 'const hardState = { ...(batch.hardState ?? this.#hardState), votedFor: undefined };',
       },
@@ -17,7 +17,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'The log is written without a sync, and a power failure loses acknowledged entries.',
     edits: [
       {
-        file: 'src/storage/journal/journal.ts',
+        file: 'src/service/storage/journal/journal.ts',
         find: 'await writeCopies(this.#files, record, this.#identity);',
         replace: 'void writeCopies(this.#files, record, this.#identity);',
       },
@@ -29,7 +29,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'A record has only one copy. A flipped bit in the last one looks like a torn write, and acknowledged entries are lost (S2).',
     edits: [
       {
-        file: 'src/storage/journal/journal.ts',
+        file: 'src/service/storage/journal/journal.ts',
         find: 'await Promise.all([write(first, copy), write(second, copy)]);',
         replace: 'await write(first, copy);',
       },
@@ -40,7 +40,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'A segment is overwritten before its records are durable in the database (S2).',
     edits: [
       {
-        file: 'src/storage/journal/journal.ts',
+        file: 'src/service/storage/journal/journal.ts',
         find: 'this.#releasing = this.#deps.release(this.#lastSequence);',
         replace: 'this.#releasing = Promise.resolve();',
       },
@@ -52,12 +52,12 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'Each record of a split batch has the commit index of the whole batch. After a crash between them, the node never starts again.',
     edits: [
       {
-        file: 'src/storage/journal/split-batch.ts',
+        file: 'src/service/storage/journal/split-batch.ts',
         find: 'close(Math.min(hardState.commitIndex, entry.index - 1));',
         replace: 'close(hardState.commitIndex);',
       },
       {
-        file: 'src/storage/journal/replay.ts',
+        file: 'src/service/storage/journal/replay.ts',
         find: 'if (last === undefined) return false;',
         replace: 'if (last === undefined || lastIndex >= 0) return false;',
       },
@@ -69,12 +69,12 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'The second copy of a record follows the first. One run of zeros removes both, and acknowledged entries with them (S2).',
     edits: [
       {
-        file: 'src/storage/journal/layout.ts',
+        file: 'src/service/storage/journal/layout.ts',
         find: '{ file: other(segment), block: block + fileBlocks / 2 }',
         replace: '{ file: segment, block: block + copyBlocks }',
       },
       {
-        file: 'src/storage/journal/layout.ts',
+        file: 'src/service/storage/journal/layout.ts',
         find: '(place.layout === LAYOUT.adjacent ? 2 : 1) * copyBlocks',
         replace: '2 * copyBlocks',
       },
@@ -85,7 +85,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'Journal files that were cut to the same length are accepted (S2).',
     edits: [
       {
-        file: 'src/storage/journal/scan.ts',
+        file: 'src/service/storage/journal/scan.ts',
         find: 'if (bytes.length !== fileBytes) {',
         replace: 'if (bytes.length === 0) {',
       },
@@ -97,7 +97,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       "A node starts without LevelDB's log, although the journal no longer reaches back to the tables (S2).",
     edits: [
       {
-        file: 'src/storage/journal/scan.ts',
+        file: 'src/service/storage/journal/scan.ts',
         find: 'const record = this.#records.get(next);',
         replace: 'const record = this.#records.get(next);\n      if (record === undefined) return wanted;',
       },
@@ -108,7 +108,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'The applied index is written before its effects, and not with them (etcd 3.5.0 to 3.5.2; C4).',
     edits: [
       {
-        file: 'src/storage/catalog-space.ts',
+        file: 'src/service/storage/catalog-space.ts',
         find: 'await write(operations);',
         replace: 'await write(operations.slice(-1));\n    await write(operations);',
       },
@@ -120,7 +120,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'An entry is applied, and its caller answered, as soon as this node has it on disk (Raft paper, §5.3).',
     edits: [
       {
-        file: 'src/raft/reported-state.ts',
+        file: 'src/service/raft/reported-state.ts',
         find: 'return Math.min(this.#state.commitIndex, this.#state.log.persistedIndex);',
         replace: 'return this.#state.log.persistedIndex;',
       },
@@ -131,12 +131,12 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'A snapshot is taken of the database alone, and says that it has what is applied in memory (C4).',
     edits: [
       {
-        file: 'src/storage/durable-node-storage.ts',
+        file: 'src/service/storage/durable-node-storage.ts',
         find: 'const opened = await this.#inBothLanes(() => {',
         replace: 'const opened = await this.#logLane.run(() => {',
       },
       {
-        file: 'src/storage/durable-node-storage.ts',
+        file: 'src/service/storage/durable-node-storage.ts',
         find: 'const start = this.#log.startAt(view.appliedIndex);',
         replace: 'const start = this.#log.startAt(this.appliedIndex);',
       },
@@ -147,7 +147,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'Reads miss the applied writes that the database is just about to get.',
     edits: [
       {
-        file: 'src/storage/unstored-catalog.ts',
+        file: 'src/service/storage/unstored-catalog.ts',
         find: 'return this.#gathering.get(key) ?? this.#storing.get(key);',
         replace: 'return this.#gathering.get(key);',
       },
@@ -159,7 +159,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'After a restart or a snapshot, a member does not find the requests in its pages, and executes one again.',
     edits: [
       {
-        file: 'src/storage/history/paged-requests.ts',
+        file: 'src/service/storage/history/paged-requests.ts',
         find: 'this.#index.add(hashRequestId(record, 0), number);',
         replace: '',
       },
@@ -170,7 +170,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'After a restart, a member takes its newest page of requests for empty, and overwrites it.',
     edits: [
       {
-        file: 'src/storage/history/paged-records.ts',
+        file: 'src/service/storage/history/paged-records.ts',
         find: 'if (start > this.#newest) return undefined;',
         replace: 'if (start >= this.#newest) return undefined;',
       },
@@ -181,7 +181,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'Entries leave the log while the database lacks their effects: a crash takes both.',
     edits: [
       {
-        file: 'src/storage/durable-node-storage.ts',
+        file: 'src/service/storage/durable-node-storage.ts',
         find: 'if (this.#catalog.storedIndex < upTo) await this.#catalogWriter.written();',
         replace: '',
       },
@@ -192,7 +192,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     about: 'Checksums of log entries are not compared when they are read (S1).',
     edits: [
       {
-        file: 'src/storage/log/block-codec.ts',
+        file: 'src/service/storage/log/block-codec.ts',
         find: 'const isIntact = chain === chainOf(record, last);',
         replace: 'const isIntact = chainOf(record, last) >= 0;',
       },
@@ -204,22 +204,22 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'A member with an emptied directory continues as the same voter (S6; pitfall of every name@address id).',
     edits: [
       {
-        file: 'src/node/membership/identity.ts',
+        file: 'src/service/node/membership/identity.ts',
         find: 'if (known !== undefined && known !== peer.directoryId) {',
         replace: "if (known !== undefined && known === '') {",
       },
       {
-        file: 'src/node/membership/bootstrap.ts',
+        file: 'src/service/node/membership/bootstrap.ts',
         find: 'if (known === directoryId) return',
         replace: "if (known !== '') return",
       },
       {
-        file: 'src/node/membership/identity.ts',
+        file: 'src/service/node/membership/identity.ts',
         find: '!membership.knownDirectories.has(peer.from)',
         replace: 'false',
       },
       {
-        file: 'src/node/membership/bootstrap.ts',
+        file: 'src/service/node/membership/bootstrap.ts',
         find: 'return id !== undefined && info.knownDirectories.get(each.id) === id;',
         replace: 'return id !== undefined;',
       },
@@ -231,7 +231,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'A start relies on a journal record that only the page cache may have, because its sync had failed (S2).',
     edits: [
       {
-        file: 'src/storage/directory/open-node-storage.ts',
+        file: 'src/service/storage/directory/open-node-storage.ts',
         find: 'await Journal.rewriteLast(files, contents);',
         replace: '',
       },

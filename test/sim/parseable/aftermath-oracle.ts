@@ -3,8 +3,8 @@
  * exact count below what a node deleted. No ingest node keeps the purged stream in its memory, and no marker of a
  * node's own delete is left.
  */
-import { readReceipt } from '../../../src/catalog/purges/receipts.js';
-import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/catalog/types.js';
+import { readReceipt } from '../../../src/service/catalog/purges/receipts.js';
+import type { CatalogReader, Incarnation, StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import type { SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';

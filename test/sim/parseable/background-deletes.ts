@@ -3,7 +3,7 @@
  * node also writes a marker. Its job empties the prefix, forgets the stream, and removes the marker last. The flags and the jobs end
  * with the process, and the marker does not.
  */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { delay } from '../../../src/shared/clock.js';
 import { markedName, markerKey, MARKERS_PREFIX, prefixOf, streamJsonKey } from './layout.js';
 import type { NodeAnswer, ProcessDeps } from './node-process.js';

@@ -10,7 +10,7 @@ import {
   type ListOptions,
   type ObjectPage,
   type ObjectStore,
-} from '../../../src/objectstore/object-store.js';
+} from '../../../src/service/objectstore/object-store.js';
 import type { SimulatedBucket, Uploader } from '../object-store.js';
 import { failure, type Caller } from '../object-store-wire.js';
 import type { Prng } from '../prng.js';

@@ -4,12 +4,15 @@
  * The operator discards data that was written after a tombstone, removes metadata of
  * deleted incarnations, and adopts living streams. Real operators know which streams are in use. The simulated one asks the oracle.
  */
-import { incarnationOfMetadata, SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import { parseStreamMetadata } from '../../../src/bucket-layout/parseable/stream-metadata.js';
-import { wasDiscarded } from '../../../src/catalog/streams/milestones.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import {
+  incarnationOfMetadata,
+  SKEW_MS,
+} from '../../../src/service/bucket-layout/incarnation-of-metadata.js';
+import { parseStreamMetadata } from '../../../src/service/bucket-layout/parseable/stream-metadata.js';
+import { wasDiscarded } from '../../../src/service/catalog/streams/milestones.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { SimulatedBucket } from '../object-store.js';

@@ -2,9 +2,9 @@
  * A Parseable deployment beside the cluster: ingest nodes and a query node, or a single process for both; clients that send
  * events and queries; the helper; and the faults that affect them.
  */
-import type { CatalogReader, StreamRecord } from '../../../src/catalog/types.js';
+import type { CatalogReader, StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
-import { HttpFailure } from '../../../src/parseable/http-call.js';
+import { HttpFailure } from '../../../src/addons/parseable/http-call.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { Committed } from '../committed-log.js';
 import type { Network } from '../network.js';

@@ -1,5 +1,5 @@
 /** What happens to ingest nodes around the end of a drain: one restarts after it, or dies in it and is given up. */
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -1,5 +1,5 @@
 /** A client that sends events to random nodes and streams. It ignores the states of the streams in the catalog. */
-import { HttpFailure } from '../../../src/parseable/http-call.js';
+import { HttpFailure } from '../../../src/addons/parseable/http-call.js';
 import { delay } from '../../../src/shared/clock.js';
 import type { Prng } from '../prng.js';
 import { ProcessScope } from '../process-scope.js';

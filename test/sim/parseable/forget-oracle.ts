@@ -5,8 +5,8 @@
  * The helper cannot know what changes after its last read. Its previous request to the same node came before that read. The oracle
  * therefore counts only guards that have been in force since that request. The state needs no such allowance: PURGED waits for the helper.
  */
-import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { SKEW_MS } from '../../../src/service/bucket-layout/incarnation-of-metadata.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import type { ParseableNode } from './node.js';

@@ -2,8 +2,8 @@
  * An operator who pauses purges and holds streams while they drain, and a restore as Parseable's side sees it. The caretaker
  * lifts what is still in force after the heal.
  */
-import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { SKEW_MS } from '../../../src/service/bucket-layout/incarnation-of-metadata.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

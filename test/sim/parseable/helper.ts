@@ -3,8 +3,8 @@
  * and restarts.
  */
 import { SextonClient } from '../../../src/client/sexton-client.js';
-import { ClientSessions } from '../../../src/parseable/sync/client-sessions.js';
-import { ParseableSync } from '../../../src/parseable/sync/parseable-sync.js';
+import { ClientSessions } from '../../../src/addons/parseable/sync/client-sessions.js';
+import { ParseableSync } from '../../../src/addons/parseable/sync/parseable-sync.js';
 import type { SimulatedClientTransport } from '../client-transport.js';
 import type { Prng } from '../prng.js';
 import { ProcessScope } from '../process-scope.js';

@@ -4,7 +4,7 @@ import {
   type HttpAnswer,
   type HttpPort,
   type HttpRequest,
-} from '../../../src/parseable/http-call.js';
+} from '../../../src/addons/parseable/http-call.js';
 import type { Network } from '../network.js';
 import type { ProcessScope } from '../process-scope.js';
 import type { Scheduler } from '../scheduler.js';

@@ -8,7 +8,7 @@
  * began before its stream was PURGED. There is one exception: an incarnation that began after the tombstone and still
  * exists when the stream becomes PURGED. Nothing may delete such an incarnation, or one that begins later.
  */
-import type { Incarnation, StreamRecord } from '../../../src/catalog/types.js';
+import type { Incarnation, StreamRecord } from '../../../src/service/catalog/types.js';
 import { prefixOf } from './layout.js';
 
 export interface BucketIncarnation {

@@ -5,7 +5,7 @@
  * The process trusts its memory: it never checks again whether a known stream still has metadata in the bucket. The first event
  * for an unknown stream loads or creates it.
  */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { ACCEPTED, BackgroundDeletes, BEING_DELETED } from './background-deletes.js';
 import type { BucketIncarnation } from './incarnations.js';
 import {

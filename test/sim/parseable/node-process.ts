@@ -1,5 +1,5 @@
 /** The common interface of all kinds of Parseable processes, and their answers to HTTP requests. */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { delay } from '../../../src/shared/clock.js';
 import type { Prng } from '../prng.js';
 import type { ProcessScope } from '../process-scope.js';

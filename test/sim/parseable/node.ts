@@ -1,5 +1,5 @@
 /** One machine with a Parseable node: a disk, a clock with an error, and at most one process, which may crash and restart. */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { delay } from '../../../src/shared/clock.js';
 import { STORE_LOCATION, type SimulatedBucket } from '../object-store.js';
 import type { Prng } from '../prng.js';

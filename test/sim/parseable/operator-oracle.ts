@@ -6,8 +6,8 @@
  * The store can give a reason too, by silently keeping what a standalone node deletes. Those objects are the same as the ones of a
  * stream that was put back with its times, which Sexton must keep.
  */
-import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { SKEW_MS } from '../../../src/service/bucket-layout/incarnation-of-metadata.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { VIRTUAL_EPOCH_MS } from '../../support/clocks.js';
 import type { SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';

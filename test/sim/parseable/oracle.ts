@@ -3,9 +3,9 @@
  * purge of its stream has passed the point of no return. Nothing is left of a deleted incarnation.
  * docs/internals/simulator.md lists the events that Parseable loses by itself.
  */
-import { SKEW_MS } from '../../../src/bucket-layout/incarnation-of-metadata.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
-import type { DeleteTarget } from '../../../src/objectstore/object-store.js';
+import { SKEW_MS } from '../../../src/service/bucket-layout/incarnation-of-metadata.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
+import type { DeleteTarget } from '../../../src/service/objectstore/object-store.js';
 import type { DeleteRecord, Removed, SimulatedBucket } from '../object-store.js';
 import { Violation } from '../violation.js';
 import type { BucketIncarnation, Incarnations, StagedEvent } from './incarnations.js';

@@ -3,7 +3,7 @@
  * request of a user it deletes a stream: first all objects below the prefix, without version ids, and then the data on the
  * ingest nodes. Version 3 empties the prefix last, in the background, and repeats a job that has failed only at its next start.
  */
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { ACCEPTED, BackgroundDeletes } from './background-deletes.js';
 import type { BucketIncarnation } from './incarnations.js';
 import {

@@ -2,7 +2,7 @@
  * P3 for unpatched nodes: clients can make a node load a stream again at any time, even immediately after it has forgotten it.
  * Therefore a purge begins only if the helper has not found the stream on any node with a session for one upload deadline.
  */
-import type { SessionId } from '../../../src/catalog/types.js';
+import type { SessionId } from '../../../src/service/catalog/types.js';
 import type { Committed } from '../committed-log.js';
 import { Violation } from '../violation.js';
 import { nameOf } from './layout.js';

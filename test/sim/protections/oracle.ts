@@ -2,7 +2,7 @@
  * Two promises. A protection that was answered without a note is never purged unasked, wherever the catalog goes back to. And a
  * cluster that has not gone back is never stopped. The oracle judges by what people have asked for, not by the catalog.
  */
-import { readMeta } from '../../../src/catalog/queries.js';
+import { readMeta } from '../../../src/service/catalog/queries.js';
 import type { Stage } from '../scenes/stage.js';
 
 const KEPT = 'a protection that was answered without a note is never purged unasked';

@@ -1,5 +1,5 @@
 /** The place of scheduled backups. It may be slow or down. The guarded worlds have one with more faults, and judge the pruning. */
-import type { BackupPlace } from '../../../src/backup/backup-place.js';
+import type { BackupPlace } from '../../../src/service/backup/backup-place.js';
 import { type Clock, delay } from '../../../src/shared/clock.js';
 import { concat } from '../guards/backups.js';
 import { failure } from '../object-store-wire.js';

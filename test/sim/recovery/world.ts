@@ -2,7 +2,7 @@
  * A recovery world: the catalog goes back in time, perhaps twice, and an operator who is usually hasty recovers it. `oracle.ts` has
  * the promise. This file demands progress: the resume ends the outage, and the finish lets the deleted streams go.
  */
-import { readRecovery } from '../../../src/catalog/cluster/recovery.js';
+import { readRecovery } from '../../../src/service/catalog/cluster/recovery.js';
 import { BESIDE_PARSEABLE, blockedWhileHeld } from '../alarm-reasons.js';
 import { NAME, Site } from '../scenes/site.js';
 import { Stage } from '../scenes/stage.js';

@@ -1,7 +1,7 @@
 /** The ways in which a program may decide whether to upload, keep or discard a file. Every recovery world runs one writer of each. */
-import type { Principal } from '../../../src/access/roles.js';
+import type { Principal } from '../../../src/service/access/roles.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { type Clock, delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

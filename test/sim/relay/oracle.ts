@@ -1,7 +1,7 @@
 /** Compares what the holders were told with what the newest leader knows. */
-import type { StreamRecord } from '../../../src/catalog/types.js';
-import type { LeaderSessions, SessionView } from '../../../src/node/api/session-api.js';
-import { HOLD_MS } from '../../../src/server/sessions/keep-alive-relay.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
+import type { LeaderSessions, SessionView } from '../../../src/service/node/api/session-api.js';
+import { HOLD_MS } from '../../../src/service/server/sessions/keep-alive-relay.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { Machine } from '../machine.js';
 import { Violation } from '../violation.js';

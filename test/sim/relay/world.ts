@@ -2,7 +2,7 @@
  * Three members, holders of each kind at each member, and one story in which their frames are held or late. Consecutive seeds take the
  * stories in turn. There are no streams: the oracle reads the reports on which the leader would let a purge begin.
  */
-import type { Principal } from '../../../src/access/roles.js';
+import type { Principal } from '../../../src/service/access/roles.js';
 import { wireDuration } from '../../../src/rpc/plain-values.js';
 import { hostOf } from '../cast.js';
 import { SimulatedClientTransport } from '../client-transport.js';

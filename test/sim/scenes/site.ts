@@ -1,5 +1,5 @@
 /** The Parseable of a scene, with the helper. It has one stream, and its times are long enough for scenes that last minutes. */
-import { HttpFailure } from '../../../src/parseable/http-call.js';
+import { HttpFailure } from '../../../src/addons/parseable/http-call.js';
 import { CLOCK_ERROR_MAX_MS } from '../nemesis.js';
 import { Helper, HELPER_HOST } from '../parseable/helper.js';
 import { SimulatedHttp } from '../parseable/http.js';

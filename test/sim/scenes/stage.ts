@@ -2,10 +2,10 @@
  * The setting of a scene: a cluster, a bucket, and perhaps a Parseable with the helper. Nothing fails unless the
  * scene says so. The invariants of the random worlds do not run here, because a member that is rolled back breaks them.
  */
-import type { Principal } from '../../../src/access/roles.js';
-import { firstIndexAfterRestore } from '../../../src/catalog/cluster/after-restore.js';
-import { readFeatureLevel } from '../../../src/catalog/cluster/feature-level.js';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import type { Principal } from '../../../src/service/access/roles.js';
+import { firstIndexAfterRestore } from '../../../src/service/catalog/cluster/after-restore.js';
+import { readFeatureLevel } from '../../../src/service/catalog/cluster/feature-level.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SextonClient } from '../../../src/client/sexton-client.js';
 import { delay } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';

@@ -1,5 +1,5 @@
 /** What a story about disks can demand of its cluster. A demand that is not met throws. */
-import type { SextonNode } from '../../../src/node/node.js';
+import type { SextonNode } from '../../../src/service/node/node.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import type { Machine } from '../machine.js';
 import { Prng } from '../prng.js';

@@ -2,7 +2,7 @@
  * An ordinary world in which a story about disks replaces the nemesis. Other worlds demand progress only after their faults have
  * ended. These demand it while the fault lasts. Consecutive seeds take the stories in turn.
  */
-import { DEFAULT_SIZES } from '../../../src/storage/sizes.js';
+import { DEFAULT_SIZES } from '../../../src/service/storage/sizes.js';
 import { planOf } from '../plan.js';
 import { Violation } from '../violation.js';
 import { World, type RunOptions, type RunResult } from '../world.js';

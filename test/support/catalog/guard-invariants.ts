@@ -1,8 +1,8 @@
 /** The invariants of the guards (C7) and of receipts (C8), computed again from the records alone. See `invariants.ts`. */
-import { hasUnapprovedShortGrace, type PrincipalCount } from '../../../src/catalog/guards/state.js';
-import type { CatalogImage } from '../../../src/catalog/image.js';
-import { lifecycleStateOf } from '../../../src/catalog/lifecycle.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+import { hasUnapprovedShortGrace, type PrincipalCount } from '../../../src/service/catalog/guards/state.js';
+import type { CatalogImage } from '../../../src/service/catalog/image.js';
+import { lifecycleStateOf } from '../../../src/service/catalog/lifecycle.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 
 export function checkGuards({ guards, streams }: CatalogImage): string[] {
   const violations: string[] = [];

@@ -4,19 +4,19 @@
  *
  * Each violation is a sentence that starts with the id of the invariant. The list is empty if all invariants hold.
  */
-import { REQUEST_LIMITS } from '../../../src/catalog/idempotency.js';
-import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/catalog/image.js';
-import { lifecycleStateOf, type LifecycleState } from '../../../src/catalog/lifecycle.js';
-import { EXPIRED_SESSIONS_MAX, SESSIONS_MAX } from '../../../src/catalog/limits.js';
-import { nodeIdViolations, prefixViolations } from '../../../src/catalog/names.js';
-import { sweepTimeOf } from '../../../src/catalog/purges/sweeps.js';
-import { ancestorsOf } from '../../../src/catalog/streams/ownership.js';
+import { REQUEST_LIMITS } from '../../../src/service/catalog/idempotency.js';
+import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/service/catalog/image.js';
+import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
+import { EXPIRED_SESSIONS_MAX, SESSIONS_MAX } from '../../../src/service/catalog/limits.js';
+import { nodeIdViolations, prefixViolations } from '../../../src/service/catalog/names.js';
+import { sweepTimeOf } from '../../../src/service/catalog/purges/sweeps.js';
+import { ancestorsOf } from '../../../src/service/catalog/streams/ownership.js';
 import {
   PURGING_PHASES,
   SESSION_STATES,
   STREAM_STATES,
   type StreamRecord,
-} from '../../../src/catalog/types.js';
+} from '../../../src/service/catalog/types.js';
 import { asRevision } from '../../../src/shared/ids.js';
 import { checkGuards, checkGuardStep, checkReceipts } from './guard-invariants.js';
 

@@ -1,7 +1,7 @@
 /** The fake catalog at one index, in the forms that storage provides. */
-import type { MemberId } from '../../../src/raft/types.js';
-import type { CatalogSnapshot, CatalogView } from '../../../src/storage/node-storage.js';
-import { encodeChunk } from '../../../src/storage/snapshot/chunk.js';
+import type { MemberId } from '../../../src/service/raft/types.js';
+import type { CatalogSnapshot, CatalogView } from '../../../src/service/storage/node-storage.js';
+import { encodeChunk } from '../../../src/service/storage/snapshot/chunk.js';
 import { CATALOG_RANGE } from '../catalog-range.js';
 
 export interface FakeRange {

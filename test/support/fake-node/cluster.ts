@@ -1,13 +1,13 @@
-import type { CallContext } from '../../../src/node/api/calls.js';
+import type { CallContext } from '../../../src/service/node/api/calls.js';
 import type {
   ClusterApi,
   LeaderHint,
   MembershipAnswer,
   NewMember,
-} from '../../../src/node/api/cluster-api.js';
-import type { Member, MemberId } from '../../../src/raft/types.js';
+} from '../../../src/service/node/api/cluster-api.js';
+import type { Member, MemberId } from '../../../src/service/raft/types.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import type { CatalogSnapshot } from '../../../src/storage/node-storage.js';
+import type { CatalogSnapshot } from '../../../src/service/storage/node-storage.js';
 import { contextOf } from './state.js';
 import { FakeStatus } from './status.js';
 

@@ -1,9 +1,14 @@
 /** Changes of the fake catalog. */
-import { validateAgainst } from '../../../src/catalog/execute.js';
-import { needsChoice } from '../../../src/catalog/streams/incarnations.js';
-import type { Command, StreamRecord } from '../../../src/catalog/types.js';
-import type { CallContext, CommandsApi, ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
-import { type ByNameDeps, proposeByName, withIncarnation } from '../../../src/node/calls/by-name.js';
+import { validateAgainst } from '../../../src/service/catalog/execute.js';
+import { needsChoice } from '../../../src/service/catalog/streams/incarnations.js';
+import type { Command, StreamRecord } from '../../../src/service/catalog/types.js';
+import type {
+  CallContext,
+  CommandsApi,
+  ProposeOptions,
+  ProposeResult,
+} from '../../../src/service/node/api/calls.js';
+import { type ByNameDeps, proposeByName, withIncarnation } from '../../../src/service/node/calls/by-name.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { contextOf, type FakeNodeState } from './state.js';
 

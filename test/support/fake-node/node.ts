@@ -1,4 +1,4 @@
-import type { NodeApi } from '../../../src/node/api/node-api.js';
+import type { NodeApi } from '../../../src/service/node/api/node-api.js';
 import { FakeCluster } from './cluster.js';
 import { FakePurges } from './purges.js';
 import { FakeSessions } from './sessions.js';

@@ -1,12 +1,12 @@
-import { type Guards, readGuards } from '../../../src/catalog/guards/state.js';
-import type { CallContext, Consistency } from '../../../src/node/api/calls.js';
+import { type Guards, readGuards } from '../../../src/service/catalog/guards/state.js';
+import type { CallContext, Consistency } from '../../../src/service/node/api/calls.js';
 import type {
   PurgeListPage,
   PurgeListQuery,
   PurgesApi,
   ReceiptPage,
   ReceiptQuery,
-} from '../../../src/node/api/purges-api.js';
+} from '../../../src/service/node/api/purges-api.js';
 import { FakeCommands } from './commands.js';
 import { contextOf } from './state.js';
 

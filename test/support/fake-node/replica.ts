@@ -1,15 +1,15 @@
 /** The real catalog, reads and watches of a node, in memory. Only consensus is missing: a command is applied at once. */
-import { applyEntry } from '../../../src/catalog/apply.js';
-import { writesAfterRestore } from '../../../src/catalog/cluster/after-restore.js';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
-import type { CatalogReader, CatalogWrite, Command } from '../../../src/catalog/types.js';
-import type { ProposeResult } from '../../../src/node/api/calls.js';
-import { CatalogReads } from '../../../src/node/calls/catalog-reads.js';
-import { WatchHub } from '../../../src/node/calls/watch-hub.js';
-import type { MemberId } from '../../../src/raft/types.js';
+import { applyEntry } from '../../../src/service/catalog/apply.js';
+import { writesAfterRestore } from '../../../src/service/catalog/cluster/after-restore.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
+import type { CatalogReader, CatalogWrite, Command } from '../../../src/service/catalog/types.js';
+import type { ProposeResult } from '../../../src/service/node/api/calls.js';
+import { CatalogReads } from '../../../src/service/node/calls/catalog-reads.js';
+import { WatchHub } from '../../../src/service/node/calls/watch-hub.js';
+import type { MemberId } from '../../../src/service/raft/types.js';
 import { type Clock, systemClock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
-import type { CatalogSnapshot } from '../../../src/storage/node-storage.js';
+import type { CatalogSnapshot } from '../../../src/service/storage/node-storage.js';
 import { type FakeRange, FakeView, hex, snapshotOf } from './catalog-view.js';
 
 export interface FakeNodeOptions {

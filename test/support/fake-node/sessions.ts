@@ -1,10 +1,10 @@
-import type { Recovery } from '../../../src/catalog/cluster/recovery.js';
-import { givenUpNodeIds } from '../../../src/catalog/purges/given-up-nodes.js';
-import type { Command, StreamRecord } from '../../../src/catalog/types.js';
-import type { ProposeOptions, ProposeResult } from '../../../src/node/api/calls.js';
-import type { LeaderSessions, SessionsApi } from '../../../src/node/api/session-api.js';
-import { SessionService } from '../../../src/node/leader/session-service.js';
-import { watchParseable } from '../../../src/node/parseable/parseable-watch.js';
+import type { Recovery } from '../../../src/service/catalog/cluster/recovery.js';
+import { givenUpNodeIds } from '../../../src/service/catalog/purges/given-up-nodes.js';
+import type { Command, StreamRecord } from '../../../src/service/catalog/types.js';
+import type { ProposeOptions, ProposeResult } from '../../../src/service/node/api/calls.js';
+import type { LeaderSessions, SessionsApi } from '../../../src/service/node/api/session-api.js';
+import { SessionService } from '../../../src/service/node/leader/session-service.js';
+import { watchParseable } from '../../../src/service/node/parseable/parseable-watch.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import type { FakeNodeState } from './state.js';
 

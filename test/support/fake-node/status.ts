@@ -1,9 +1,9 @@
 /** The status of a cluster with the voters 1 and 2 and the learner 3. Tests change it through the public fields. */
-import { readSummary } from '../../../src/catalog/queries.js';
-import type { AlarmView } from '../../../src/node/api/alarm.js';
-import type { LeaderView, LinkView, NextPurge, NodeView } from '../../../src/node/api/cluster-api.js';
-import { IDLE_PURGES, type PurgeStatus } from '../../../src/purge/purge-status.js';
-import type { CoreStatus, Member, MemberId } from '../../../src/raft/types.js';
+import { readSummary } from '../../../src/service/catalog/queries.js';
+import type { AlarmView } from '../../../src/service/node/api/alarm.js';
+import type { LeaderView, LinkView, NextPurge, NodeView } from '../../../src/service/node/api/cluster-api.js';
+import { IDLE_PURGES, type PurgeStatus } from '../../../src/service/purge/purge-status.js';
+import type { CoreStatus, Member, MemberId } from '../../../src/service/raft/types.js';
 import type { FakeNodeState } from './state.js';
 
 /** A purger that has nothing to do. */

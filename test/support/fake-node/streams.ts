@@ -1,4 +1,4 @@
-import type { CallContext, Consistency } from '../../../src/node/api/calls.js';
+import type { CallContext, Consistency } from '../../../src/service/node/api/calls.js';
 import type {
   ListStreamsQuery,
   PrefixLookup,
@@ -8,7 +8,7 @@ import type {
   StreamSelector,
   WatchItem,
   WatchOptions,
-} from '../../../src/node/api/streams-api.js';
+} from '../../../src/service/node/api/streams-api.js';
 import { FakeCommands } from './commands.js';
 import { contextOf } from './state.js';
 

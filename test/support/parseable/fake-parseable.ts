@@ -6,8 +6,8 @@ import {
   type HttpAnswer,
   type HttpPort,
   type HttpRequest,
-} from '../../../src/parseable/http-call.js';
-import { IMPOSSIBLE_NAME } from '../../../src/parseable/node-answers.js';
+} from '../../../src/addons/parseable/http-call.js';
+import { IMPOSSIBLE_NAME } from '../../../src/addons/parseable/node-answers.js';
 import type { Clock } from '../../../src/shared/clock.js';
 import { ParseableModel, type Mode, type NodeAnswer, type NodeRequest } from './parseable-model.js';
 

@@ -1,7 +1,7 @@
 /** Tombstones, streams and findings for the tests of the Parseable helper and gateway. */
 import type { AuditFinding, AuditFindingKind, PurgeStatus, Stream } from '../../../src/client/index.js';
-import type { Tombstone } from '../../../src/parseable/catalog-step.js';
-import { prefixOfParseableStream } from '../../../src/bucket-layout/parseable/prefix.js';
+import type { Tombstone } from '../../../src/addons/parseable/catalog-step.js';
+import { prefixOfParseableStream } from '../../../src/service/bucket-layout/parseable/prefix.js';
 
 /** Incarnation 7 of the name that owns `prefix`, past its point of no return since `drainRevision`. */
 export function tombstoneOf(prefix: string, drainRevision: number, incarnation = 7): Tombstone {

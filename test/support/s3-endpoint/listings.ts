@@ -1,6 +1,6 @@
 /** ListObjects (both versions), ListObjectVersions and ListMultipartUploads. */
-import { compareKeys } from '../../../src/objectstore/key-order.js';
-import { escapeXml } from '../../../src/objectstore/s3/xml.js';
+import { compareKeys } from '../../../src/service/objectstore/key-order.js';
+import { escapeXml } from '../../../src/service/objectstore/s3/xml.js';
 import type { StoredVersion } from './bucket.js';
 import type { Answer, Context } from './exchange.js';
 import { S3Error } from './s3-error.js';

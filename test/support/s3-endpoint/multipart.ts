@@ -1,6 +1,6 @@
 /** Multipart uploads: create, upload a part, list parts, complete, abort. */
 import { createHash, randomUUID } from 'node:crypto';
-import { childText, parseXml } from '../../../src/objectstore/s3/xml.js';
+import { childText, parseXml } from '../../../src/service/objectstore/s3/xml.js';
 import type { Upload } from './bucket.js';
 import type { Answer, Context } from './exchange.js';
 import { S3Error } from './s3-error.js';

@@ -1,7 +1,7 @@
 /** Put, get, head and delete of single objects, and DeleteObjects. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { childText, parseXml, XmlError } from '../../../src/objectstore/s3/xml.js';
+import { childText, parseXml, XmlError } from '../../../src/service/objectstore/s3/xml.js';
 import type { Answer, Context } from './exchange.js';
 import { denialText, S3Error, usualMessage } from './s3-error.js';
 import { document, element, fields } from './xml-out.js';

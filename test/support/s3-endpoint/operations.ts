@@ -1,5 +1,5 @@
 /** Maps a request to its operation and handler. */
-import { childText, parseXml } from '../../../src/objectstore/s3/xml.js';
+import { childText, parseXml } from '../../../src/service/objectstore/s3/xml.js';
 import type { Answer, Context, Operation } from './exchange.js';
 import { listMultipartUploads, listObjectsV1, listObjectsV2, listObjectVersions } from './listings.js';
 import { abortUpload, completeUpload, createUpload, listParts, uploadPart } from './multipart.js';

@@ -2,7 +2,7 @@
  * A map in UTF-8 key order: a list of short sorted runs, so that a hundred thousand keys insert, delete and seek
  * in microseconds without a tree.
  */
-import { compareKeys } from '../../../src/objectstore/key-order.js';
+import { compareKeys } from '../../../src/service/objectstore/key-order.js';
 
 const RUN_MAX = 512;
 

@@ -1,5 +1,5 @@
 /** The XML that the endpoint answers with. */
-import { escapeXml } from '../../../src/objectstore/s3/xml.js';
+import { escapeXml } from '../../../src/service/objectstore/s3/xml.js';
 
 export type XmlFields = readonly (readonly [name: string, value: string | number | boolean | undefined])[];
 

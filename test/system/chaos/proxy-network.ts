@@ -2,7 +2,7 @@
  * A network of relays in this process, one from each party to each node. A node advertises the relay of the clients, and the
  * other nodes are sent through their own relays instead. The port of a connection therefore identifies its link.
  */
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { assert, assertDefined } from '../../../src/shared/assert.js';
 import { detourArgument } from '../../support/relay/detour.js';
 import { OPEN, type LinkRule } from '../../support/relay/link-rule.js';

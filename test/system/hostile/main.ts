@@ -16,7 +16,7 @@ import { connect as connectTls, createSecureContext } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster, type MemberProcess } from '../../../src/demo/local-cluster.js';
+import { LocalCluster, type MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { errorText } from '../../../src/shared/error-text.js';
 import { cpuSecondsOf, peakMiBDuring } from '../../bench/suite/processes.js';
 import { quantile } from '../../bench/suite/statistics.js';

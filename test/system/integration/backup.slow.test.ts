@@ -5,7 +5,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SextonClient, type Stream } from '../../../src/client/index.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { collect, runProgram, testCluster, type TestCluster } from './processes.js';

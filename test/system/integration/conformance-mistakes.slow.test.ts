@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, it } from 'vitest';
-import { runConformance, type ScenarioResult } from '../../../src/conformance/run.js';
+import { runConformance, type ScenarioResult } from '../../../src/addons/conformance/run.js';
 import { mutate, type Edit } from '../../sim/mutants/mutant.js';
 import { MISTAKES } from '../../support/simple-session-mistakes.js';
 import { examplesIn } from './examples.js';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { transform } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { SCENARIOS } from '../../../src/conformance/scenarios.js';
+import { SCENARIOS } from '../../../src/addons/conformance/scenarios.js';
 import { examplesIn } from './examples.js';
 import { runProgram } from './processes.js';
 

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, scratchDirectory } from './processes.js';
 

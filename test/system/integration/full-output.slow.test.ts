@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { type FileHandle, mkdir, open, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { PROGRAM, scratchDirectory } from './processes.js';
 
 const FULL = '/dev/full';

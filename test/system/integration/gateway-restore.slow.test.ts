@@ -1,7 +1,7 @@
 /** The gateway as a real process, while its cluster is replaced. */
 import { rm } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { startProcess } from '../../support/run-process.js';
 import { PROGRAM, runProgram, testCluster } from './processes.js';
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createToken } from '../../../src/access/tokens.js';
+import { createToken } from '../../../src/service/access/tokens.js';
 import { SextonClient } from '../../../src/client/index.js';
 import { collect, runProgram, scratchDirectory, testCluster } from './processes.js';
 

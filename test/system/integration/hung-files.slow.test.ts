@@ -5,7 +5,7 @@ import { closeSync, constants, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { threadPoolSize } from '../../../src/shared/thread-pool.js';
 import { writeFully } from '../../../src/shared/write-fully.js';
 import { PROGRAM, scratchDirectory } from './processes.js';

@@ -2,7 +2,7 @@
 import { cp, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { packagePath } from '../../../src/shared/package-path.js';
 import { runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SextonClient } from '../../../src/client/index.js';
-import { LocalCluster, type LocalClusterOptions } from '../../../src/demo/local-cluster.js';
+import { LocalCluster, type LocalClusterOptions } from '../../../src/addons/demo/local-cluster.js';
 import { type Ran, runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';
 

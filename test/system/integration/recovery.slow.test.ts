@@ -4,7 +4,7 @@ import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { runProgram, testCluster } from './processes.js';
 

@@ -4,7 +4,7 @@ import { cp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
-import { freePorts } from '../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { runProgram, scratchDirectory, testCluster } from './processes.js';
 import type { Ran } from '../../support/run-process.js';
 

@@ -7,7 +7,7 @@ import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
-import { MemberProcess } from '../../../src/demo/local-cluster.js';
+import { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { Relay } from '../../support/relay/relay.js';

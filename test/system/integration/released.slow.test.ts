@@ -3,20 +3,24 @@ import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { witnessesOf } from '../../../src/backup/backup-names.js';
-import { readGeneration } from '../../../src/catalog/cluster/generation.js';
-import { isInherited, isPausedInRecovery, readRecovery } from '../../../src/catalog/cluster/recovery.js';
-import { mayBeStaged } from '../../../src/catalog/purges/given-up-nodes.js';
-import { readMeta, readStreamByIncarnation } from '../../../src/catalog/queries.js';
-import { readAbsences } from '../../../src/catalog/sessions/absences.js';
+import { witnessesOf } from '../../../src/service/backup/backup-names.js';
+import { readGeneration } from '../../../src/service/catalog/cluster/generation.js';
+import {
+  isInherited,
+  isPausedInRecovery,
+  readRecovery,
+} from '../../../src/service/catalog/cluster/recovery.js';
+import { mayBeStaged } from '../../../src/service/catalog/purges/given-up-nodes.js';
+import { readMeta, readStreamByIncarnation } from '../../../src/service/catalog/queries.js';
+import { readAbsences } from '../../../src/service/catalog/sessions/absences.js';
 import { SextonClient, type Stream } from '../../../src/client/index.js';
-import type { MemberProcess } from '../../../src/demo/local-cluster.js';
-import { parseOwnerMarker } from '../../../src/objectstore/owner-marker.js';
+import type { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
+import { parseOwnerMarker } from '../../../src/service/objectstore/owner-marker.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { asIncarnation } from '../../../src/shared/ids.js';
 import { silentLogger } from '../../../src/shared/logger.js';
-import { openNodeStorage } from '../../../src/storage/directory/open-node-storage.js';
+import { openNodeStorage } from '../../../src/service/storage/directory/open-node-storage.js';
 import { REPOSITORY } from '../../released/build.js';
 import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';
 import { CLOCK_ERROR_MS, hasIncidents } from '../../released/incidents.js';

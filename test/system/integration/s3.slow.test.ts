@@ -1,8 +1,8 @@
 /** Real nodes against an S3 endpoint that speaks the real protocol, in this process, with a record of every request. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
-import { freePorts } from '../../../src/demo/local-cluster.js';
-import { parseableObjects } from '../../../src/demo/parseable-layout.js';
+import { freePorts } from '../../../src/addons/demo/local-cluster.js';
+import { parseableObjects } from '../../../src/addons/demo/parseable-layout.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { namesMissingAt } from '../../tooling/deploy/real-scrape.js';
 import { collect, testCluster, type TestCluster } from './processes.js';

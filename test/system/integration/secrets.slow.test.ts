@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createToken } from '../../../src/access/tokens.js';
+import { createToken } from '../../../src/service/access/tokens.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { S3Endpoint } from '../../support/s3-endpoint/endpoint.js';
 import { pemPath } from '../../support/tls/files.js';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { createToken } from '../../../src/access/tokens.js';
+import { createToken } from '../../../src/service/access/tokens.js';
 import { SextonClient } from '../../../src/client/index.js';
 import { clientTls, pemPath } from '../../support/tls/files.js';
 import { testCluster, type TestCluster } from './processes.js';

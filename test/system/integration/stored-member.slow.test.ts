@@ -5,7 +5,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { MemberProcess } from '../../../src/demo/local-cluster.js';
+import { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { PROGRAM, runProgram, testCluster, type TestCluster } from './processes.js';
 

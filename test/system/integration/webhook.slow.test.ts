@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import type { WebhookMessage } from '../../../src/server/webhook/message.js';
+import type { WebhookMessage } from '../../../src/addons/webhook/message.js';
 import { run } from '../../unit/cli/run.js';
 import { scratchDirectory, testCluster } from './processes.js';
 

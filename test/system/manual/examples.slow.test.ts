@@ -10,7 +10,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createToken } from '../../../src/access/tokens.js';
+import { createToken } from '../../../src/service/access/tokens.js';
 import { checkoutFiles } from '../../support/checkout-files.js';
 import { runProcess } from '../../support/run-process.js';
 import { PROCESS_TIMEOUT_MS } from '../../support/suite/patience.js';

@@ -8,7 +8,7 @@ import {
   RAISE_LEVEL,
   release,
   setPolicy,
-} from '../../unit/catalog/support/memory-catalog.js';
+} from '../../unit/service/catalog/support/memory-catalog.js';
 import { CHROMIUM, launchChromium } from './chromium.js';
 import { blocked } from './states.js';
 import { Tab } from './tab.js';

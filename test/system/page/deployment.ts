@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { ParseableNode } from '../parseable/parseable-node.js';
 import { Background, PROGRAM } from '../parseable/program.js';
 import { ScratchBucket } from '../s3/bucket.js';

@@ -9,12 +9,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Authenticator } from '../../../src/access/authenticator.js';
-import { createToken } from '../../../src/access/tokens.js';
+import { Authenticator } from '../../../src/service/access/authenticator.js';
+import { createToken } from '../../../src/service/access/tokens.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { PageCluster } from '../../support/page-cluster.js';
-import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
+import { create, markDeleted } from '../../unit/service/catalog/support/memory-catalog.js';
 import { CHROMIUM, launchChromium } from './chromium.js';
 import {
   blocked,

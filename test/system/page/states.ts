@@ -1,9 +1,9 @@
 /** The states of a cluster in which the page is tested, each as a change of a {@link PageCluster}. */
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
-import { NOTHING } from '../../../src/reports/scan/history.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
+import { NOTHING } from '../../../src/addons/reports/scan/history.js';
 import { hiddenFiles } from '../../support/fake-scans.js';
 import type { PageCluster } from '../../support/page-cluster.js';
-import { create, markDeleted } from '../../unit/catalog/support/memory-catalog.js';
+import { create, markDeleted } from '../../unit/service/catalog/support/memory-catalog.js';
 
 const HOUR_MS = 3_600_000;
 

@@ -2,8 +2,8 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { PageCluster } from '../../support/page-cluster.js';
-import { hold } from '../../unit/catalog/support/memory-catalog.js';
-import { securedCluster } from '../../unit/server/secured-cluster.js';
+import { hold } from '../../unit/service/catalog/support/memory-catalog.js';
+import { securedCluster } from '../../unit/service/server/secured-cluster.js';
 import { CHROMIUM, launchChromium } from './chromium.js';
 import { Tab } from './tab.js';
 

@@ -5,7 +5,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SextonClient, SextonError } from '../../../src/client/index.js';
-import { freePorts, LocalCluster } from '../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster } from '../../../src/addons/demo/local-cluster.js';
 import { ParseableBucket } from './bucket.js';
 import type { Deployment } from './deployment/deployment.js';
 import type { Machine } from './deployment/machine.js';

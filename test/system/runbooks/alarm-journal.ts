@@ -1,7 +1,7 @@
 /** Reads the alarms that the members have logged. `stand-ins/frequent-alarm-log.js` makes them log short ones too. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import type { AlarmKind } from '../../../src/node/api/alarm.js';
+import type { AlarmKind } from '../../../src/service/node/api/alarm.js';
 import type { Cluster } from './cluster.js';
 import type { Machine } from './machine.js';
 

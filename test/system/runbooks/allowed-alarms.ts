@@ -2,7 +2,7 @@
  * The alarms that each procedure may raise when it is followed exactly. An alarm belongs here only if it is true, and the procedure or
  * its accident cannot avoid the cause. Any other is a fault of the product.
  */
-import type { AlarmKind } from '../../../src/node/api/alarm.js';
+import type { AlarmKind } from '../../../src/service/node/api/alarm.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import type { Procedure } from './order.js';
 import {

@@ -7,7 +7,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { FLOOR_LEVEL } from '../../../src/catalog/features.js';
+import { FLOOR_LEVEL } from '../../../src/service/catalog/features.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import { buildRelease, isInHistory, REPOSITORY } from '../../released/build.js';
 import { RELEASES } from '../../released/releases.js';

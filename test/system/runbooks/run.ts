@@ -1,6 +1,6 @@
 /** One run, inside the namespaces that `main.ts` has created: all procedures on one cluster, with the same checks after each. */
 import assert from 'node:assert/strict';
-import type { AlarmKind } from '../../../src/node/api/alarm.js';
+import type { AlarmKind } from '../../../src/service/node/api/alarm.js';
 import { Prng } from '../../sim/prng.js';
 import { AlarmJournal } from './alarm-journal.js';
 import { allowedAlarms, ALWAYS_ALLOWED } from './allowed-alarms.js';

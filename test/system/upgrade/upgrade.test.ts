@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FLOOR_LEVEL, NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { FLOOR_LEVEL, NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
-import type { MemberProcess } from '../../../src/demo/local-cluster.js';
+import type { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
 import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';

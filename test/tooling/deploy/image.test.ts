@@ -64,7 +64,7 @@ describe('deploy/Dockerfile', () => {
 
   it('copies everything that the program needs into the runtime stage: package type, modules, protos, page', () => {
     const copied = texts(runtime, 'COPY').join('\n');
-    for (const needed of ['package.json', 'node_modules', 'proto', 'src/server/page/browser', 'dist']) {
+    for (const needed of ['package.json', 'node_modules', 'proto', 'src/addons/page/browser', 'dist']) {
       expect(copied).toContain(`/app/${needed} `);
     }
   });

@@ -8,7 +8,10 @@ import { CLIENT_FLAGS } from '../../../src/cli/client-command.js';
 import { variableOf } from '../../../src/cli/flags/environment.js';
 import { optionOf } from '../../../src/cli/flags/flag.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
-import { parseObjectStoreUrl, resolveObjectStoreConfig } from '../../../src/objectstore/object-store-url.js';
+import {
+  parseObjectStoreUrl,
+  resolveObjectStoreConfig,
+} from '../../../src/service/objectstore/object-store-url.js';
 import { checkoutFiles } from '../../support/checkout-files.js';
 import { readEnvFile, readText } from './deploy-files.js';
 

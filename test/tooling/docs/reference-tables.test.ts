@@ -1,6 +1,6 @@
 /** The tables of the manual that repeat a list of the program. */
 import { expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../../src/catalog/features.js';
+import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { ALARMS } from '../../../src/shared/alarm-table.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';

@@ -1,8 +1,8 @@
 /** `sexton check` and `sexton usage` against a gRPC server with a real check, made-up scans, and limited principals. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { hasPermission, type Permission, ROLES } from '../../../src/access/roles.js';
+import { hasPermission, type Permission, ROLES } from '../../../src/service/access/roles.js';
 import { SextonClient } from '../../../src/client/index.js';
-import { ObjectStoreError } from '../../../src/objectstore/object-store.js';
+import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
 import { notCompared } from '../../../src/shared/verdict.js';
@@ -10,7 +10,7 @@ import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans, hiddenFiles } from '../../support/fake-scans.js';
 import { startGrpc } from '../../support/grpc-fixture.js';
 import { MemoryObjectStore } from '../../support/memory-object-store.js';
-import { securedCluster } from '../server/secured-cluster.js';
+import { securedCluster } from '../service/server/secured-cluster.js';
 import { run } from './run.js';
 
 async function served() {

@@ -15,7 +15,7 @@ import {
   create,
   markDeleted,
   markPurged,
-} from '../catalog/support/memory-catalog.js';
+} from '../service/catalog/support/memory-catalog.js';
 import { run, testIo } from './run.js';
 import { ask, cluster, seconds, stopNodes, T0 } from './scripted-cluster.js';
 

@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { shareSocketLookups } from '../../../src/cli/socket-lookups.js';
 import { SextonClient } from '../../../src/client/index.js';
-import { HttpCaller } from '../../../src/parseable/http-call.js';
+import { HttpCaller } from '../../../src/addons/parseable/http-call.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { startNodes } from '../../support/scripted-node.js';
-import { call, fakeNode, gateway, until, useGatewayWorld } from '../parseable/gateway/world.js';
+import { call, fakeNode, gateway, until, useGatewayWorld } from '../addons/parseable/gateway/world.js';
 
 useGatewayWorld();
 

@@ -9,8 +9,8 @@ import {
   type IngestSession,
   type Stream,
 } from '../../../src/client/index.js';
-import { startPurger } from '../../../src/purge/purger.js';
-import { createGrpcServer, type GrpcServer } from '../../../src/server/grpc/grpc-server.js';
+import { startPurger } from '../../../src/service/purge/purger.js';
+import { createGrpcServer, type GrpcServer } from '../../../src/service/server/grpc/grpc-server.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';

@@ -5,7 +5,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { SextonClient, type WatchItem } from '../../../src/client/index.js';
 import { GrpcTransport } from '../../../src/client/transport/grpc-transport.js';
-import { createGrpcServer, type GrpcServer } from '../../../src/server/grpc/grpc-server.js';
+import { createGrpcServer, type GrpcServer } from '../../../src/service/server/grpc/grpc-server.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { silentLogger } from '../../../src/shared/logger.js';
 import { NO_ROLLBACKS } from '../../support/no-rollbacks.js';

@@ -6,7 +6,7 @@ import * as grpc from '@grpc/grpc-js';
 import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { StreamClient, streamServiceDefinition } from '../../../src/rpc/proto.js';
-import { refusalOf, refusalStatus } from '../../../src/transport/wire/raft-handshake.js';
+import { refusalOf, refusalStatus } from '../../../src/service/transport/wire/raft-handshake.js';
 import {
   callStatusOf,
   errorDetails,

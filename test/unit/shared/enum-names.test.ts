@@ -1,6 +1,6 @@
 /** The lists of enum names have exactly the values of the proto enums, except UNSPECIFIED. */
 import { describe, expect, it } from 'vitest';
-import { BLOCKED_REASONS, STREAM_STATES } from '../../../src/catalog/types.js';
+import { BLOCKED_REASONS, STREAM_STATES } from '../../../src/service/catalog/types.js';
 import { AlarmKind } from '../../../src/generated/sexton/v1/AlarmKind.js';
 import { AuditFindingKind } from '../../../src/generated/sexton/v1/AuditFindingKind.js';
 import { BlockedReason } from '../../../src/generated/sexton/v1/BlockedReason.js';
@@ -23,7 +23,7 @@ import { StopReason } from '../../../src/generated/sexton/v1/StopReason.js';
 import { StreamEventType } from '../../../src/generated/sexton/v1/StreamEventType.js';
 import { StreamState } from '../../../src/generated/sexton/v1/StreamState.js';
 import { UsageOrder } from '../../../src/generated/sexton/v1/UsageOrder.js';
-import { ALARM_KINDS } from '../../../src/node/api/alarm.js';
+import { ALARM_KINDS } from '../../../src/service/node/api/alarm.js';
 import * as names from '../../../src/shared/enum-names.js';
 
 /** For each list: its proto enum, and the prefix of the enum's values. */

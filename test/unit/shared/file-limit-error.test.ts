@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fileLimitAdvice } from '../../../src/shared/file-limit-error.js';
-import { writeFailed } from '../../../src/storage/write-latch.js';
+import { writeFailed } from '../../../src/service/storage/write-latch.js';
 
 /** The error that classic-level throws. */
 function levelError(words: string): Error {

@@ -3,8 +3,19 @@
  * that does not occur is an error itself (`npm run typecheck`).
  */
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import type { BeginPurge, CloseSession, MarkDeleted, SessionRecord } from '../../../src/catalog/types.js';
-import type { Entry, HardState, LogReader, SnapshotMeta, VoteRequest } from '../../../src/raft/types.js';
+import type {
+  BeginPurge,
+  CloseSession,
+  MarkDeleted,
+  SessionRecord,
+} from '../../../src/service/catalog/types.js';
+import type {
+  Entry,
+  HardState,
+  LogReader,
+  SnapshotMeta,
+  VoteRequest,
+} from '../../../src/service/raft/types.js';
 import {
   asIncarnation,
   asLogIndex,
@@ -15,11 +26,15 @@ import {
   type LogIndex,
   type Term,
 } from '../../../src/shared/ids.js';
-import type { decodeEntry } from '../../../src/storage/log/entry-codec.js';
-import type { decodeApplied, decodeHardState, decodeLogStart } from '../../../src/storage/meta-codec.js';
-import type { CatalogView, NodeStorage } from '../../../src/storage/node-storage.js';
-import type { readEntry } from '../../../src/transport/wire/raft-entry-codec.js';
-import type { readMessage } from '../../../src/transport/wire/raft-message-codec.js';
+import type { decodeEntry } from '../../../src/service/storage/log/entry-codec.js';
+import type {
+  decodeApplied,
+  decodeHardState,
+  decodeLogStart,
+} from '../../../src/service/storage/meta-codec.js';
+import type { CatalogView, NodeStorage } from '../../../src/service/storage/node-storage.js';
+import type { readEntry } from '../../../src/service/transport/wire/raft-entry-codec.js';
+import type { readMessage } from '../../../src/service/transport/wire/raft-message-codec.js';
 
 /** The parameters that a value fits. A plain number fits both. */
 type Fits<Value> = Value extends number

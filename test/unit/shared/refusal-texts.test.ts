@@ -1,6 +1,6 @@
 /** Released programs read these facts from today's refusals, so the words must stay. */
 import { expect, it } from 'vitest';
-import { requirePermission } from '../../../src/access/roles.js';
+import { requirePermission } from '../../../src/service/access/roles.js';
 import {
   describeName,
   etagMismatch,
@@ -8,8 +8,8 @@ import {
   refuseStream,
   streamExists,
   streamHeld,
-} from '../../../src/catalog/refusals.js';
-import type { StreamRecord } from '../../../src/catalog/types.js';
+} from '../../../src/service/catalog/refusals.js';
+import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { errorText } from '../../../src/shared/error-text.js';
 import { mentionsStream, neededRole, refusedStream } from '../../../src/shared/refusal-texts.js';
 import { ACME_INGEST } from '../../sim/guards/principals.js';

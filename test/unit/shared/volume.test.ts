@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { volumeProblemOf } from '../../../src/shared/volume.js';
-import { unusable } from '../../../src/storage/directory/local-environment.js';
-import { writeFailed } from '../../../src/storage/write-latch.js';
+import { unusable } from '../../../src/service/storage/directory/local-environment.js';
+import { writeFailed } from '../../../src/service/storage/write-latch.js';
 
 const system = (code: string, text: string) => Object.assign(new Error(`${code}: ${text}`), { code });
 

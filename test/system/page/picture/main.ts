@@ -10,7 +10,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts, LocalCluster } from '../../../../src/demo/local-cluster.js';
+import { freePorts, LocalCluster } from '../../../../src/addons/demo/local-cluster.js';
 import { assertDefined } from '../../../../src/shared/assert.js';
 import { ScratchBucket } from '../../s3/bucket.js';
 import { Programs } from '../../stores/programs.js';

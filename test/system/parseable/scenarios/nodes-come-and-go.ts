@@ -3,7 +3,7 @@
  * in each step. Parseable lists its nodes by IP address, while the helper's flags have host names.
  */
 import { dirname, join } from 'node:path';
-import { freePorts } from '../../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../../src/addons/demo/local-cluster.js';
 import { ParseableNode } from '../parseable-node.js';
 import type { Background } from '../program.js';
 import { seconds, type Scenario, type Stage } from '../stage.js';

@@ -3,7 +3,7 @@
  * new events of a node that still holds the stream, are kept until an operator has adopted and deleted them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EVENT_MARGIN_MS } from '../../../../src/purge/evidence/rules.js';
+import { EVENT_MARGIN_MS } from '../../../../src/service/purge/evidence/rules.js';
 import { dataKeys } from '../bucket.js';
 import type { Scenario, Stage } from '../stage.js';
 import type { TestStream } from '../test-stream.js';

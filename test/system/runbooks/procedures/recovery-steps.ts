@@ -1,6 +1,6 @@
 /** The six steps of "Restore" in docs/operating/backup.md, with the decisions that the page leaves to the operator. */
 import assert from 'node:assert/strict';
-import type { BackupList } from '../../../../src/backup/backup-list.js';
+import type { BackupList } from '../../../../src/service/backup/backup-list.js';
 import { type Cluster, EXAMPLE_HOSTS, EXAMPLE_MEMBERS, listed } from '../cluster.js';
 import { eventually } from '../eventually.js';
 import type { Machine } from '../machine.js';

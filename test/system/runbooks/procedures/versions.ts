@@ -1,6 +1,6 @@
 /** The procedures of docs/operating/upgrade.md, between the last release and this checkout. */
 import assert from 'node:assert/strict';
-import { NEWEST_LEVEL } from '../../../../src/catalog/features.js';
+import { NEWEST_LEVEL } from '../../../../src/service/catalog/features.js';
 import { eventually } from '../eventually.js';
 import { adapt, blocks, inlineScript, lines, section, settingScript } from '../page.js';
 import type { Version } from '../site.js';

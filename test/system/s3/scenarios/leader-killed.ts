@@ -2,7 +2,7 @@
  * A purge of many objects whose leader is killed in the middle: its successor finishes it (P2, P4), nothing is left
  * and no other stream loses anything. On a versioned bucket with older versions, delete markers and unfinished uploads.
  */
-import { OWNERSHIP_MARKER_KEY } from '../../../../src/objectstore/reserved-keys.js';
+import { OWNERSHIP_MARKER_KEY } from '../../../../src/service/objectstore/reserved-keys.js';
 import { countText } from '../bucket.js';
 import { Skipped, type Scenario, type Stage, type StageCluster } from '../stage.js';
 import { StoreProxy } from '../store-proxy.js';

@@ -8,9 +8,13 @@ import type { SextonClient } from '../../../../src/client/index.js';
 import {
   parseObjectStoreUrl,
   resolveObjectStoreConfig,
-} from '../../../../src/objectstore/object-store-url.js';
-import type { Capabilities, DeleteTarget, PreparedDelete } from '../../../../src/objectstore/object-store.js';
-import { openObjectStore } from '../../../../src/objectstore/open-object-store.js';
+} from '../../../../src/service/objectstore/object-store-url.js';
+import type {
+  Capabilities,
+  DeleteTarget,
+  PreparedDelete,
+} from '../../../../src/service/objectstore/object-store.js';
+import { openObjectStore } from '../../../../src/service/objectstore/open-object-store.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { countText } from '../bucket.js';

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT, startMinio } from '../../policy/minio.js';
 
-const CONTRACT = ['run', 't', '--', '--mode', 'slow', 'test/unit/objectstore/s3/store.slow.test.ts'];
+const CONTRACT = ['run', 't', '--', '--mode', 'slow', 'test/unit/service/objectstore/s3/store.slow.test.ts'];
 /**
- * MinIO fails these tests. An object hides the folder of its name (`objectstore/s3/hidden-prefix.ts`), and a listing of folders
+ * MinIO fails these tests. An object hides the folder of its name (`service/objectstore/s3/hidden-prefix.ts`), and a listing of folders
  * omits the one that contains `startAfter`, which a purge ignores anyway.
  */
 const KNOWN_FAULTS = /^(?!.*S3, real.*(holds both an object and objects below it|starts after a key))/;

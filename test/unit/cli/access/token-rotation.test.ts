@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseAccessRules } from '../../../../src/access/access-rules.js';
-import { createToken, tokenId } from '../../../../src/access/tokens.js';
+import { parseAccessRules } from '../../../../src/service/access/access-rules.js';
+import { createToken, tokenId } from '../../../../src/service/access/tokens.js';
 import { run } from '../run.js';
 
 const [alice, bob] = [createToken(), createToken()];

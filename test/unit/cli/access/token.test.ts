@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { parseAccessRules } from '../../../../src/access/access-rules.js';
-import { matchesToken, parseTokenHash, tokenId } from '../../../../src/access/tokens.js';
+import { parseAccessRules } from '../../../../src/service/access/access-rules.js';
+import { matchesToken, parseTokenHash, tokenId } from '../../../../src/service/access/tokens.js';
 import { run } from '../run.js';
 
 let directory: string;

@@ -2,14 +2,14 @@
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { BackupList } from '../../../../src/backup/backup-list.js';
-import { markOutdated } from '../../../../src/catalog/cluster/recovery.js';
-import type { Command } from '../../../../src/catalog/types.js';
+import type { BackupList } from '../../../../src/service/backup/backup-list.js';
+import { markOutdated } from '../../../../src/service/catalog/cluster/recovery.js';
+import type { Command } from '../../../../src/service/catalog/types.js';
 import { S3Endpoint } from '../../../support/s3-endpoint/endpoint.js';
-import { backupFixture } from '../../backup/support.js';
-import { create, markDeleted, RAISE_LEVEL } from '../../catalog/support/memory-catalog.js';
-import { nodeOptions } from '../../storage/node-fixture.js';
-import { type TemporaryDirectory, temporaryDirectory } from '../../storage/temporary-directory.js';
+import { backupFixture } from '../../service/backup/support.js';
+import { create, markDeleted, RAISE_LEVEL } from '../../service/catalog/support/memory-catalog.js';
+import { nodeOptions } from '../../service/storage/node-fixture.js';
+import { type TemporaryDirectory, temporaryDirectory } from '../../service/storage/temporary-directory.js';
 import { run } from '../run.js';
 
 const { clusterId } = nodeOptions('');

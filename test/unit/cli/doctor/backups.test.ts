@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isOnSameDisk } from '../../../../src/backup/same-disk.js';
+import { isOnSameDisk } from '../../../../src/service/backup/same-disk.js';
 import { judgeBackups } from '../../../../src/cli/doctor/backups.js';
 
 const NOW_MS = 600_000;

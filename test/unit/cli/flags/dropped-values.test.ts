@@ -1,7 +1,7 @@
 /** Repeated flags and empty values, on the real commands. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { World } from '../../reports/audit/world.js';
+import { World } from '../../service/audit/world.js';
 import { type CliRun, run } from '../run.js';
 
 let server: GrpcFixture;

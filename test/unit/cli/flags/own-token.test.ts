@@ -4,11 +4,15 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createToken } from '../../../../src/access/tokens.js';
+import { createToken } from '../../../../src/service/access/tokens.js';
 import { CLIENT_FLAGS } from '../../../../src/cli/client-command.js';
 import { optionOf } from '../../../../src/cli/flags/flag.js';
 import { applyOwnToken } from '../../../../src/cli/flags/own-token.js';
-import { createOwnAccess, publishAddress, whilePublished } from '../../../../src/parseable/run/own-access.js';
+import {
+  createOwnAccess,
+  publishAddress,
+  whilePublished,
+} from '../../../../src/addons/parseable/run/own-access.js';
 
 const ADDRESS = '127.0.0.1:7401';
 let directory: string;

@@ -1,6 +1,6 @@
 /** Which stream a command concerns: names with several incarnations, and variables that select streams. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readSummary } from '../../../../src/catalog/queries.js';
+import { readSummary } from '../../../../src/service/catalog/queries.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
 import {
@@ -10,7 +10,7 @@ import {
   forget,
   markDeleted,
   markPurged,
-} from '../../catalog/support/memory-catalog.js';
+} from '../../service/catalog/support/memory-catalog.js';
 import { run } from '../run.js';
 
 let node: FakeNode;

@@ -1,14 +1,14 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { readGuards } from '../../../../src/catalog/guards/state.js';
-import { readCurrent } from '../../../../src/catalog/queries.js';
+import { readGuards } from '../../../../src/service/catalog/guards/state.js';
+import { readCurrent } from '../../../../src/service/catalog/queries.js';
 import { parseTime } from '../../../../src/cli/flags/parsers.js';
 import type { CliIo } from '../../../../src/cli/io.js';
 import { csvLine } from '../../../../src/cli/terminal/csv.js';
 import { type PolicyAnswer, type Stream } from '../../../../src/client/index.js';
-import { guardAlarms } from '../../../../src/node/status/alarms.js';
+import { guardAlarms } from '../../../../src/service/node/status/alarms.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { clock, World } from '../../reports/audit/world.js';
+import { clock, World } from '../../service/audit/world.js';
 import { run } from '../run.js';
 
 let world: World;

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/shared/logger.js';
-import { openNodeStorage } from '../../../../src/storage/directory/open-node-storage.js';
+import { openNodeStorage } from '../../../../src/service/storage/directory/open-node-storage.js';
 import { type CliRun, run } from '../run.js';
 
 const root = mkdtempSync(join(tmpdir(), 'sexton-dry-run-'));

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { FakeParseable } from '../../../support/parseable/fake-parseable.js';
 import { USER } from '../../../support/parseable/parseable-model.js';
-import { openSession } from '../../catalog/support/memory-catalog.js';
+import { openSession } from '../../service/catalog/support/memory-catalog.js';
 import { served } from './served.js';
 
 const NODE = 'http://ingest-2:8000';

@@ -1,15 +1,15 @@
 /** A gRPC server with real sessions and a real check, for the commands that concern Parseable. */
 import { onTestFinished } from 'vitest';
-import type { NodeKind } from '../../../../src/catalog/types.js';
-import type { SessionReport } from '../../../../src/node/api/session-api.js';
+import type { NodeKind } from '../../../../src/service/catalog/types.js';
+import type { SessionReport } from '../../../../src/service/node/api/session-api.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { FakeScans } from '../../../support/fake-scans.js';
 import { startGrpc } from '../../../support/grpc-fixture.js';
 import { MemoryObjectStore } from '../../../support/memory-object-store.js';
-import { openSession } from '../../catalog/support/memory-catalog.js';
-import { report } from '../../node/leader/session-world.js';
+import { openSession } from '../../service/catalog/support/memory-catalog.js';
+import { report } from '../../service/node/leader/session-world.js';
 import { run } from '../run.js';
 
 export async function served() {

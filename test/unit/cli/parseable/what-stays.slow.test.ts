@@ -1,10 +1,10 @@
 /** What the commands say about the data that a delete or a purge leaves in Parseable. */
 import { describe, expect, it } from 'vitest';
-import { REMAINDERS } from '../../../../src/catalog/types.js';
-import { ObjectStoreError } from '../../../../src/objectstore/object-store.js';
+import { REMAINDERS } from '../../../../src/service/catalog/types.js';
+import { ObjectStoreError } from '../../../../src/service/objectstore/object-store.js';
 import { remainderText } from '../../../../src/shared/remainder-texts.js';
 import { DAY_MS } from '../../../../src/shared/time-units.js';
-import { create } from '../../catalog/support/memory-catalog.js';
+import { create } from '../../service/catalog/support/memory-catalog.js';
 import { served } from './served.js';
 
 const SETS_FIVE_DAYS = `"duration":"5d"}]' 'http://query-1:8000/api/v1/logstream/pstats/retention' 'http://query-2:8000/api/v1/logstream/pstats/retention'`;

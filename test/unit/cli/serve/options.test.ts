@@ -5,7 +5,7 @@ import { optionOf } from '../../../../src/cli/flags/flag.js';
 import { AGREEMENT, flagOf } from '../../../../src/cli/serve/agreement.js';
 import { SERVE_FLAGS } from '../../../../src/cli/serve/flags.js';
 import { serveFlags, serveSettings } from '../../../../src/cli/serve/options.js';
-import type { ServeSettings } from '../../../../src/server/serve.js';
+import type { ServeSettings } from '../../../../src/service/server/serve.js';
 import { run } from '../run.js';
 
 const MEMBERS = '1=a:7401,2=b:7401,3=c:7401';

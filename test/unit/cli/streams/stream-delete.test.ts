@@ -5,8 +5,8 @@ import { type Purge, SextonClient, type Stream } from '../../../../src/client/in
 import { SessionCalls } from '../../../../src/client/ingest/session-calls.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { type GrpcFixture, startGrpc } from '../../../support/grpc-fixture.js';
-import { OLD_MS } from '../../reports/audit/bucket.js';
-import { clock, World } from '../../reports/audit/world.js';
+import { OLD_MS } from '../../service/audit/bucket.js';
+import { clock, World } from '../../service/audit/world.js';
 import { run, testIo, type CliRun } from '../run.js';
 
 let world: World;

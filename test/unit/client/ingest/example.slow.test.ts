@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as library from '../../../../src/client/index.js';
 import { GrpcTransport } from '../../../../src/client/transport/grpc-transport.js';
 import { openCredentials } from '../../../../src/client/transport/credentials.js';
-import { createGrpcServer, type GrpcServer } from '../../../../src/server/grpc/grpc-server.js';
+import { createGrpcServer, type GrpcServer } from '../../../../src/service/server/grpc/grpc-server.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { NO_ROLLBACKS } from '../../../support/no-rollbacks.js';
 import { NodeCluster } from '../../../support/node-cluster.js';

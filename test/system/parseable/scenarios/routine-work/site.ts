@@ -5,7 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../../../../../src/demo/local-cluster.js';
+import { freePorts } from '../../../../../src/addons/demo/local-cluster.js';
 import { siteOfManual, startNginx } from '../../../../support/nginx.js';
 import type { Deployment } from '../../deployment/deployment.js';
 import type { Background } from '../../program.js';

@@ -1,0 +1,294 @@
+/**
+ * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
+ * that this node has applied. Sizes and the progress of a purge come from the leader.
+ */
+import { holdsOf } from '../../service/catalog/guards/holds.js';
+import { decodeStreamListKey, listingKey } from '../../service/catalog/keys.js';
+import { nameViolations, tenantViolations } from '../../service/catalog/names.js';
+import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
+import { hasData } from '../../service/catalog/streams/incarnations.js';
+import { STREAM_STATES, type StreamRecord, type StreamState } from '../../service/catalog/types.js';
+import type { NodeApi } from '../../service/node/api/node-api.js';
+import type { PurgesApi } from '../../service/node/api/purges-api.js';
+import type { StreamsApi, StreamSelector } from '../../service/node/api/streams-api.js';
+import { approveCommand, graceLeftUnderHoldMs } from '../../shared/deleted-stream.js';
+import { ignoreReasons, SextonError } from '../../shared/errors.js';
+import { undeleteCommand } from '../../shared/undelete-command.js';
+import { requireStream, type StreamName } from '../../service/server/security/principal-limits.js';
+import { Violations } from '../../service/server/convert/violations.js';
+import type { Caller } from '../../service/server/grpc/call-scope.js';
+import { toHoldFacts, toOwnPause, toReceiptRow } from './guards.js';
+import type {
+  PurgeRow,
+  StreamList,
+  StreamRow,
+  SizedList,
+  SizedRow,
+  StreamDetails,
+  StreamFacts,
+} from './status-document.js';
+import type { StatusSources } from './status-sources.js';
+import { toPurgeRow } from './to-document.js';
+import { listVisibleStreams } from '../../service/server/streams/visible-streams.js';
+import { toRowUsage, type UsageReader } from './usage.js';
+import { WIRE_STATE } from '../../service/server/streams/messages.js';
+
+// ------------------------------------------------------------------------------------------------- the list
+
+const ROWS = 50;
+const SEARCH_STEP = { states: [], pageSize: 500 };
+/** One request compares at most this many names. The page shows how far it came, and may continue. */
+const EXAMINED_MAX = 20_000;
+const SEARCH_CHARACTERS_MAX = 255;
+
+interface Search {
+  readonly state: StreamState | undefined;
+  /** In lower case. */
+  readonly search: string;
+  /** The `next` of the previous page. */
+  readonly from: string;
+}
+
+/** `query`: `state`, `search`, `sort` and `after`, all optional. Rejects with INVALID_ARGUMENT. */
+export async function searchStreams(
+  streams: StreamsApi,
+  usage: UsageReader,
+  query: URLSearchParams,
+  caller: Caller,
+): Promise<SizedList> {
+  const asked = {
+    state: STREAM_STATES.find((each) => each === query.get('state')),
+    search: (query.get('search') ?? '').slice(0, SEARCH_CHARACTERS_MAX).toLowerCase(),
+    from: query.get('after') ?? '',
+  };
+  const sort = query.get('sort');
+  if (sort === 'size' || sort === 'growth')
+    return bySize(
+      streams,
+      usage.sorted(sort === 'size' ? 'USAGE_ORDER_SIZE' : 'USAGE_ORDER_GROWTH'),
+      asked,
+      caller,
+    );
+  const list = await byName(streams, asked, caller);
+  const sizes = await usage.sizes(list.streams.map(({ incarnation }) => incarnation));
+  return {
+    ...list,
+    streams: list.streams.map((row) => ({ ...row, usage: sizes.get(row.incarnation) ?? null })),
+  };
+}
+
+/** Has only streams with a size. A scan keeps a limited number of them, so that a page can begin at a position. */
+async function bySize(
+  streams: StreamsApi,
+  sorted: ReturnType<UsageReader['sorted']>,
+  { state, search, from }: Search,
+  caller: Caller,
+): Promise<SizedList> {
+  if (!/^\d{0,9}$/.test(from)) throw notFromAnswer();
+  const rows: SizedRow[] = [];
+  let position = 0;
+  for await (const entry of sorted) {
+    if (position++ < Number(from) || !hasInName(entry, search)) continue;
+    if (state !== undefined && entry.state !== WIRE_STATE[state]) continue;
+    if (rows.length === ROWS) return { streams: rows, next: String(position - 1), examined: position };
+    const record = await findStream(streams, entry, caller);
+    if (record !== undefined) rows.push({ ...toStreamRow(record), usage: toRowUsage(entry) });
+  }
+  return { streams: rows, next: '', examined: position };
+}
+
+/** Undefined: this node does not know the stream, or not that incarnation. */
+async function findStream(
+  streams: StreamsApi,
+  { tenant, name, incarnation }: StreamSelector,
+  caller: Caller,
+): Promise<StreamRecord | undefined> {
+  const answer = streams.getStream({ tenant, name, incarnation }, 'local', caller);
+  return (await answer.catch(ignoreReasons('STREAM_NOT_FOUND', 'INCARNATION_MISMATCH')))?.stream;
+}
+
+function hasInName({ tenant, name }: Pick<StreamRecord, 'tenant' | 'name'>, search: string): boolean {
+  return `${tenant}/${name}`.toLowerCase().includes(search);
+}
+
+async function byName(
+  streams: StreamsApi,
+  { state, search, from }: Search,
+  caller: Caller,
+): Promise<StreamList> {
+  let after = keyOf(from);
+  const found: StreamRecord[] = [];
+  let examined = 0;
+  do {
+    // A search compares each name itself, whatever its state: a step then reads as many keys as it has streams.
+    const scan = search === '' ? { states: state === undefined ? [] : [state], pageSize: ROWS } : SEARCH_STEP;
+    const page = await listVisibleStreams(
+      streams,
+      { tenant: undefined, namePrefix: '', after, ...scan },
+      'local',
+      caller,
+    );
+    after = page.next;
+    for (const record of page.streams) {
+      examined++;
+      if (state !== undefined && record.state !== state) continue;
+      if (!hasInName(record, search)) continue;
+      found.push(record);
+      if (found.length < ROWS || record === page.streams.at(-1)) continue;
+      after = listingKey(record.tenant, record.name, record.incarnation);
+      break;
+    }
+  } while (search !== '' && after !== undefined && found.length < ROWS && examined < EXAMINED_MAX);
+  return {
+    streams: found.map(toStreamRow),
+    next: after === undefined ? '' : Buffer.from(after).toString('base64url'),
+    examined,
+  };
+}
+
+function keyOf(text: string): Uint8Array | undefined {
+  if (text === '') return undefined;
+  const key = Buffer.from(text, 'base64url');
+  try {
+    decodeStreamListKey(key);
+    return key;
+  } catch (cause) {
+    throw notFromAnswer(cause);
+  }
+}
+
+function notFromAnswer(cause?: unknown): SextonError {
+  return new SextonError('INVALID_ARGUMENT', "after: is not the 'next' of an earlier answer", { cause });
+}
+
+function toStreamRow(record: StreamRecord): StreamRow {
+  const { tenant, name, incarnation, state, prefix } = record;
+  const { createTimeMs, deleteTimeMs = 0, purgeAfterMs = 0, purgeTimeMs = 0 } = record;
+  return {
+    tenant,
+    name,
+    incarnation,
+    state,
+    prefix,
+    createTimeMs,
+    deleteTimeMs,
+    purgeAfterMs,
+    purgeTimeMs,
+    isHeld: record.hold !== undefined,
+    isPaused: record.purge.paused,
+    awaitsApproval: record.awaitsApproval === true,
+    isBlocked: record.purge.phase === 'BLOCKED',
+  };
+}
+
+// ----------------------------------------------------------------------------------------------- one stream
+
+const INCARNATIONS_MAX = 50;
+const RECEIPTS_MAX = 20;
+/** Receipts have no index by name, and each page reads a limited number of them. */
+const RECEIPT_PAGES_MAX = 4;
+
+interface DetailSources {
+  readonly node: NodeApi;
+  readonly usage: UsageReader;
+  readonly leader: Pick<StatusSources, 'purge'>;
+}
+
+/** `query`: `name`, and optionally `tenant` and `incarnation`. Rejects with INVALID_ARGUMENT or PERMISSION_DENIED. */
+export async function streamDetails(
+  { node, usage, leader }: DetailSources,
+  query: URLSearchParams,
+  caller: Caller,
+): Promise<StreamDetails> {
+  const [tenant = '', name = '', number = ''] = ['tenant', 'name', 'incarnation'].map(
+    (key) => query.get(key) ?? '',
+  );
+  const violations = new Violations();
+  violations.addAll([...tenantViolations(tenant), ...nameViolations(name)]);
+  if (!/^\d{0,15}$/.test(number)) violations.add('incarnation', 'must be a whole number');
+  violations.throwIfAny();
+  requireStream(caller.principal, { tenant, name });
+  const incarnation = Number(number) || undefined;
+  const { streams: withData, next } = await node.streams.listStreams(
+    {
+      tenant,
+      namePrefix: name,
+      isWholeName: true,
+      states: [],
+      select: hasData,
+      pageSize: INCARNATIONS_MAX,
+      after: undefined,
+    },
+    'local',
+    caller,
+  );
+  // The current incarnation may be forgotten while an older one is still held.
+  const current = await findStream(node.streams, { tenant, name, incarnation: undefined }, caller);
+  const record =
+    incarnation === undefined
+      ? (current ?? withData.at(-1))
+      : await findStream(node.streams, { tenant, name, incarnation }, caller);
+  const [purge, sizes, receipts] = await Promise.all([
+    record?.state === 'DELETED' || record?.state === 'PURGING' ? purgeOf(leader, record) : null,
+    // No stream has the incarnation 0.
+    usage.details(record?.incarnation ?? 0),
+    receiptsOf(node.purges, { tenant, name }, caller),
+  ]);
+  return {
+    purge,
+    stream: record === undefined ? null : toFacts(record, current?.state === 'ACTIVE'),
+    otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
+    hasMoreIncarnations: next !== undefined,
+    ...sizes,
+    ...receipts,
+  };
+}
+
+async function purgeOf(leader: DetailSources['leader'], record: StreamRecord): Promise<PurgeRow | null> {
+  try {
+    const purge = await leader.purge(record);
+    return purge === undefined ? null : toPurgeRow(purge);
+  } catch (error) {
+    // The page says that the progress is not known, and still shows what this node knows.
+    if (error instanceof SextonError) return null;
+    throw error;
+  }
+}
+
+function toFacts(record: StreamRecord, isNameActive: boolean): StreamFacts {
+  const { state, labels, createdBy = '', deletedBy = '', purge, hold, purgeAfterMs = 0 } = record;
+  return {
+    ...toStreamRow(record),
+    labels,
+    createdBy,
+    deletedBy,
+    deleteNote: record.deleteNote ?? '',
+    lateEvents: record.lateEvents ?? null,
+    undeleteCommand: state === 'DELETED' && !isNameActive ? undeleteCommand(record) : '',
+    approveCommand: record.awaitsApproval === true ? approveCommand(record) : '',
+    graceLeftUnderHoldMs: hold === undefined ? null : graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
+    holds: holdsOf(record).map(toHoldFacts),
+    pause: purge.paused ? toOwnPause(record) : null,
+  };
+}
+
+async function receiptsOf(
+  purges: PurgesApi,
+  { tenant, name }: StreamName,
+  caller: Caller,
+): Promise<Pick<StreamDetails, 'receipts' | 'hasOlderReceipts'>> {
+  const select = (receipt: PurgeReceipt): boolean => receipt.tenant === tenant && receipt.name === name;
+  const found: PurgeReceipt[] = [];
+  let before: number | undefined;
+  for (let pages = 0; pages < RECEIPT_PAGES_MAX && found.length < RECEIPTS_MAX; pages++) {
+    const page = await purges.listReceipts(
+      { pageSize: RECEIPTS_MAX - found.length, before, select },
+      'local',
+      caller,
+    );
+    found.push(...page.receipts);
+    before = page.next;
+    if (before === undefined) break;
+  }
+  return { receipts: found.map(toReceiptRow), hasOlderReceipts: before !== undefined };
+}

@@ -1,0 +1,95 @@
+/**
+ * `PUT /api/v1/logstream/NAME`: creates the stream in the catalog, at the prefix that Parseable uses, and then in
+ * Parseable. In the other order, a stream could exist in Parseable and not in the catalog, and a delete would leave its
+ * objects behind.
+ *
+ * - Nothing is created for a caller that Parseable does not permit to create streams.
+ * - Objects that already lie below the prefix are adopted.
+ * - If Parseable refuses the create, the stream stays ACTIVE in the catalog, and a corrected request continues. A delete
+ *   could hit the stream of a concurrent request, also through another gateway, and would block the name for the grace
+ *   period.
+ */
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Stream, StreamAnswer, Timed } from '../../../client/index.js';
+import { streamWord } from '../../../shared/text.js';
+import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
+import { refused, type Caller, type Declined } from './caller.js';
+import {
+  adopt,
+  catalogRefusal,
+  currentIncarnation,
+  retryOnConflict,
+  type CatalogClient,
+} from './catalog-calls.js';
+import { deadRefusal, fencedRefusal } from './decide.js';
+import type { Refusal } from './refusal.js';
+
+export interface CreateStreamDeps {
+  readonly client: CatalogClient;
+  readonly caller: Caller;
+  readonly adoptTimeoutMs: number;
+}
+
+export type CreateOutcome =
+  /** The request can be forwarded. */
+  { readonly kind: 'ready'; readonly stream: Stream } | Declined;
+
+export async function createStream(
+  deps: CreateStreamDeps,
+  stream: StreamKey,
+  headers: IncomingHttpHeaders,
+  signal: AbortSignal,
+): Promise<CreateOutcome> {
+  try {
+    const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
+    if (allowed.kind !== 'allowed') return allowed;
+    return await retryOnConflict(() => ensureActive(deps, stream, signal));
+  } catch (error) {
+    return refused(catalogRefusal(error, stream, `stream ${nameOf(stream)} was not created`));
+  }
+}
+
+async function ensureActive(
+  { client, adoptTimeoutMs }: CreateStreamDeps,
+  stream: StreamKey,
+  signal: AbortSignal,
+): Promise<CreateOutcome> {
+  const current = await currentIncarnation(client, stream, signal);
+  if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
+  const refusal = current === undefined ? undefined : notReusable(stream, current);
+  if (refusal !== undefined) return refused(refusal);
+  const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
+  if (adopted !== undefined) return { kind: 'ready', stream: adopted };
+  const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
+  return { kind: 'ready', stream: created };
+}
+
+/** Without the cluster's time nothing is refused here: the catalog refuses what comes too early. */
+function notReusable(stream: StreamKey, current: Timed<StreamAnswer>): Refusal | undefined {
+  const { stream: incarnation, clusterTimeMs = Infinity } = current;
+  const dead = deadRefusal(stream, incarnation, 409, current.clusterTimeMs ?? -Infinity);
+  if (dead !== undefined) return blocked(dead, incarnation, current.clusterTimeMs ?? -Infinity);
+  const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
+  return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;
+}
+
+/** Adds how long a deleted stream blocks its name, and what shortens that. `blocked_until` is the earliest possible end. */
+function blocked(dead: Refusal, stream: Stream, clusterTimeMs: number): Refusal {
+  const { state, hold, purgeAfterMs = -Infinity, incarnation } = stream;
+  const adding = (text: string): Refusal => ({
+    ...dead,
+    error: `${dead.error}. The name is blocked until ${text}`,
+  });
+  if (hold !== undefined)
+    return adding('an admin of Sexton has released the hold of the stream, and its purge has ended');
+  if (state !== 'DELETED' || purgeAfterMs <= clusterTimeMs)
+    return adding('shortly after its purge has ended; to see the progress: sexton purge list');
+  const until = new Date(purgeAfterMs).toISOString();
+  const command = `sexton purge now ${streamWord(stream)} --incarnation ${incarnation}`;
+  return {
+    ...adding(
+      `${until}, and then until its purge has ended. An admin of Sexton can destroy the data earlier: ${command}`,
+    ),
+    facts: { ...dead.facts, blocked_until: until },
+  };
+}

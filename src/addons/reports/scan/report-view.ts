@@ -1,0 +1,162 @@
+/** A report together with what has happened to its streams since. It follows the catalog, so that every answer comes from memory. */
+import { layoutOf } from '../../../service/bucket-layout/layouts.js';
+import type { StreamRecord } from '../../../service/catalog/types.js';
+import { allTargets, type CheckedStream } from '../check/targets.js';
+import { isDamage, isKept, type Verdict } from '../../../shared/verdict.js';
+import { NOTHING, type Amount } from './history.js';
+import { forEachInTurns, type ScanDeps } from './options.js';
+import { judgeEntry, type ScannedStream, type ScanReport, type StreamId } from './report.js';
+import { keyOf } from './state.js';
+
+type State = StreamRecord['state'];
+
+interface Followed {
+  readonly entry: ScannedStream;
+  readonly verdict: Verdict;
+  state: State;
+  isKept: boolean;
+  isHeld: boolean;
+  purged: Amount;
+}
+
+export function purgedOf({ purge }: StreamRecord): Amount {
+  return { objects: purge.objectsDeleted, bytes: purge.bytesDeleted };
+}
+
+/** A suspension takes a minute, and the next scan comes a day later. */
+export function scannedFindings(
+  findings: ScannedStream['findings'],
+  { watchesRetentions }: Pick<ScanDeps, 'watchesRetentions'>,
+): ScannedStream['findings'] {
+  return watchesRetentions?.() === true
+    ? findings.filter(({ kind }) => kind !== 'RETENTION_ON_HOLD')
+    : findings;
+}
+
+export class ReportView {
+  readonly report: ScanReport | undefined;
+  readonly #streams = new Map<string, Followed>();
+  #isOutdated = false;
+  #deps: Pick<ScanDeps, 'watchesRetentions'> = {};
+  #unsubscribe = (): void => undefined;
+
+  constructor(report?: ScanReport) {
+    this.report = report;
+  }
+
+  /**
+   * A new stream owns the folder of a finding, and only another scan can correct the findings and the totals. Or a stream of
+   * Parseable has been held, whose loss only a scan that has seen it can show.
+   */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
+  }
+
+  /**
+   * Reads the state of each stream, and follows it until {@link close}. Rejects with the signal's reason.
+   * `onOutdated` is called for each change that makes the report outdated.
+   */
+  async follow(deps: ScanDeps, onOutdated: () => void): Promise<void> {
+    const { cluster } = deps;
+    const { prefixFindings = [], startMs = Infinity } = this.report ?? {};
+    const unowned = new Set(prefixFindings.map(({ prefix }) => prefix));
+    const sawOwner = (record: StreamRecord | undefined): void => {
+      if (record === undefined || record.createTimeMs < startMs || !unowned.delete(record.prefix)) return;
+      this.#isOutdated = true;
+      onOutdated();
+    };
+    this.#unsubscribe = cluster.onStreamChanged((record) => {
+      sawOwner(record);
+      if (record !== undefined && this.#isHeldUnseen(record)) {
+        this.#isOutdated = true;
+        onOutdated();
+      }
+      this.#update(record);
+    });
+    for (const prefix of unowned) sawOwner(cluster.ownerOf(prefix));
+    this.#deps = deps;
+    await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
+      const { verdict } = judgeEntry(entry);
+      this.#streams.set(keyOf(entry), {
+        entry,
+        verdict,
+        state: 'PURGED',
+        isKept: false,
+        isHeld: false,
+        purged: NOTHING,
+      });
+      this.#update(cluster.stream(entry.incarnation));
+    });
+  }
+
+  /**
+   * Looks for holds that were placed before {@link follow}: during the scan, or under another leader. Rejects with the errors of the
+   * catalog, and the signal's reason.
+   */
+  async findEarlierHolds({ catalog, clock, signal }: ScanDeps): Promise<void> {
+    // A hold with a time in the future would start one scan after the other.
+    const isDue = (record: CheckedStream): boolean =>
+      this.#isHeldUnseen(record) && (record.hold?.timeMs ?? 0) <= clock.wallMs();
+    for await (const page of allTargets(catalog, signal)) this.#isOutdated ||= page.some(isDue);
+  }
+
+  close(): void {
+    this.#unsubscribe();
+  }
+
+  stream(id: StreamId): ScannedStream | undefined {
+    return this.#streams.get(keyOf(id))?.entry;
+  }
+
+  stateOf(id: StreamId): State {
+    return this.#streams.get(keyOf(id))?.state ?? 'PURGED';
+  }
+
+  isHeld(id: StreamId): boolean {
+    return this.#streams.get(keyOf(id))?.isHeld === true;
+  }
+
+  keptStreams(verdicts: readonly Verdict[]): readonly ScannedStream[] {
+    const kept = [...this.#streams.values()].filter(
+      (one) => one.isKept && verdicts.includes(this.#verdictOf(one)),
+    );
+    return kept.map(({ entry }) => entry);
+  }
+
+  willFree(id: StreamId): Amount | undefined {
+    const followed = this.#streams.get(keyOf(id));
+    return followed && leftOf(followed);
+  }
+
+  /** The helper may have started after the scan. */
+  #verdictOf({ entry, verdict }: Followed): Verdict {
+    if (verdict !== 'DAMAGE') return verdict;
+    const findings = scannedFindings(entry.findings, this.#deps);
+    if (findings.length === entry.findings.length) return verdict;
+    return judgeEntry({ ...entry, findings, isDamaged: findings.some(isDamage) }).verdict;
+  }
+
+  #update(record: StreamRecord | undefined): void {
+    const followed = record && this.#streams.get(keyOf(record));
+    if (record === undefined || followed === undefined) return;
+    followed.state = record.state;
+    followed.isKept = isKept(record, followed.entry.findings);
+    followed.isHeld = record.hold !== undefined;
+    followed.purged = purgedOf(record);
+  }
+
+  #isHeldUnseen(record: CheckedStream): boolean {
+    if (record.hold === undefined || layoutOf(record).deployment === undefined) return false;
+    return (
+      record.hold.timeMs >= (this.report?.startMs ?? 0) && this.stream(record)?.memo?.identity === undefined
+    );
+  }
+}
+
+function leftOf({ entry, state, purged }: Followed): Amount {
+  return state === 'PURGED' ? NOTHING : less(entry.usage, less(purged, entry.purged ?? NOTHING));
+}
+
+function less(a: Amount, b: Amount): Amount {
+  return { objects: Math.max(0, a.objects - b.objects), bytes: Math.max(0, a.bytes - b.bytes) };
+}

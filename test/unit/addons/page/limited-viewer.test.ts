@@ -1,0 +1,94 @@
+/** The status page has the guards and receipts, and a viewer with limits gets nothing about other streams. */
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { expect, it, onTestFinished } from 'vitest';
+import type { StatusDocument } from '../../../../src/addons/page/status-document.js';
+import { PageCluster } from '../../../support/page-cluster.js';
+import { guarded, scanned } from '../../../system/page/states.js';
+import { securedCluster } from '../../service/server/secured-cluster.js';
+
+it('shows a viewer the guards and streams within its present limits', async () => {
+  const { security, bearer, change } = await securedCluster({ eve: { role: 'reader' } });
+  const cluster = await PageCluster.start(security.authenticator);
+  onTestFinished(() => cluster.close());
+  guarded(cluster);
+  cluster.apply({
+    kind: 'openSession',
+    nodeId: 'ingest-9',
+    ttlMs: 30_000,
+    uploadDeadlineMs: 1_000,
+    coversEarlier: false,
+  });
+  cluster.apply({
+    kind: 'setPurgePaused',
+    tenant: '',
+    name: 'checkout',
+    incarnation: undefined,
+    paused: true,
+  });
+  cluster.leader.cluster.alarms = [
+    { kind: 'STREAM_REBORN', memberId: undefined, message: 'payments', raisedMs: undefined },
+  ];
+  const query = { tenant: '', namePrefix: 'staging', states: [], pageSize: 1, after: undefined };
+  const call = { signal: new AbortController().signal, deadlineMs: 10_000 };
+  const [stream] = (await cluster.leader.streams.listStreams(query, 'local', call)).streams;
+  cluster.leader.cluster.nextPurge = { stream, streamCount: 1 };
+  const headers = { authorization: String(bearer('eve').get('authorization')[0]) };
+  const { body } = await fetch(`${cluster.url}status/events`, { headers });
+  const lines = createInterface({ input: Readable.fromWeb(body!) })[Symbol.asyncIterator]();
+  const next = async (isLimited: boolean): Promise<StatusDocument> => {
+    for (;;) {
+      const line = String((await lines.next()).value);
+      const status = line === '' ? undefined : (JSON.parse(line.slice('data: '.length)) as StatusDocument);
+      if (status?.leader && status.guards && status.isLimited === isLimited) return status;
+    }
+  };
+  const others = ['audit', 'checkout', 'search', 'staging', 'payments', 'ingest-9'];
+  const named = (value: unknown) => others.filter((name) => JSON.stringify(value).includes(`"${name}"`));
+
+  const whole = await next(false);
+  expect(whole.guards).toMatchObject({
+    heldStreams: 1,
+    holds: [{ name: 'audit', heldBy: 'alice' }],
+    pauses: [{ name: 'checkout' }],
+    awaitingApproval: 2,
+  });
+  expect(whole.guards!.receipts[0]).toMatchObject({ name: 'search', approvedBy: 'alice', countsExact: true });
+  expect(whole.leader!.purges.next?.stream).toMatchObject({ name: 'staging' });
+  expect(named(whole)).toEqual(others);
+
+  await change({ eve: { role: 'reader', tenants: ['acme'] } });
+  const limited = await next(true);
+  expect(limited.guards!.unapproved).toMatchObject([{ name: 'api-gateway' }]);
+  expect(named(limited)).toEqual([]);
+  const list = await (await fetch(`${cluster.url}status/streams`, { headers })).json();
+  expect(list).toMatchObject({ streams: [{ name: 'api-gateway', awaitsApproval: true }], next: '' });
+});
+
+it('shows a viewer with limits only the sizes and details of its own streams', async () => {
+  const { security, bearer } = await securedCluster({ eve: { role: 'reader', tenants: ['acme'] } });
+  const cluster = await PageCluster.start(security.authenticator);
+  onTestFinished(() => cluster.close());
+  await scanned(cluster);
+  const headers = { authorization: String(bearer('eve').get('authorization')[0]) };
+  const get = (path: string) => fetch(`${cluster.url}status/${path}`, { headers });
+
+  expect(await (await get('usage')).json()).toMatchObject({
+    totals: {
+      live: { objects: 9_000 },
+      willFree: { objects: 0 },
+      residue: { objects: 0 },
+      damagedStreams: 0,
+    },
+    damaged: [],
+  });
+  expect(await (await get('streams?sort=size')).json()).toMatchObject({
+    streams: [{ name: 'api-gateway', usage: { objects: 9_000 } }],
+    examined: 1,
+  });
+  expect((await get('stream?name=web')).status).toBe(403);
+  expect((await get('stream?tenant=acme&name=a%20b')).status).toBe(400);
+  const web = cluster.scans.report()!.streams.find(({ name }) => name === 'web')!;
+  const byIncarnation = await get(`stream?tenant=acme&name=api-gateway&incarnation=${web.incarnation}`);
+  expect(await byIncarnation.json()).toMatchObject({ stream: null, usage: null });
+});
