@@ -6,7 +6,7 @@ import { fstatSync } from 'node:fs';
 import { errorText } from '../shared/error-text.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { STDOUT } from '../shared/standard-output.js';
-import { writeFully } from '../shared/write-fully.js';
+import { writeFully } from './terminal/write-fully.js';
 import type { OnClosedPipe } from './closed-pipe.js';
 
 export interface ProcessOutput {

@@ -3,7 +3,7 @@ import { systemTimer } from '../shared/clock.js';
 import { errorText } from '../shared/error-text.js';
 import { LogOutput } from '../shared/log-output.js';
 import { STDERR, stderrQueue, STDOUT, stdoutQueue } from '../shared/standard-output.js';
-import { writeFully } from '../shared/write-fully.js';
+import { writeFully } from './terminal/write-fully.js';
 import type { ProcessOutput } from './process-output.js';
 
 const CLOSE_MS_MAX = 2_000;

@@ -75,7 +75,7 @@ export type {
 } from './transport/transport.js';
 export type * from './audit/types.js';
 export type * from './types.js';
-export * from '../shared/enum-names.js';
+export * from '../shared/vocabulary/enum-names.js';
 export type { CertificatePaths } from '../rpc/certificate-files.js';
 export { REASONS, RETRY_ADVICE, SextonError } from '../shared/errors.js';
 export type { FieldViolation, Reason, RetryAdvice, SextonErrorDetails } from '../shared/errors.js';

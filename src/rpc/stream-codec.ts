@@ -4,7 +4,7 @@ import type { Hold__Output } from '../generated/sexton/v1/Hold.js';
 import type { PurgeStatus__Output } from '../generated/sexton/v1/PurgeStatus.js';
 import type { Stream__Output } from '../generated/sexton/v1/Stream.js';
 import type { StreamState__Output } from '../generated/sexton/v1/StreamState.js';
-import { STREAM_STATES } from '../shared/enum-names.js';
+import { STREAM_STATES } from '../shared/vocabulary/enum-names.js';
 import { messageType } from './proto.js';
 import type { ProtoReader, ReverseProtoWriter } from './protobuf-wire.js';
 

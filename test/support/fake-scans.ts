@@ -16,7 +16,7 @@ import {
   type ScanStatus,
   type StreamId,
 } from '../../src/addons/reports/scan/report.js';
-import { isDamage, notCompared, type Coverage, type Verdict } from '../../src/shared/verdict.js';
+import { isDamage, notCompared, type Coverage, type Verdict } from '../../src/shared/vocabulary/verdict.js';
 
 const DAY_MS = 24 * 3_600_000;
 const OBJECT_BYTES = 2 ** 20;

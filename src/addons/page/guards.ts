@@ -6,7 +6,7 @@ import type { NodeApi } from '../../service/node/api/node-api.js';
 import type { PurgeListPage, PurgeListPosition } from '../../service/node/api/purges-api.js';
 import type { Clock } from '../../shared/clock.js';
 import { ignoreReasons } from '../../shared/errors.js';
-import { remainderText } from '../../shared/remainder-texts.js';
+import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
 import type {
   GuardsPart,
   HoldFacts,

@@ -7,8 +7,8 @@
  *
  * The scripts in `browser/` are checked against these types. This file therefore imports only names.
  */
-import type { AlarmSeverity } from '../../shared/alarm-table.js';
-import type { PURGE_PHASES, STREAM_STATES } from '../../shared/enum-names.js';
+import type { AlarmSeverity } from '../../shared/vocabulary/alarm-table.js';
+import type { PURGE_PHASES, STREAM_STATES } from '../../shared/vocabulary/enum-names.js';
 
 export interface StatusDocument {
   /** The clock of the node that answers. */

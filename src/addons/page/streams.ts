@@ -11,9 +11,9 @@ import { STREAM_STATES, type StreamRecord, type StreamState } from '../../servic
 import type { NodeApi } from '../../service/node/api/node-api.js';
 import type { PurgesApi } from '../../service/node/api/purges-api.js';
 import type { StreamsApi, StreamSelector } from '../../service/node/api/streams-api.js';
-import { approveCommand, graceLeftUnderHoldMs } from '../../shared/deleted-stream.js';
+import { approveCommand, graceLeftUnderHoldMs } from '../../shared/vocabulary/deleted-stream.js';
 import { ignoreReasons, SextonError } from '../../shared/errors.js';
-import { undeleteCommand } from '../../shared/undelete-command.js';
+import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { requireStream, type StreamName } from '../../service/server/security/principal-limits.js';
 import { Violations } from '../../service/server/convert/violations.js';
 import type { Caller } from '../../service/server/grpc/call-scope.js';

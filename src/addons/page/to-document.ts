@@ -9,9 +9,9 @@ import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import type { Session__Output } from '../../generated/sexton/v1/Session.js';
 import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
 import { durationMs } from '../../rpc/plain-values.js';
-import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
-import { blockedLabel } from '../../shared/deleted-stream.js';
-import { holderOf } from '../../shared/session-holders.js';
+import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
+import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
+import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import { fromTimestamp } from '../../service/server/convert/time.js';
 import type {
   AlarmRow,

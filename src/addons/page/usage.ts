@@ -9,7 +9,7 @@ import type { StreamUsage__Output } from '../../generated/sexton/v1/StreamUsage.
 import type { UsageTotals__Output } from '../../generated/sexton/v1/UsageTotals.js';
 import { sumOf } from '../reports/scan/history.js';
 import { SextonError } from '../../shared/errors.js';
-import { uncountedText } from '../../shared/uncounted-folders.js';
+import { uncountedText } from '../../shared/vocabulary/uncounted-folders.js';
 import { fromTimestamp } from '../../service/server/convert/time.js';
 import type {
   DetailedUsage,

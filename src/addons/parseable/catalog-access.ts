@@ -1,7 +1,7 @@
 /** The reads and the deletes in the catalog that the gateway and the helper share. */
 import type { DeleteStreamInput, SextonClient, Stream, StreamAnswer, Timed } from '../../client/index.js';
 import { assert } from '../../shared/assert.js';
-import { clearStream, type Clearance, type Denial } from '../../shared/destruction-gate.js';
+import { clearStream, type Clearance, type Denial } from '../../service/gate/destruction-gate.js';
 import { ignoreReasons } from '../../shared/errors.js';
 import { quoted, streamWord } from '../../shared/text.js';
 import { prefixOf, type StreamKey } from './stream-key.js';

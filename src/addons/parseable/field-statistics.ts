@@ -5,7 +5,7 @@
  */
 import { WRITER_LAYOUT } from '../../service/bucket-layout/layouts.js';
 import type { SextonClient, Stream } from '../../client/index.js';
-import { holderOf } from '../../shared/session-holders.js';
+import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import { counted, quoted, streamWord } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { readStoredRetention, type StorageReader } from './stored-retention.js';

@@ -25,8 +25,8 @@
  */
 import { isObject } from '../../service/bucket-layout/json-pieces.js';
 import { assert } from '../../shared/assert.js';
-import type { NodeFault } from '../../shared/session-holders.js';
-import type { Clearance } from '../../shared/destruction-gate.js';
+import type { NodeFault } from '../../shared/vocabulary/session-holders.js';
+import type { Clearance } from '../../service/gate/destruction-gate.js';
 import { HttpFailure, type HttpAnswer, type HttpHeaders, type HttpPort } from './http-call.js';
 import {
   hasTenants,

@@ -3,7 +3,7 @@
  * accepted, so a storm and a long outage of the receiver both end in one message. Pure: the monotonic time is an argument.
  */
 import type { AlarmSubject, AlarmView } from '../../service/node/api/alarm.js';
-import { describeAlarm, NO_LEADER, OVERDUE_FOUND_AFTER_MS } from '../../shared/alarm-table.js';
+import { describeAlarm, NO_LEADER, OVERDUE_FOUND_AFTER_MS } from '../../shared/vocabulary/alarm-table.js';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
 
 /** News waits this long for the other alarms of the same incident. */

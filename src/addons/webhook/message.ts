@@ -2,7 +2,7 @@
  * The body of a post: a `text` for the incoming webhooks of Slack and Mattermost, and the same facts as fields for programs.
  * No other field may have a name that those two read, such as `channel`, `type` or `priority`.
  */
-import { type AlarmSeverity, worstFirst } from '../../shared/alarm-table.js';
+import { type AlarmSeverity, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { counted, cutMessage, printable } from '../../shared/text.js';
 import { describeNews, type NewsItem } from './alarm-news.js';
 

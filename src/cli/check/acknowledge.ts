@@ -1,9 +1,9 @@
 /** `sexton check --acknowledge`: asks, and then records exactly the damage that the check has shown. */
 import type { CheckFinding, SextonClient, StreamCheck } from '../../client/index.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
-import { ONGOING_DAMAGE } from '../../shared/ongoing-damage.js';
+import { ONGOING_DAMAGE } from '../../shared/vocabulary/ongoing-damage.js';
 import { printable } from '../../shared/text.js';
-import { isDamage } from '../../shared/verdict.js';
+import { isDamage } from '../../shared/vocabulary/verdict.js';
 import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
 import { jsonLine } from '../terminal/print.js';

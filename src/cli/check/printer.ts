@@ -4,7 +4,7 @@
  */
 import type { CheckHeader, CheckItem, PurgedStreamCheck, StreamCheck } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { isDamage } from '../../shared/verdict.js';
+import { isDamage } from '../../shared/vocabulary/verdict.js';
 import type { OutputFormat } from '../client-command.js';
 import { forAdmin } from '../error-advice.js';
 import type { CliIo } from '../io.js';

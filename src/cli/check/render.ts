@@ -10,7 +10,7 @@ import type {
   StreamCheck,
 } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
-import { judge } from '../../shared/verdict.js';
+import { judge } from '../../shared/vocabulary/verdict.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, counted, qualifiedName } from '../terminal/format.js';
 import { plain } from '../terminal/style.js';

@@ -1,6 +1,6 @@
 /** The alarms that `status` and `doctor` show. */
 import type { Alarm, LeaderStatus, NodeStatus } from '../../client/index.js';
-import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
+import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { printable } from '../../shared/text.js';
 import type { Paint } from '../terminal/style.js';
 

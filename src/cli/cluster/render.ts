@@ -9,7 +9,7 @@ import type {
   NodeStatus,
   ObjectStoreStatus,
 } from '../../client/index.js';
-import { STREAM_STATES } from '../../shared/enum-names.js';
+import { STREAM_STATES } from '../../shared/vocabulary/enum-names.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';

@@ -1,6 +1,6 @@
 /** What `sexton status` prints first: that all is well, or what is not. */
 import type { LeaderStatus, NodeStatus, PurgeSummary } from '../../client/index.js';
-import { OVERDUE_FOUND_AFTER_MS } from '../../shared/alarm-table.js';
+import { OVERDUE_FOUND_AFTER_MS } from '../../shared/vocabulary/alarm-table.js';
 import type { SextonError } from '../../shared/errors.js';
 import { counted, printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';

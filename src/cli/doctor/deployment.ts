@@ -1,7 +1,7 @@
 /** Compares what the nodes of a deployment say about themselves and each other. Pure: `examine.ts` asks the nodes. */
 import type { ClockMeasurement, LeaderStatus, Member, NodeStatus } from '../../client/index.js';
 import type { AlarmKind } from '../../service/node/api/alarm.js';
-import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/alarm-table.js';
+import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import type { Reason, SextonError } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { withNodeAlarms } from '../cluster/alarms.js';

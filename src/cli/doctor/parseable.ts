@@ -1,7 +1,7 @@
 /** What an operator should know about the Parseable beside the cluster. These are notices, because each may be a choice. */
 import type { Session, SextonClient } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { holderOf } from '../../shared/session-holders.js';
+import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import { DOCTOR } from '../error-advice.js';
 import { type Finding, notice, ok } from './finding.js';
 

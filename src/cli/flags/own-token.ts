@@ -6,7 +6,12 @@
 import { accessSync, constants, lstatSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { ADDRESS_FILE, DEFAULT_DIRECTORY, SERVICE_DIRECTORY, tokenFileOf } from '../../shared/own-tokens.js';
+import {
+  ADDRESS_FILE,
+  DEFAULT_DIRECTORY,
+  SERVICE_DIRECTORY,
+  tokenFileOf,
+} from '../../addons/parseable/run/own-tokens.js';
 import { pathOf } from './target-variables.js';
 
 /** The cluster refuses these commands to the principal that has deleted the stream. */

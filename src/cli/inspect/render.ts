@@ -6,7 +6,7 @@ import type {
 } from '../../addons/reports/inspect/inspection.js';
 import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
-import { isOtherDirectory, STRAY_NOTE } from '../../shared/verdict.js';
+import { isOtherDirectory, STRAY_NOTE } from '../../shared/vocabulary/verdict.js';
 import { findingText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvCell } from '../terminal/csv.js';

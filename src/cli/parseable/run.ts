@@ -15,7 +15,7 @@ import {
   SERVICE_DIRECTORY,
   tokenFileOf,
   type OwnPrincipal,
-} from '../../shared/own-tokens.js';
+} from '../../addons/parseable/run/own-tokens.js';
 import { printable, shellWord } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { clientOptions } from '../client-command.js';

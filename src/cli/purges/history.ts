@@ -1,6 +1,6 @@
 /** `sexton purge history`: the receipts of finished purges. */
 import type { PurgeReceipt, SextonClient } from '../../client/index.js';
-import { remainderText } from '../../shared/remainder-texts.js';
+import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
 import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS_WITH_CSV, clientHelp, withClient } from '../client-command.js';
 import { localCommand } from '../command.js';

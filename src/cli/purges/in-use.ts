@@ -1,7 +1,7 @@
 /** What the command line says about a deleted stream that still gets events. */
 import type { Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { stillInUseText } from '../../shared/late-events.js';
+import { stillInUseText } from '../../shared/vocabulary/late-events.js';
 import { qualifiedName } from '../../shared/text.js';
 
 /** Undefined: no gateway has recorded events, or an operator has decided about them. */

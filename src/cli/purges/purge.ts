@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { PauseAnswer, Purge, PurgePage, SextonClient } from '../../client/index.js';
 import { assertDefined } from '../../shared/assert.js';
 import { sleep, systemClock } from '../../shared/clock.js';
-import { PURGE_PHASES } from '../../shared/enum-names.js';
+import { PURGE_PHASES } from '../../shared/vocabulary/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable } from '../../shared/text.js';
 import { CLIENT_FLAGS, clientCommand, type ClientFlags } from '../client-command.js';

@@ -1,6 +1,6 @@
 /** Formats purges for a terminal: a table, and above it a summary of all purges. */
 import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
-import { blockedLabel } from '../../shared/deleted-stream.js';
+import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {

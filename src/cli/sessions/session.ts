@@ -1,6 +1,6 @@
 /** `sexton session ...`: lists the sessions of ingest nodes, and those that purges wait for. */
 import type { Session } from '../../client/index.js';
-import { holderOf } from '../../shared/session-holders.js';
+import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import { clientCommand } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';

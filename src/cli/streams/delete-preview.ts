@@ -1,9 +1,9 @@
 /** What a delete would remove, and when: shown before the question of `sexton stream delete`. */
 import type { Session, SessionPage, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
-import { replaceCommand } from '../../shared/late-events.js';
+import { replaceCommand } from '../../shared/vocabulary/late-events.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import { undeleteCommand } from '../../shared/undelete-command.js';
+import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { formatDuration } from '../duration.js';
 import { amountText, bytes, count, qualifiedName, time } from '../terminal/format.js';
 import { renderFields } from '../terminal/table.js';

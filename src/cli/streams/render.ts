@@ -1,8 +1,8 @@
 /** Formats streams for a terminal: as a row of a table, and with all details. */
 import type { DrainWait, Stream } from '../../client/index.js';
-import { approveCommand, graceLeftUnderHoldMs } from '../../shared/deleted-stream.js';
+import { approveCommand, graceLeftUnderHoldMs } from '../../shared/vocabulary/deleted-stream.js';
 import { printable } from '../../shared/text.js';
-import { undeleteCommand } from '../../shared/undelete-command.js';
+import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { formatDuration } from '../duration.js';
 import { forAdmin, forCaller } from '../error-advice.js';
 import type { CliIo } from '../io.js';

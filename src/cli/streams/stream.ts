@@ -4,7 +4,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import type { SextonClient, Stream, WatchItem } from '../../client/index.js';
-import { STREAM_STATES } from '../../shared/enum-names.js';
+import { STREAM_STATES } from '../../shared/vocabulary/enum-names.js';
 import { SextonError } from '../../shared/errors.js';
 import { printable } from '../../shared/text.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';

@@ -9,7 +9,7 @@ import type {
 } from '../../client/index.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { streamWord } from '../../shared/text.js';
-import { uncountedText } from '../../shared/uncounted-folders.js';
+import { uncountedText } from '../../shared/vocabulary/uncounted-folders.js';
 import { findingText, noDamageText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvColumns } from '../terminal/csv.js';

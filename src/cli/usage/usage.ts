@@ -1,7 +1,7 @@
 /** `sexton usage`: how much each stream stores, and how that changes, from the leader's last scan. */
 import type { ListUsageInput, ScanState, SextonClient, StreamUsage, UsagePage } from '../../client/index.js';
 import { delay, systemClock } from '../../shared/clock.js';
-import { USAGE_ORDERS } from '../../shared/enum-names.js';
+import { USAGE_ORDERS } from '../../shared/vocabulary/enum-names.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable, streamWord } from '../../shared/text.js';
 import {

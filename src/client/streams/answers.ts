@@ -1,6 +1,6 @@
 /** What reads and watches of streams return. */
 import type { Stream } from '../../generated/plain-types.js';
-import type { STREAM_EVENT_TYPES } from '../../shared/enum-names.js';
+import type { STREAM_EVENT_TYPES } from '../../shared/vocabulary/enum-names.js';
 
 /**
  * An answer with the cluster's time, which is at least `clusterTimeMs`. Compare deadlines with it, not with your own clock.

@@ -19,7 +19,7 @@
 import { createHash } from 'node:crypto';
 import { tenantViolations } from '../catalog/names.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { lineOf, parseJson } from '../../shared/json-file.js';
+import { lineOf, parseJson } from './json-file.js';
 import { FileProblem } from '../../shared/user-file.js';
 import { isRole, type NamedPrincipal, ROLES } from './roles.js';
 import { parseTokenHash, type TokenHash } from './tokens.js';

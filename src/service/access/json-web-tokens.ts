@@ -18,7 +18,7 @@ import { keepNewest } from '../../shared/bounded-map.js';
 import type { Clock } from '../../shared/clock.js';
 import { errorText } from '../../shared/error-text.js';
 import { SextonError } from '../../shared/errors.js';
-import { lineOf, parseJson } from '../../shared/json-file.js';
+import { lineOf, parseJson } from './json-file.js';
 import type { Logger } from '../../shared/logger.js';
 import { decodeText, FileProblem, type UserFile } from '../../shared/user-file.js';
 import { type ReadFile, WatchedFiles } from '../../shared/watched-files.js';

@@ -11,7 +11,7 @@
 import { internalPrefixNote } from '../bucket-layout/layouts.js';
 import { isHidden } from '../bucket-layout/segments.js';
 import { hiddenPrefixText } from '../objectstore/object-store.js';
-import { clearStream } from '../../shared/destruction-gate.js';
+import { clearStream } from '../gate/destruction-gate.js';
 import { SextonError } from '../../shared/errors.js';
 import { HOUR_MS } from '../../shared/time-units.js';
 import { agesAt, openLister, type AuditDeps } from './audit.js';

@@ -3,7 +3,7 @@
  * the same terms and specifies each field.
  */
 import type { Revision, StreamRecord } from '../catalog/types.js';
-import type { AUDIT_FINDING_KINDS } from '../../shared/enum-names.js';
+import type { AUDIT_FINDING_KINDS } from '../../shared/vocabulary/enum-names.js';
 
 export type FindingKind = (typeof AUDIT_FINDING_KINDS)[number];
 

@@ -10,9 +10,9 @@ import { type BucketPath, parseBucketPath } from '../objectstore/object-store-ur
 import { openLargeObjects, openReadOnlyStore } from '../objectstore/open-object-store.js';
 import type { Environment } from '../objectstore/settings.js';
 import { systemClock } from '../../shared/clock.js';
-import type { Clearance } from '../../shared/destruction-gate.js';
+import type { Clearance } from '../gate/destruction-gate.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { fileCalls } from '../../shared/file-calls.js';
+import { fileCalls } from '../objectstore/file-calls.js';
 import { silentLogger } from '../../shared/logger.js';
 import { makeOwnDirectory } from '../../shared/own-directory.js';
 import { threadShares } from '../../shared/thread-share.js';

@@ -12,7 +12,7 @@ import {
 } from '../objectstore/object-store.js';
 import type { OpenedStore } from '../objectstore/open-object-store.js';
 import { BACKUP_PREFIX } from '../objectstore/reserved-keys.js';
-import type { Clearance } from '../../shared/destruction-gate.js';
+import type { Clearance } from '../gate/destruction-gate.js';
 import { backupsOf, clusterOf, savedAtMs } from './backup-names.js';
 import { BackupDirectory, type BackupPlace, listBackups } from './backup-place.js';
 

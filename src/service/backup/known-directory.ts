@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, sleep } from '../../shared/clock.js';
-import { fileCalls } from '../../shared/file-calls.js';
+import { fileCalls } from '../objectstore/file-calls.js';
 import type { Logger } from '../../shared/logger.js';
 import { threadShares } from '../../shared/thread-share.js';
 import { ignoreMissing } from '../../shared/volume.js';

@@ -1,7 +1,7 @@
 /** A backup is written to a partial file, and then renamed. A process that is killed leaves that file behind. */
 import { join } from 'node:path';
 import { systemClock } from '../../shared/clock.js';
-import { fileCalls } from '../../shared/file-calls.js';
+import { fileCalls } from '../objectstore/file-calls.js';
 import { threadShares } from '../../shared/thread-share.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { clusterOf } from './backup-names.js';

@@ -4,7 +4,7 @@
  * removed, and the gate allows the removal only if the backup has the uid of this cluster (P13).
  */
 import { readClusterUid } from '../catalog/cluster/identity.js';
-import { type Clearance, clearBackup } from '../../shared/destruction-gate.js';
+import { type Clearance, clearBackup } from '../gate/destruction-gate.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import type { Logger } from '../../shared/logger.js';

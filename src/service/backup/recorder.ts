@@ -13,7 +13,7 @@ import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import { readMeta } from '../catalog/queries.js';
 import { sleep } from '../../shared/clock.js';
 import { WakeUp } from '../../shared/condition.js';
-import { clearBackup } from '../../shared/destruction-gate.js';
+import { clearBackup } from '../gate/destruction-gate.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
 import { SharedRound } from '../../shared/shared-round.js';

@@ -1,5 +1,5 @@
 /** The layouts of fields that several commands and records share. */
-import { NODE_KINDS } from '../../shared/enum-names.js';
+import { NODE_KINDS } from '../../shared/vocabulary/enum-names.js';
 import { unlessZero } from '../../shared/absent.js';
 import { DecodeError } from '../../shared/binary.js';
 import {

@@ -8,7 +8,7 @@
  *
  * Times are milliseconds since the epoch, stamped by the leader before the proposal (C3).
  */
-import * as api from '../../shared/enum-names.js';
+import * as api from '../../shared/vocabulary/enum-names.js';
 import type { FieldViolation, Reason } from '../../shared/errors.js';
 import type { Incarnation, MemberId, Revision, SessionId } from '../../shared/ids.js';
 import type { PurgeTotals } from './purges/totals.js';

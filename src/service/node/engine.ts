@@ -36,7 +36,7 @@ import { LaggingLeader } from './driver/lagging-leader.js';
 import { LatencyWindow, compactionPoint, LogWriter } from './driver/log-writer.js';
 import { Proposals } from './driver/proposals.js';
 import { Reads } from './driver/reads.js';
-import { failedHandshakes } from '../../shared/handshake-problem.js';
+import { failedHandshakes } from './status/handshake-problem.js';
 import { Ticker } from './driver/ticker.js';
 import { ClusterUidAssigner } from './leader/cluster-uid-assigner.js';
 import { type LeadershipDeps, LeadershipServices } from './leader/leadership.js';

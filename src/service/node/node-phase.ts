@@ -1,6 +1,6 @@
 /** The phases of a node, and what calls get when there is no running member to answer them. */
 import { SextonError } from '../../shared/errors.js';
-import { failedHandshakes } from '../../shared/handshake-problem.js';
+import { failedHandshakes } from './status/handshake-problem.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { Transport } from '../transport/transport.js';
 import { removedRefusal } from './api/cluster-api.js';

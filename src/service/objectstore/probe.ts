@@ -3,7 +3,7 @@
  * else a probe cannot establish counts as absent.
  */
 import { setTimeout } from 'node:timers/promises';
-import { clearScratch } from '../../shared/destruction-gate.js';
+import { clearScratch } from '../gate/destruction-gate.js';
 import {
   isStoreError,
   ObjectStoreError,

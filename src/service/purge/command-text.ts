@@ -1,6 +1,6 @@
 /** The commands that the purger's messages suggest. Each one runs as it is printed, and selects only the stream that it is about. */
 import type { StreamRecord } from '../catalog/types.js';
-import { replaceCommand } from '../../shared/late-events.js';
+import { replaceCommand } from '../../shared/vocabulary/late-events.js';
 import { quoted, streamWord } from '../../shared/text.js';
 import { cutText, LAST_ERROR_MAX_BYTES } from './failure.js';
 

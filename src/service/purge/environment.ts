@@ -10,7 +10,7 @@ import { backoffMs } from '../../shared/backoff.js';
 import { delay, type Clock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import { ALLOWED, type Knowledge } from '../../shared/history-knowledge.js';
+import { ALLOWED, type Knowledge } from '../gate/history-knowledge.js';
 import type { Logger } from '../../shared/logger.js';
 import type { Random } from '../../shared/random.js';
 import type { SharedRound } from '../../shared/shared-round.js';

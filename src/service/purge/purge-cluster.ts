@@ -6,7 +6,7 @@ import type { LostRevisions } from '../catalog/cluster/after-restore.js';
 import type { Feature } from '../catalog/features.js';
 import type { PurgeReceipt } from '../catalog/purges/receipts.js';
 import type { CatalogSummary, Command, CommandResult, Incarnation, StreamRecord } from '../catalog/types.js';
-import type { Knowledge } from '../../shared/history-knowledge.js';
+import type { Knowledge } from '../gate/history-knowledge.js';
 import type { Term } from '../../shared/ids.js';
 import type { Span } from '../../shared/tracing.js';
 

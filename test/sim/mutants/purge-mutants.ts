@@ -6,7 +6,7 @@ export const PURGE_MUTANTS: readonly Mutant[] = [
     about: 'Objects are deleted before beginPurge is applied here (P1).',
     edits: [
       {
-        file: 'src/shared/destruction-gate.ts',
+        file: 'src/service/gate/destruction-gate.ts',
         find: " && DELETING_PHASES.includes(stream.purge?.phase ?? '')",
         replace: '',
       },

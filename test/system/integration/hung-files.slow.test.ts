@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../src/client/index.js';
 import { freePorts } from '../../../src/addons/demo/local-cluster.js';
 import { threadPoolSize } from '../../../src/shared/thread-pool.js';
-import { writeFully } from '../../../src/shared/write-fully.js';
+import { writeFully } from '../../../src/cli/terminal/write-fully.js';
 import { PROGRAM, scratchDirectory } from './processes.js';
 
 it.runIf(process.platform === 'linux')(

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { parseDuration } from '../../../src/cli/duration.js';
-import { alarmAdvice, ALARMS, describeAlarm, NO_LEADER } from '../../../src/shared/alarm-table.js';
+import { alarmAdvice, ALARMS, describeAlarm, NO_LEADER } from '../../../src/shared/vocabulary/alarm-table.js';
 import { readYaml, root } from './deploy-files.js';
 import { refusedCommands } from './documented-commands.js';
 import { exportedSeries, type Series } from './exported-metrics.js';

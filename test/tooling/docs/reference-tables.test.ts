@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
-import { ALARMS } from '../../../src/shared/alarm-table.js';
+import { ALARMS } from '../../../src/shared/vocabulary/alarm-table.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
 import { readText, readUnit } from '../deploy/deploy-files.js';
 

@@ -5,7 +5,7 @@ import { SextonClient } from '../../../src/client/index.js';
 import { ObjectStoreError } from '../../../src/service/objectstore/object-store.js';
 import { systemClock } from '../../../src/shared/clock.js';
 import { systemRandom } from '../../../src/shared/random.js';
-import { notCompared } from '../../../src/shared/verdict.js';
+import { notCompared } from '../../../src/shared/vocabulary/verdict.js';
 import { FakeNode } from '../../support/fake-node/node.js';
 import { FakeScans, hiddenFiles } from '../../support/fake-scans.js';
 import { startGrpc } from '../../support/grpc-fixture.js';

@@ -7,7 +7,7 @@
 
 /**
  * The browser cannot import the list of states. The type keeps this copy equal to it.
- * @type {readonly ['', ...typeof import('../../../shared/enum-names.js').STREAM_STATES]}
+ * @type {readonly ['', ...typeof import('../../../shared/vocabulary/enum-names.js').STREAM_STATES]}
  */
 export const STATES = ['', 'ACTIVE', 'DELETED', 'PURGING', 'PURGED'];
 export const SORTS = ['name', 'size', 'growth'];

@@ -12,7 +12,7 @@ import type { AuditFinding, SextonClient, Stream } from '../../../client/index.j
 import { SextonError } from '../../../shared/errors.js';
 import { DAY_MS, HOUR_MS } from '../../../shared/time-units.js';
 import { streamWord } from '../../../shared/text.js';
-import { isKept } from '../../../shared/verdict.js';
+import { isKept } from '../../../shared/vocabulary/verdict.js';
 import { readName, clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { NodeProblem, StreamProblem, type NodeState, type ParseableNode } from '../parseable-node.js';
 import type { StreamKey } from '../stream-key.js';

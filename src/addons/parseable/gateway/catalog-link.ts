@@ -18,7 +18,7 @@ import type { BackoffOptions } from '../../../shared/backoff.js';
 import type { Clock, Timer } from '../../../shared/clock.js';
 import { Condition } from '../../../shared/condition.js';
 import { errorText } from '../../../shared/error-text.js';
-import { REPORTED_STREAMS_MAX } from '../../../shared/late-events.js';
+import { REPORTED_STREAMS_MAX } from '../../../shared/vocabulary/late-events.js';
 import type { Logger } from '../../../shared/logger.js';
 import type { Random } from '../../../shared/random.js';
 import { CatalogFollower } from '../catalog-follower.js';

@@ -10,10 +10,10 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Stream } from '../../../client/index.js';
-import type { Denial } from '../../../shared/destruction-gate.js';
+import type { Denial } from '../../../service/gate/destruction-gate.js';
 import { SextonError } from '../../../shared/errors.js';
-import { lateEventsText, replaceCommand, senderText } from '../../../shared/late-events.js';
-import { undeleteCommand } from '../../../shared/undelete-command.js';
+import { lateEventsText, replaceCommand, senderText } from '../../../shared/vocabulary/late-events.js';
+import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
 import { clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';

@@ -12,7 +12,7 @@ import { keepNewest } from '../../../shared/bounded-map.js';
 import type { Clock } from '../../../shared/clock.js';
 import { WakeUp } from '../../../shared/condition.js';
 import { SextonError } from '../../../shared/errors.js';
-import type { ReportedEvent } from '../../../shared/late-events.js';
+import type { ReportedEvent } from '../../../shared/vocabulary/late-events.js';
 import type { Logger } from '../../../shared/logger.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import { keyOf, nameOf, type StreamKey } from '../stream-key.js';

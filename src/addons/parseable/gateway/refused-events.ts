@@ -3,7 +3,7 @@
  * therefore reports a long wait, and the leader raises an alarm. Pure: the monotonic time is an argument.
  */
 import { keepNewest } from '../../../shared/bounded-map.js';
-import { REPORTED_STREAMS_MAX, type ReportedEvent } from '../../../shared/late-events.js';
+import { REPORTED_STREAMS_MAX, type ReportedEvent } from '../../../shared/vocabulary/late-events.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import type { StreamKey } from '../stream-key.js';
 import type { StreamStates } from './stream-states.js';

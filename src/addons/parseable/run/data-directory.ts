@@ -7,7 +7,7 @@ import { errorText } from '../../../shared/error-text.js';
 import { invalidArgument } from '../../../shared/errors.js';
 import { quoted } from '../../../shared/text.js';
 import { makeOwnDirectory } from '../../../shared/own-directory.js';
-import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY } from '../../../shared/own-tokens.js';
+import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY } from './own-tokens.js';
 import { IDENTITY_FILE, isHarmlessLeftover, pathExists, volumeAdvice } from '../../../shared/volume.js';
 
 const CLUSTER_ID_FILE = 'parseable-cluster-id';

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorText } from '../../../shared/error-text.js';
-import { ADDRESS_FILE, type OwnPrincipal, tokenFileOf } from '../../../shared/own-tokens.js';
+import { ADDRESS_FILE, type OwnPrincipal, tokenFileOf } from './own-tokens.js';
 import { using } from './data-directory.js';
 import type { Variables } from './settings.js';
 

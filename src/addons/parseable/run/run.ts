@@ -8,7 +8,7 @@ import { delay, systemClock } from '../../../shared/clock.js';
 import { errorText } from '../../../shared/error-text.js';
 import { invalidArgument, SextonError } from '../../../shared/errors.js';
 import { EXIT_STATUS, FatalError } from '../../../shared/fatal.js';
-import { tokenFileOf } from '../../../shared/own-tokens.js';
+import { tokenFileOf } from './own-tokens.js';
 import { systemRandom } from '../../../shared/random.js';
 import { SECOND_MS } from '../../../shared/time-units.js';
 import { pathExists } from '../../../shared/volume.js';

@@ -1,6 +1,6 @@
 /** The helper's sessions, through the public client: one for each node. Each run opens its own, and the leader closes those of earlier runs. */
 import type { Session, SessionLeaseOptions, SextonClient } from '../../../client/index.js';
-import { holderOf } from '../../../shared/session-holders.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
 import {
   REPORT_EVERY_MS,
   type HeldSession,

@@ -13,7 +13,7 @@
 import { incarnationOfMetadata, SKEW_MS } from '../../../service/bucket-layout/incarnation-of-metadata.js';
 import type { PurgeSummary, SextonClient, Stream } from '../../../client/index.js';
 import type { Clock } from '../../../shared/clock.js';
-import { clearStream, type Clearance, type Occupant } from '../../../shared/destruction-gate.js';
+import { clearStream, type Clearance, type Occupant } from '../../../service/gate/destruction-gate.js';
 import { readName } from '../catalog-access.js';
 import type { Tombstone } from '../catalog-step.js';
 import { isListable, type StreamEntry } from '../node-answers.js';

@@ -6,7 +6,7 @@
  */
 import { layoutOf, WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import type { NodeProblems, SextonClient, Stream } from '../../../client/index.js';
-import { RETENTION_DAYS_MAX, SUSPENSIONS_MAX } from '../../../shared/held-retentions.js';
+import { RETENTION_DAYS_MAX, SUSPENSIONS_MAX } from '../../../service/bucket-layout/suspended-retention.js';
 import type { Logger } from '../../../shared/logger.js';
 import type { StorageReader } from '../stored-retention.js';
 import { nameOf, type StreamKey } from '../stream-key.js';

@@ -13,7 +13,7 @@ import type { SextonClient } from '../../../client/index.js';
 import { assertDefined } from '../../../shared/assert.js';
 import type { Clock } from '../../../shared/clock.js';
 import { ignoreReasons, SextonError } from '../../../shared/errors.js';
-import { RETENTION_DAYS_MAX } from '../../../shared/held-retentions.js';
+import { RETENTION_DAYS_MAX } from '../../../service/bucket-layout/suspended-retention.js';
 import type { Logger } from '../../../shared/logger.js';
 import { MINUTE_MS, SECOND_MS } from '../../../shared/time-units.js';
 import { StreamProblem } from '../parseable-node.js';

@@ -13,7 +13,7 @@ import { backoffMs } from '../../../shared/backoff.js';
 import { leaseClock } from '../../../shared/clock.js';
 import { WakeUp } from '../../../shared/condition.js';
 import { SextonError } from '../../../shared/errors.js';
-import type { NodeFault } from '../../../shared/session-holders.js';
+import type { NodeFault } from '../../../shared/vocabulary/session-holders.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import type { CatalogStep } from '../catalog-step.js';
 import { isTestedVersion, versionWarning } from '../node-answers.js';

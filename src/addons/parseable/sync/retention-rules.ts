@@ -13,7 +13,7 @@ import {
   RETENTION_DAYS_MAX,
   SUSPENDED_MARK,
   suspensionOf,
-} from '../../../shared/held-retentions.js';
+} from '../../../service/bucket-layout/suspended-retention.js';
 import { parseRetention, type RetentionRules } from '../node-answers.js';
 import type { NodeKind } from '../parseable-node.js';
 

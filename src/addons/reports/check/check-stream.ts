@@ -4,7 +4,7 @@ import { ListingFailed, type Listed } from '../../../service/audit/lister.js';
 import { layoutOf } from '../../../service/bucket-layout/layouts.js';
 import type { LiveFormat } from '../../../service/bucket-layout/live-format.js';
 import { addCounts } from '../../../service/objectstore/store-numbers.js';
-import { endangersHold, harmsOtherStreams } from '../../../shared/verdict.js';
+import { endangersHold, harmsOtherStreams } from '../../../shared/vocabulary/verdict.js';
 import { readAcknowledged } from './acknowledged.js';
 import { CheckBudget, Share } from './budget.js';
 import { Comparison } from './comparison.js';

@@ -7,7 +7,7 @@ import { ticking } from '../../../service/audit/ticking.js';
 import { WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import type { StreamRecord } from '../../../service/catalog/types.js';
 import { onAbort } from '../../../shared/abort.js';
-import { isDamage, isKept } from '../../../shared/verdict.js';
+import { isDamage, isKept } from '../../../shared/vocabulary/verdict.js';
 import { containedCheck } from './contained-check.js';
 import type {
   CheckFinding,

@@ -1,7 +1,7 @@
 /** The results of a check. All of them are plain data that survives JSON. */
 import type { StreamState } from '../../../service/catalog/types.js';
 import type { Day, Explanation, SEVERITIES } from '../../../service/bucket-layout/live-format.js';
-import type { Coverage } from '../../../shared/verdict.js';
+import type { Coverage } from '../../../shared/vocabulary/verdict.js';
 
 export type CheckFindingKind = keyof typeof SEVERITIES;
 export type Severity = (typeof SEVERITIES)[CheckFindingKind];

@@ -2,7 +2,7 @@
 import { ListingFailed, type Listed, type Lister } from '../../../service/audit/lister.js';
 import type { KeyOwner } from '../../../service/bucket-layout/bucket-layout.js';
 import { UnreadableFile, type LiveFormat } from '../../../service/bucket-layout/live-format.js';
-import { STOPS_NODES_NOTE } from '../../../shared/verdict.js';
+import { STOPS_NODES_NOTE } from '../../../shared/vocabulary/verdict.js';
 import type { Share } from './budget.js';
 import type { CheckLimits } from './options.js';
 import { joinParts, type ParseAnswer, type ParsedFiles } from './parse-file.js';

@@ -12,9 +12,9 @@ import {
   restoreSteps,
 } from '../../../service/bucket-layout/live-format.js';
 import { addCounts } from '../../../service/objectstore/store-numbers.js';
-import { ONGOING_DAMAGE } from '../../../shared/ongoing-damage.js';
+import { ONGOING_DAMAGE } from '../../../shared/vocabulary/ongoing-damage.js';
 import { counted } from '../../../shared/text.js';
-import { harmsOtherStreams } from '../../../shared/verdict.js';
+import { harmsOtherStreams } from '../../../shared/vocabulary/verdict.js';
 import {
   DAMAGE_IDS_MAX,
   type CheckFinding,

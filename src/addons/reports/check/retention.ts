@@ -1,6 +1,6 @@
 /** Judges the retention policy of a stream, and the days that it should have deleted. */
 import type { Day } from '../../../service/bucket-layout/live-format.js';
-import { RETENTION_DAYS_MAX } from '../../../shared/held-retentions.js';
+import { RETENTION_DAYS_MAX } from '../../../service/bucket-layout/suspended-retention.js';
 import { HOUR_MS } from '../../../shared/time-units.js';
 import { hasObjects, type DayListing } from './day-listing.js';
 import type { CheckMemo } from './findings.js';

@@ -1,6 +1,6 @@
 /** Judges the schemas of a stream: whether they exist, can be parsed, and agree. */
 import type { Listed } from '../../../service/audit/lister.js';
-import { STOPS_NODES_NOTE } from '../../../shared/verdict.js';
+import { STOPS_NODES_NOTE } from '../../../shared/vocabulary/verdict.js';
 import { type CheckContext, readMetadata, unsettledReason } from './metadata-reader.js';
 
 /** Names and types come from the bucket, and may have any length. */

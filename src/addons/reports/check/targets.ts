@@ -3,7 +3,7 @@ import type { AuditCatalog } from '../../../service/audit/catalog-port.js';
 import { WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import type { StreamRecord } from '../../../service/catalog/types.js';
 import { SextonError } from '../../../shared/errors.js';
-import { isKept } from '../../../shared/verdict.js';
+import { isKept } from '../../../shared/vocabulary/verdict.js';
 import type { StreamName } from './open.js';
 
 /** What a check needs to know about a stream. */

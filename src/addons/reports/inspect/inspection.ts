@@ -1,6 +1,6 @@
 /** The result of an inspection. It is plain data, and `sexton inspect -o json` prints it as it is. */
 import type { CheckFinding } from '../check/findings.js';
-import type { Verdict } from '../../../shared/verdict.js';
+import type { Verdict } from '../../../shared/vocabulary/verdict.js';
 
 export interface Size {
   readonly objectCount: number;

@@ -8,7 +8,7 @@ import type { ReadCapabilities } from '../../../service/objectstore/object-store
 import { sumOf } from '../scan/history.js';
 import { judgeEntry, type ScannedStream } from '../scan/report.js';
 import { joinNotes } from '../../../shared/text.js';
-import { judge, notCompared } from '../../../shared/verdict.js';
+import { judge, notCompared } from '../../../shared/vocabulary/verdict.js';
 import type { InspectedFinding, InspectedPrefix, Inspection, PrefixKind, Size } from './inspection.js';
 
 export type Hidden = Pick<ReadCapabilities, 'hidesVersions' | 'hidesUploads'>;

@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import { joinNotes } from '../../../shared/text.js';
-import { STRAY_NOTE } from '../../../shared/verdict.js';
+import { STRAY_NOTE } from '../../../shared/vocabulary/verdict.js';
 import type { InspectedPrefix } from './inspection.js';
 import { blankRow } from './rows.js';
 

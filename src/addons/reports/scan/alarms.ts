@@ -1,7 +1,7 @@
 /** The alarms that follow from the scan's state. They are stored with it, and therefore survive a change of the leader. Pure. */
 import { counted, qualifiedName } from '../../../shared/text.js';
 import { HOUR_MS, MINUTE_MS } from '../../../shared/time-units.js';
-import { isDamage } from '../../../shared/verdict.js';
+import { isDamage } from '../../../shared/vocabulary/verdict.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { ScanState } from './state.js';
 

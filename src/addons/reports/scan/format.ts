@@ -5,9 +5,9 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { isObject } from '../../../service/bucket-layout/json-pieces.js';
 import { isCheckFinding, isCheckMemo, listOf, optional, recordOf, text, type Rule } from '../check/stored.js';
-import { AUDIT_FINDING_KINDS } from '../../../shared/enum-names.js';
+import { AUDIT_FINDING_KINDS } from '../../../shared/vocabulary/enum-names.js';
 import { errorText } from '../../../shared/error-text.js';
-import type { Coverage } from '../../../shared/verdict.js';
+import type { Coverage } from '../../../shared/vocabulary/verdict.js';
 import { NUMBERS_PER_POINT, POINTS_MAX } from './history.js';
 import type { ScannedStream, ScanReport } from './report.js';
 import type { Checkpoint, ScanState } from './state.js';

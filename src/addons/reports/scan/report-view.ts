@@ -2,7 +2,7 @@
 import { layoutOf } from '../../../service/bucket-layout/layouts.js';
 import type { StreamRecord } from '../../../service/catalog/types.js';
 import { allTargets, type CheckedStream } from '../check/targets.js';
-import { isDamage, isKept, type Verdict } from '../../../shared/verdict.js';
+import { isDamage, isKept, type Verdict } from '../../../shared/vocabulary/verdict.js';
 import { NOTHING, type Amount } from './history.js';
 import { forEachInTurns, type ScanDeps } from './options.js';
 import { judgeEntry, type ScannedStream, type ScanReport, type StreamId } from './report.js';

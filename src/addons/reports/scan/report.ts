@@ -2,7 +2,7 @@
 import type { FindingKind } from '../../../service/audit/findings.js';
 import type { StreamRecord } from '../../../service/catalog/types.js';
 import type { CheckFinding, CheckMemo, StreamUsage } from '../check/findings.js';
-import { judge, notCompared, type Coverage, type Verdict } from '../../../shared/verdict.js';
+import { judge, notCompared, type Coverage, type Verdict } from '../../../shared/vocabulary/verdict.js';
 import type { Amount, History } from './history.js';
 
 export type Usage = Omit<StreamUsage, 'unfinishedUploads'>;

@@ -7,7 +7,7 @@ import type { AuditCounts, AuditSummary, Finding } from '../../../service/audit/
 import type { StreamRecord } from '../../../service/catalog/types.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../../../shared/assert.js';
-import { notCompared } from '../../../shared/verdict.js';
+import { notCompared } from '../../../shared/vocabulary/verdict.js';
 import { withPoint } from './history.js';
 import { forEachInTurns, type BucketScanDeps } from './options.js';
 import { previousScan, recordOf, type PreviousScan } from './previous-scan.js';

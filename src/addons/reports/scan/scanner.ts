@@ -13,7 +13,7 @@ import { WakeUp } from '../../../shared/condition.js';
 import { errorText } from '../../../shared/error-text.js';
 import { FatalError } from '../../../shared/fatal.js';
 import { MINUTE_MS, SECOND_MS } from '../../../shared/time-units.js';
-import type { Verdict } from '../../../shared/verdict.js';
+import type { Verdict } from '../../../shared/vocabulary/verdict.js';
 import { scanAlarms, type ScanAlarm } from './alarms.js';
 import { isBucketMarked, ScanArchive } from './archive.js';
 import type { Amount } from './history.js';

@@ -6,7 +6,7 @@ import { dayAt, encodeDays } from '../check/day-set.js';
 import type { CheckFindingKind, CheckMemo } from '../check/findings.js';
 import { CHECK_LIMITS } from '../check/options.js';
 import { isCheckFinding } from '../check/stored.js';
-import { CHECK_FINDING_KINDS } from '../../../shared/enum-names.js';
+import { CHECK_FINDING_KINDS } from '../../../shared/vocabulary/enum-names.js';
 import { DAY_MS } from '../../../shared/time-units.js';
 import type { ScannedStream } from './report.js';
 

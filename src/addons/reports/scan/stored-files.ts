@@ -9,7 +9,7 @@ import { PAGE_KEYS_MAX } from '../../../service/objectstore/limits.js';
 import { listPages } from '../../../service/objectstore/lister.js';
 import type { DeleteTarget, ObjectStore } from '../../../service/objectstore/object-store.js';
 import { SCAN_PREFIX } from '../../../service/objectstore/reserved-keys.js';
-import { clearScratch, type Clearance } from '../../../shared/destruction-gate.js';
+import { clearScratch, type Clearance } from '../../../service/gate/destruction-gate.js';
 import type { ScanDeps } from './options.js';
 
 const NAME = /^(\d{1,15})-(\d{1,16})-(\d{1,15})\.(head|part)\.json\.gz$/;

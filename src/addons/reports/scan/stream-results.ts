@@ -8,7 +8,7 @@ import type { CheckFinding, StreamCheck } from '../check/findings.js';
 import { isWorthChecking } from '../check/targets.js';
 import { assertDefined } from '../../../shared/assert.js';
 import { WeightedSemaphore } from '../../../shared/semaphore.js';
-import { isDamage, notCompared } from '../../../shared/verdict.js';
+import { isDamage, notCompared } from '../../../shared/vocabulary/verdict.js';
 import type { Amount } from './history.js';
 import type { BucketScanDeps } from './options.js';
 import type { PreviousScan } from './previous-scan.js';

@@ -1,6 +1,6 @@
 /** Conditions that need an operator, as status shows them. */
 import type { MemberId } from '../../raft/types.js';
-import { ALARMS } from '../../../shared/alarm-table.js';
+import { ALARMS } from '../../../shared/vocabulary/alarm-table.js';
 
 export type AlarmKind = keyof typeof ALARMS;
 

@@ -13,8 +13,8 @@ import type {
   SessionRecord,
   StreamRecord,
 } from '../../catalog/types.js';
-import type { ReportedEvent } from '../../../shared/late-events.js';
-import type { NodeFault } from '../../../shared/session-holders.js';
+import type { ReportedEvent } from '../../../shared/vocabulary/late-events.js';
+import type { NodeFault } from '../../../shared/vocabulary/session-holders.js';
 import type { ProposeOptions, ProposeResult } from './calls.js';
 import type { LeaderRetentions } from './retentions-api.js';
 

@@ -18,7 +18,7 @@ import {
 } from '../../catalog/streams/incarnations.js';
 import type { Command, HoldStream, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { ignoreReasons, invalidArgument, SextonError } from '../../../shared/errors.js';
-import { mentionsStream } from '../../../shared/refusal-texts.js';
+import { mentionsStream } from '../../../cli/refusal-texts.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
 import type { CatalogReads, Incarnations } from './catalog-reads.js';

@@ -1,5 +1,5 @@
 /** During a recovery: the writers that had a session before it, and have not opened another one since the resume. */
-import { holderOf } from '../../../shared/session-holders.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
 import type { Recovery } from '../../catalog/cluster/recovery.js';
 
 type Session = Parameters<typeof holderOf>[0];

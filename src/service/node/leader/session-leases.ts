@@ -20,7 +20,7 @@
  * last renewed.
  */
 import type { SessionId, SessionRecord } from '../../catalog/types.js';
-import { holderOf } from '../../../shared/session-holders.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
 import { compareSessions } from '../api/session-api.js';
 import { ReturningFleet } from './returning-fleet.js';
 

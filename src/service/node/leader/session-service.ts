@@ -32,7 +32,7 @@ import { delay, type Clock } from '../../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../../shared/errors.js';
 import type { LogIndex } from '../../../shared/ids.js';
 import type { Logger } from '../../../shared/logger.js';
-import { holderOf, LIBRARY_LEVEL } from '../../../shared/session-holders.js';
+import { holderOf, LIBRARY_LEVEL } from '../../../shared/vocabulary/session-holders.js';
 import { SharedRound } from '../../../shared/shared-round.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { AlarmView } from '../api/alarm.js';

@@ -3,7 +3,7 @@
  * (`peer-reports.ts`), so that every leader shows them too. A new alarm of the process only has to be in `processAlarms`.
  */
 import type { MemberId } from '../../raft/types.js';
-import { worstFirst } from '../../../shared/alarm-table.js';
+import { worstFirst } from '../../../shared/vocabulary/alarm-table.js';
 import type { ReportedAlarm } from '../../transport/transport.js';
 import { ALARM_KINDS, type AlarmView, type ProcessAlarm } from '../api/alarm.js';
 

@@ -9,7 +9,7 @@ import { refuseForeign } from '../../catalog/sessions/commands.js';
 import { isWithinScope } from '../../catalog/sessions/scope.js';
 import type { CloseSession, ExpireSession, SessionRecord } from '../../catalog/types.js';
 import { invalidArgument, SextonError } from '../../../shared/errors.js';
-import { holderOf } from '../../../shared/session-holders.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
 import { SECOND_MS } from '../../../shared/time-units.js';
 import type { NodeReleases } from '../api/session-api.js';
 import { refusalError } from '../driver/refusals.js';

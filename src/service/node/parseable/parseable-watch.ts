@@ -3,7 +3,7 @@ import { readSummary } from '../../catalog/queries.js';
 import { readAbsences } from '../../catalog/sessions/absences.js';
 import type { SessionId } from '../../catalog/types.js';
 import { SextonError } from '../../../shared/errors.js';
-import { holderOf } from '../../../shared/session-holders.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
 import type { NodeWatch, NodeWatchDeps, WatchNodes } from '../leader/node-watch.js';
 import { Confirmations } from './confirmations.js';
 import { HoldConfirmations } from './hold-confirmations.js';

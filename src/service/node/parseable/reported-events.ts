@@ -9,7 +9,7 @@ import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Incarnation, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
 import { keepNewest } from '../../../shared/bounded-map.js';
 import { asIncarnation } from '../../../shared/ids.js';
-import { stillInUseText } from '../../../shared/late-events.js';
+import { stillInUseText } from '../../../shared/vocabulary/late-events.js';
 import { qualifiedName, quoted, streamWord } from '../../../shared/text.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import type { AlarmView } from '../api/alarm.js';

@@ -1,5 +1,5 @@
 /** Alarms about Parseable's nodes, their helper and the gateways. Pure. */
-import { ALL_GATEWAYS } from '../../../shared/session-holders.js';
+import { ALL_GATEWAYS } from '../../../shared/vocabulary/session-holders.js';
 import { shellWord } from '../../../shared/text.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
 import { durationText, some } from '../leader/alarm-text.js';

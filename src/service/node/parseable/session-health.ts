@@ -5,7 +5,7 @@
 import { SESSION_TTL_MS_MIN } from '../../catalog/limits.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { Absences, SessionId, SessionRecord, StreamRecord } from '../../catalog/types.js';
-import { holderOf, type NodeFault } from '../../../shared/session-holders.js';
+import { holderOf, type NodeFault } from '../../../shared/vocabulary/session-holders.js';
 import type { SessionReport } from '../api/session-api.js';
 import type { Objection, SessionCondition } from '../leader/node-watch.js';
 

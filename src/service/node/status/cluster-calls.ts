@@ -14,7 +14,7 @@ import type {
   NodeView,
 } from '../api/cluster-api.js';
 import { callTimeoutMs } from '../api/options.js';
-import { failedHandshakes } from '../../../shared/handshake-problem.js';
+import { failedHandshakes } from './handshake-problem.js';
 import { noLeader, notLeader } from '../driver/refusals.js';
 import type { Engine } from '../engine.js';
 import { handOver, transferLeadership, type LeadershipTransferDeps } from '../leader/leadership-transfer.js';

@@ -4,7 +4,7 @@
  */
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import { extensionText } from '../../../shared/extended-grace.js';
+import { extensionText } from '../../../shared/vocabulary/extended-grace.js';
 import { qualifiedName } from '../../../shared/text.js';
 import { HOUR_MS } from '../../../shared/time-units.js';
 import type { AlarmView } from '../api/alarm.js';

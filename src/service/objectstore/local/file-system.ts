@@ -1,5 +1,5 @@
 /** The only way from this folder to the file system, so that a mount that hangs holds no more than the bucket's share of the threads. */
-import { fileCalls } from '../../../shared/file-calls.js';
+import { fileCalls } from '../file-calls.js';
 import { threadShares } from '../../../shared/thread-share.js';
 import { makeDirectories as makeAll } from '../../../shared/volume.js';
 import { ignoreAbsent } from './errors.js';

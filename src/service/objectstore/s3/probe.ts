@@ -8,7 +8,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { allInOrder } from '../../../shared/all-in-order.js';
-import { clearScratch } from '../../../shared/destruction-gate.js';
+import { clearScratch } from '../../gate/destruction-gate.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import { firstItems, listPages } from '../lister.js';
 import {

@@ -6,7 +6,7 @@
  * Probes that find the note store nothing, so that the objects do not pile up.
  */
 import { randomUUID } from 'node:crypto';
-import { clearScratch } from '../../../shared/destruction-gate.js';
+import { clearScratch } from '../../gate/destruction-gate.js';
 import type { Logger } from '../../../shared/logger.js';
 import { forEachParallel } from '../../../shared/parallel.js';
 import { firstItems, listPages } from '../lister.js';

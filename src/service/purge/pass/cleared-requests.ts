@@ -8,7 +8,7 @@ import type {
   UploadInfo,
 } from '../../objectstore/object-store.js';
 import { assert } from '../../../shared/assert.js';
-import type { Clearance } from '../../../shared/destruction-gate.js';
+import type { Clearance } from '../../gate/destruction-gate.js';
 
 type Deleting = 'purge' | 'sweep';
 

@@ -1,4 +1,4 @@
-/** P10: the leader runs a rollback check (`look`) before every destruction. `shared/history-knowledge.ts` says what its knowledge allows. */
+/** P10: the leader runs a rollback check (`look`) before every destruction. `service/gate/history-knowledge.ts` says what its knowledge allows. */
 import type { CatalogSummary } from '../../catalog/types.js';
 import { readOwnerMarker } from '../../objectstore/owner-marker.js';
 import type { CheckedCluster, PurgeCluster } from '../purge-cluster.js';
@@ -8,7 +8,7 @@ import { Condition } from '../../../shared/condition.js';
 import { errorText } from '../../../shared/error-text.js';
 import { SextonError } from '../../../shared/errors.js';
 import { isUnrecoverable } from '../../../shared/fatal.js';
-import { ALLOWED, type Knowledge } from '../../../shared/history-knowledge.js';
+import { ALLOWED, type Knowledge } from '../../gate/history-knowledge.js';
 import { withTimeLimit } from '../../../shared/time-limit.js';
 import { catalogIdentity, lookAtMarker, type MarkerDeps } from './marker-evidence.js';
 

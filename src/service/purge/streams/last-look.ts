@@ -12,7 +12,7 @@
  */
 import { undecidedEventsOf } from '../../catalog/streams/late-events.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import { lateEventsText } from '../../../shared/late-events.js';
+import { lateEventsText } from '../../../shared/vocabulary/late-events.js';
 import { joinNotes } from '../../../shared/text.js';
 import { undeleteCommand, withAnswers } from '../command-text.js';
 import { rulesOf, storeOffsetMs } from '../environment.js';

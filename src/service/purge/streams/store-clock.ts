@@ -1,7 +1,7 @@
 /** C5: the part of the last look that compares the store's clock with those of the members. */
 import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
-import { endGraceCommand } from '../../../shared/extended-grace.js';
+import { endGraceCommand } from '../../../shared/vocabulary/extended-grace.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import { undeleteCommand } from '../command-text.js';
 import { storeOffsetMs, type PurgeEnvironment } from '../environment.js';

@@ -6,8 +6,8 @@
  */
 import { layoutOf } from '../../bucket-layout/layouts.js';
 import { DELETE_EXPIRY_MS } from '../../objectstore/limits.js';
-import { clearCheckpoint, type Clearance, type Denial } from '../../../shared/destruction-gate.js';
-import type { Knowledge } from '../../../shared/history-knowledge.js';
+import { clearCheckpoint, type Clearance, type Denial } from '../../gate/destruction-gate.js';
+import type { Knowledge } from '../../gate/history-knowledge.js';
 import { confirmLeadership } from '../environment.js';
 import { PurgeFailure } from '../failure.js';
 import { prepareDelete } from '../pass/cleared-requests.js';

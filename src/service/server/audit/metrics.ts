@@ -1,6 +1,6 @@
 /** Metrics of the last audit of the whole bucket, on the node that ran it. */
 import type { MetricSet } from '../../../shared/metric-set.js';
-import { AUDIT_FINDING_KINDS } from '../../../shared/enum-names.js';
+import { AUDIT_FINDING_KINDS } from '../../../shared/vocabulary/enum-names.js';
 import type { AuditMetrics } from '../../audit/metrics.js';
 
 export function auditCounters(metrics: MetricSet): AuditMetrics {

@@ -22,7 +22,7 @@ import type {
 import type { PendingRetentions } from '../../node/api/retentions-api.js';
 import type { Configuration, Member, MemberId, Role } from '../../raft/types.js';
 import { unlessEmpty, unlessZero } from '../../../shared/absent.js';
-import { worstFirst } from '../../../shared/alarm-table.js';
+import { worstFirst } from '../../../shared/vocabulary/alarm-table.js';
 import { isHostPort } from '../../../shared/host-port.js';
 import {
   toDuration,

@@ -3,7 +3,7 @@ import type { StreamLimits } from '../../access/roles.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
 import type { PurgeSummary__Output } from '../../../generated/sexton/v1/PurgeSummary.js';
 import type { ResponseOf } from '../../../rpc/methods.js';
-import { describeAlarm } from '../../../shared/alarm-table.js';
+import { describeAlarm } from '../../../shared/vocabulary/alarm-table.js';
 
 /** `kind` is spelled with or without `ALARM_KIND_`. */
 export function withVisibleAlarms<

@@ -30,7 +30,7 @@ import type {
 } from '../../purge/purge-status.js';
 import { unlessEmpty, unlessZero } from '../../../shared/absent.js';
 import { assertNever } from '../../../shared/assert.js';
-import { extensionText } from '../../../shared/extended-grace.js';
+import { extensionText } from '../../../shared/vocabulary/extended-grace.js';
 import {
   pageSizeOf,
   targetOf,

@@ -6,7 +6,7 @@ import { describeName } from '../../catalog/refusals.js';
 import type { Policy, StreamRecord } from '../../catalog/types.js';
 import { shellWord, streamWord } from '../../../shared/text.js';
 import { exactDuration } from '../../../shared/time-units.js';
-import { undeleteCommand } from '../../../shared/undelete-command.js';
+import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
 
 export interface Objection {
   readonly name: string;

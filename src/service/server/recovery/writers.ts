@@ -10,7 +10,7 @@ import type { SessionsApi } from '../../node/api/session-api.js';
 import type { RequestOf, ResponseOf } from '../../../rpc/methods.js';
 import { type Clock, delay } from '../../../shared/clock.js';
 import { ignoreReasons, SextonError } from '../../../shared/errors.js';
-import { ALLOWED } from '../../../shared/history-knowledge.js';
+import { ALLOWED } from '../../gate/history-knowledge.js';
 import { type CallScope, storeWaitMs } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';

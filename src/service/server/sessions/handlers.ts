@@ -10,7 +10,7 @@ import { compareSessions, type LeaderSessions, type SessionsApi } from '../../no
 import type { RequestOf, ResponseOf } from '../../../rpc/methods.js';
 import { invalidArgument, SextonError } from '../../../shared/errors.js';
 import { asRevision } from '../../../shared/ids.js';
-import { ALL_GATEWAYS } from '../../../shared/session-holders.js';
+import { ALL_GATEWAYS } from '../../../shared/vocabulary/session-holders.js';
 import type { CallAdmission } from '../admission/call-admission.js';
 import { sessionScopeOf } from '../security/principal-limits.js';
 import { toWrite } from '../convert/common-fields.js';

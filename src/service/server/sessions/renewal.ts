@@ -6,7 +6,7 @@ import { noLeader } from '../../node/driver/refusals.js';
 import type { RequestOf, ResponseOf } from '../../../rpc/methods.js';
 import type { Clock } from '../../../shared/clock.js';
 import { SextonError } from '../../../shared/errors.js';
-import { ALLOWED } from '../../../shared/history-knowledge.js';
+import { ALLOWED } from '../../gate/history-knowledge.js';
 import { sessionScopeOf } from '../security/principal-limits.js';
 import type { HistoryCheck } from '../../purge/rollback/history-check.js';
 import { fromKeepAlive, sessionIdOf, toKeepAliveResponse } from './messages.js';

@@ -8,7 +8,7 @@ import {
   type NodeKind,
 } from '../../../../src/addons/parseable/parseable-node.js';
 import { systemClock } from '../../../../src/shared/clock.js';
-import { clearStream } from '../../../../src/shared/destruction-gate.js';
+import { clearStream } from '../../../../src/service/gate/destruction-gate.js';
 import { streamOf } from '../../../support/parseable/fixtures.js';
 import { FakeParseable, type Fault } from '../../../support/parseable/fake-parseable.js';
 import { USER, type Mode } from '../../../support/parseable/parseable-model.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NewsItem } from '../../../../src/addons/webhook/alarm-news.js';
 import { alarmMessage } from '../../../../src/addons/webhook/message.js';
-import { ALARMS } from '../../../../src/shared/alarm-table.js';
+import { ALARMS } from '../../../../src/shared/vocabulary/alarm-table.js';
 
 const messageOf = (...items: NewsItem[]) => alarmMessage({ clusterId: 'logs', memberId: 1 }, items, 0);
 const blocked = (cause: string): NewsItem => ({

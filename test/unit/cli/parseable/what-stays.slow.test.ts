@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { REMAINDERS } from '../../../../src/service/catalog/types.js';
 import { ObjectStoreError } from '../../../../src/service/objectstore/object-store.js';
-import { remainderText } from '../../../../src/shared/remainder-texts.js';
+import { remainderText } from '../../../../src/shared/vocabulary/remainder-texts.js';
 import { DAY_MS } from '../../../../src/shared/time-units.js';
 import { create } from '../../service/catalog/support/memory-catalog.js';
 import { served } from './served.js';

@@ -8,7 +8,7 @@ import { LocalStore } from '../../../../src/service/objectstore/local/store.js';
 import { suspensionObjections } from '../../../../src/service/server/recovery/suspensions.js';
 import { nodeCatalog } from '../../../../src/service/server/audit/audit-catalog.js';
 import { systemClock } from '../../../../src/shared/clock.js';
-import { suspensionOf } from '../../../../src/shared/held-retentions.js';
+import { suspensionOf } from '../../../../src/service/bucket-layout/suspended-retention.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { startGrpc } from '../../../support/grpc-fixture.js';

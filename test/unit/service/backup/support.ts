@@ -6,7 +6,7 @@ import { openStoppedMember } from '../../../../src/service/backup/stopped-member
 import { encodeEnvelope } from '../../../../src/service/catalog/codec.js';
 import type { Command } from '../../../../src/service/catalog/types.js';
 import type { Entry } from '../../../../src/service/raft/types.js';
-import { clearBackup, type Clearance } from '../../../../src/shared/destruction-gate.js';
+import { clearBackup, type Clearance } from '../../../../src/service/gate/destruction-gate.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { openNodeStorage } from '../../../../src/service/storage/directory/open-node-storage.js';
 import { DEFAULT_SIZES } from '../../../../src/service/storage/sizes.js';

@@ -29,7 +29,7 @@ type SystemCall = (name: string, run: () => Promise<unknown>) => Promise<unknown
 
 const system = vi.hoisted(() => ({ around: undefined as SystemCall | undefined }));
 
-vi.mock('../../../../src/shared/frequent-file-calls.js', () => import('node:fs/promises'));
+vi.mock('../../../../src/service/objectstore/frequent-file-calls.js', () => import('node:fs/promises'));
 vi.mock('node:fs/promises', async (importActual) => {
   const actual = await importActual<Record<string, unknown>>();
   const wrapped = Object.entries(actual).map(([name, value]) => {

@@ -29,7 +29,7 @@ const world = vi.hoisted(() => ({ running: undefined as AsyncLocalStorage<Proces
 
 // The calls of a dead process never return, and must not take the threads of the next one.
 vi.mock('../../../../src/shared/thread-pool.js', () => ({ THREADS: { bucket: Infinity } }));
-vi.mock('../../../../src/shared/frequent-file-calls.js', () => import('node:fs/promises'));
+vi.mock('../../../../src/service/objectstore/frequent-file-calls.js', () => import('node:fs/promises'));
 vi.mock('node:fs/promises', async (importActual) => {
   const actual = await importActual<Record<string, unknown>>();
   const wrapped = Object.entries(actual).map(([name, value]) => {

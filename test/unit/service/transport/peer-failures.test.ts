@@ -2,7 +2,7 @@
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { openCredentials } from '../../../../src/client/transport/credentials.js';
-import { failedHandshakes } from '../../../../src/shared/handshake-problem.js';
+import { failedHandshakes } from '../../../../src/service/node/status/handshake-problem.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';

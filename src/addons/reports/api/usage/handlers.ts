@@ -14,7 +14,7 @@ import type { Clock } from '../../../../shared/clock.js';
 import { invalidArgument, SextonError } from '../../../../shared/errors.js';
 import { withTimeLimit } from '../../../../shared/time-limit.js';
 import { SECOND_MS } from '../../../../shared/time-units.js';
-import { type Verdict, VERDICTS } from '../../../../shared/verdict.js';
+import { type Verdict, VERDICTS } from '../../../../shared/vocabulary/verdict.js';
 import { type CallScope, storeWaitMs } from '../../../../service/server/grpc/call-scope.js';
 import type { HandlersOf } from '../../../../service/server/grpc/handlers.js';
 import type { LeaderRouter } from '../../../../service/server/grpc/leader-router.js';

@@ -1,10 +1,10 @@
 /** Metrics of the regular scan. Only the leader has its results; on other nodes and before the first scan they are NaN. */
 import { SEVERITIES } from '../../../../service/bucket-layout/live-format.js';
-import { isOtherDirectory } from '../../../../shared/verdict.js';
+import { isOtherDirectory } from '../../../../shared/vocabulary/verdict.js';
 import type { MetricSet } from '../../../../shared/metric-set.js';
 import type { ScanMetrics } from '../../scan/options.js';
 import type { Scanner } from '../../scan/scanner.js';
-import { VERDICTS } from '../../../../shared/verdict.js';
+import { VERDICTS } from '../../../../shared/vocabulary/verdict.js';
 import { currentTotals } from './current-sizes.js';
 
 const PARTS = ['live', 'deleted', 'unknown', 'internal', 'residue'] as const;

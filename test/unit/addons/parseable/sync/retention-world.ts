@@ -15,7 +15,7 @@ import {
 import type { RetentionReport } from '../../../../../src/addons/parseable/sync/held-entries.js';
 import { deletes } from '../../../../../src/addons/parseable/sync/retention-rules.js';
 import { delay } from '../../../../../src/shared/clock.js';
-import { suspensionOf } from '../../../../../src/shared/held-retentions.js';
+import { suspensionOf } from '../../../../../src/service/bucket-layout/suspended-retention.js';
 import { SextonError } from '../../../../../src/shared/errors.js';
 import { silentLogger } from '../../../../../src/shared/logger.js';
 import { DAY_MS } from '../../../../../src/shared/time-units.js';

@@ -1,7 +1,7 @@
 /** The retentions that the helper changes: those of held streams, and that of `pstats`. */
 import { describe, expect, it } from 'vitest';
 import type { RetentionRules } from '../../../../../src/addons/parseable/node-answers.js';
-import { suspensionOf } from '../../../../../src/shared/held-retentions.js';
+import { suspensionOf } from '../../../../../src/service/bucket-layout/suspended-retention.js';
 import { HOUR_MS, MINUTE_MS } from '../../../../../src/shared/time-units.js';
 import { daysOf, RetentionWorld, rules } from './retention-world.js';
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StreamRecord } from '../../../../../src/service/catalog/types.js';
 import { Scanner } from '../../../../../src/addons/reports/scan/scanner.js';
-import { describeAlarm } from '../../../../../src/shared/alarm-table.js';
+import { describeAlarm } from '../../../../../src/shared/vocabulary/alarm-table.js';
 import { SextonError } from '../../../../../src/shared/errors.js';
 import { alarmKinds, DAY_MS, HOUR_MS, MINUTE_MS, ScanWorld, type Leader } from './world.js';
 

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { REMAINDERS, BLOCKED_REASONS, type Command } from '../../../../../src/service/catalog/types.js';
 import { unlessEmpty, unlessZero } from '../../../../../src/shared/absent.js';
-import { NODE_KINDS } from '../../../../../src/shared/enum-names.js';
+import { NODE_KINDS } from '../../../../../src/shared/vocabulary/enum-names.js';
 
 /** Any values that the types allow, for the codec. */
 export function anyCommands(): fc.Arbitrary<Command> {

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readStreamByIncarnation } from '../../../../../src/service/catalog/queries.js';
 import type { Command, Incarnation } from '../../../../../src/service/catalog/types.js';
-import type { ReportedEvent } from '../../../../../src/shared/late-events.js';
+import type { ReportedEvent } from '../../../../../src/shared/vocabulary/late-events.js';
 import { HOUR_MS, MINUTE_MS } from '../../../../../src/shared/time-units.js';
 import { markDeleted, pause, RAISE_LEVEL, undelete } from '../../catalog/support/memory-catalog.js';
 import { World } from '../leader/session-world.js';

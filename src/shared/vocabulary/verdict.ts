@@ -1,5 +1,5 @@
 /** The verdict about a stream. `inspect`, `check`, `usage`, the alarm, the metrics and the status page all take it from here. Pure. */
-import { counted, joinNotes } from './text.js';
+import { counted, joinNotes } from '../text.js';
 
 /** A stream gets the first one that applies. Only NOTICE and OK mean that everything was compared. */
 export const VERDICTS = ['DAMAGE', 'INCOMPLETE', 'COUNTED', 'PARTIAL', 'NOTICE', 'OK'] as const;

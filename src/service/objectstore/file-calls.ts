@@ -1,7 +1,7 @@
 /** The functions of `node:fs/promises` for a directory that may hang. Every call stays within one share of the threads. */
 import * as fs from 'node:fs/promises';
 import * as frequent from './frequent-file-calls.js';
-import type { ThreadShare } from './thread-share.js';
+import type { ThreadShare } from '../../shared/thread-share.js';
 
 const PATH_CALLS = [
   'chmod',

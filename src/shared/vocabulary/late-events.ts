@@ -1,6 +1,6 @@
 /** A deleted stream that still gets events: the gateway's report, and the words for the leader's alarm, the gateway and the command line. */
 import { endGraceCommand } from './extended-grace.js';
-import { printable } from './text.js';
+import { printable } from '../text.js';
 import { undeleteCommand } from './undelete-command.js';
 
 /** In one report of a session. */

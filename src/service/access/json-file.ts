@@ -3,7 +3,7 @@
  * file, they often have no position, and it silently drops the first of two equal fields.
  */
 import { printParseErrorCode, visit } from 'jsonc-parser';
-import { FileProblem, requireUnicode } from './user-file.js';
+import { FileProblem, requireUnicode } from '../../shared/user-file.js';
 
 const DEPTH_MAX = 64;
 /** Each costs up to 300 bytes of memory. This leaves 30 for each principal of the largest access file. */

@@ -1,5 +1,5 @@
 /** What the command line and the status page both say about a deleted stream. */
-import { shellWord, streamWord } from './text.js';
+import { shellWord, streamWord } from '../text.js';
 
 export function approveCommand(stream: {
   readonly tenant: string;

@@ -2,7 +2,7 @@
  * How serious each alarm is, and what helps. `status`, `doctor`, the status page and the webhook read this table, and tests hold the
  * Prometheus alerts and the manual against it. The alarm's own message has the cause.
  */
-import { HOUR_MS, MINUTE_MS } from './time-units.js';
+import { HOUR_MS, MINUTE_MS } from '../time-units.js';
 
 /**
  * critical: ingestion, writes or the bucket have failed or are about to, or data is at risk.

@@ -1,5 +1,5 @@
 /** The words for a grace period that the leader has extended, in the list of purges and in the alarm. */
-import { shellWord, streamWord } from './text.js';
+import { shellWord, streamWord } from '../text.js';
 
 interface Target {
   readonly tenant: string;

@@ -6,7 +6,7 @@ import {
   type GatedStream,
   type StreamAct,
   type StreamFacts,
-} from '../../../src/shared/destruction-gate.js';
+} from '../../../../src/service/gate/destruction-gate.js';
 
 const at = (state: string, phase: string, beginTimeMs?: number, emptiedRevision?: number): GatedStream => ({
   incarnation: 7,

@@ -1,5 +1,5 @@
 /** The command that undoes a delete, as the command line and the status page suggest it. */
-import { shellWord, streamWord } from './text.js';
+import { shellWord, streamWord } from '../text.js';
 
 export function undeleteCommand(stream: {
   readonly tenant: string;

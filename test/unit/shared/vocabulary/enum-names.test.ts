@@ -1,30 +1,30 @@
 /** The lists of enum names have exactly the values of the proto enums, except UNSPECIFIED. */
 import { describe, expect, it } from 'vitest';
-import { BLOCKED_REASONS, STREAM_STATES } from '../../../src/service/catalog/types.js';
-import { AlarmKind } from '../../../src/generated/sexton/v1/AlarmKind.js';
-import { AuditFindingKind } from '../../../src/generated/sexton/v1/AuditFindingKind.js';
-import { BlockedReason } from '../../../src/generated/sexton/v1/BlockedReason.js';
-import { CheckFindingKind } from '../../../src/generated/sexton/v1/CheckFindingKind.js';
-import { CheckScope } from '../../../src/generated/sexton/v1/CheckScope.js';
-import { CheckSeverity } from '../../../src/generated/sexton/v1/CheckSeverity.js';
-import { DrainWait } from '../../../src/generated/sexton/v1/DrainWait.js';
-import { EstimateBasis } from '../../../src/generated/sexton/v1/EstimateBasis.js';
-import { LinkState } from '../../../src/generated/sexton/v1/LinkState.js';
-import { MemberRole } from '../../../src/generated/sexton/v1/MemberRole.js';
-import { NodeFault } from '../../../src/generated/sexton/v1/NodeFault.js';
-import { NodeKind } from '../../../src/generated/sexton/v1/NodeKind.js';
-import { NodeRole } from '../../../src/generated/sexton/v1/NodeRole.js';
-import { PauseReason } from '../../../src/generated/sexton/v1/PauseReason.js';
-import { PurgePhase } from '../../../src/generated/sexton/v1/PurgePhase.js';
-import { RepairOutcome } from '../../../src/generated/sexton/v1/RepairOutcome.js';
-import { ReplicationState } from '../../../src/generated/sexton/v1/ReplicationState.js';
-import { SessionState } from '../../../src/generated/sexton/v1/SessionState.js';
-import { StopReason } from '../../../src/generated/sexton/v1/StopReason.js';
-import { StreamEventType } from '../../../src/generated/sexton/v1/StreamEventType.js';
-import { StreamState } from '../../../src/generated/sexton/v1/StreamState.js';
-import { UsageOrder } from '../../../src/generated/sexton/v1/UsageOrder.js';
-import { ALARM_KINDS } from '../../../src/service/node/api/alarm.js';
-import * as names from '../../../src/shared/enum-names.js';
+import { BLOCKED_REASONS, STREAM_STATES } from '../../../../src/service/catalog/types.js';
+import { AlarmKind } from '../../../../src/generated/sexton/v1/AlarmKind.js';
+import { AuditFindingKind } from '../../../../src/generated/sexton/v1/AuditFindingKind.js';
+import { BlockedReason } from '../../../../src/generated/sexton/v1/BlockedReason.js';
+import { CheckFindingKind } from '../../../../src/generated/sexton/v1/CheckFindingKind.js';
+import { CheckScope } from '../../../../src/generated/sexton/v1/CheckScope.js';
+import { CheckSeverity } from '../../../../src/generated/sexton/v1/CheckSeverity.js';
+import { DrainWait } from '../../../../src/generated/sexton/v1/DrainWait.js';
+import { EstimateBasis } from '../../../../src/generated/sexton/v1/EstimateBasis.js';
+import { LinkState } from '../../../../src/generated/sexton/v1/LinkState.js';
+import { MemberRole } from '../../../../src/generated/sexton/v1/MemberRole.js';
+import { NodeFault } from '../../../../src/generated/sexton/v1/NodeFault.js';
+import { NodeKind } from '../../../../src/generated/sexton/v1/NodeKind.js';
+import { NodeRole } from '../../../../src/generated/sexton/v1/NodeRole.js';
+import { PauseReason } from '../../../../src/generated/sexton/v1/PauseReason.js';
+import { PurgePhase } from '../../../../src/generated/sexton/v1/PurgePhase.js';
+import { RepairOutcome } from '../../../../src/generated/sexton/v1/RepairOutcome.js';
+import { ReplicationState } from '../../../../src/generated/sexton/v1/ReplicationState.js';
+import { SessionState } from '../../../../src/generated/sexton/v1/SessionState.js';
+import { StopReason } from '../../../../src/generated/sexton/v1/StopReason.js';
+import { StreamEventType } from '../../../../src/generated/sexton/v1/StreamEventType.js';
+import { StreamState } from '../../../../src/generated/sexton/v1/StreamState.js';
+import { UsageOrder } from '../../../../src/generated/sexton/v1/UsageOrder.js';
+import { ALARM_KINDS } from '../../../../src/service/node/api/alarm.js';
+import * as names from '../../../../src/shared/vocabulary/enum-names.js';
 
 /** For each list: its proto enum, and the prefix of the enum's values. */
 const PROTO_ENUMS: Readonly<Record<keyof typeof names, readonly [values: object, prefix: string]>> = {

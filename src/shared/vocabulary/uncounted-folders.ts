@@ -1,5 +1,5 @@
 /** What `sexton usage` and the status page say about the folders that a scan has left out. */
-import { counted } from './text.js';
+import { counted } from '../text.js';
 
 interface Uncounted {
   readonly uncountedFolders?: number;

@@ -11,7 +11,7 @@ import {
 } from '../../../src/service/catalog/refusals.js';
 import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { errorText } from '../../../src/shared/error-text.js';
-import { mentionsStream, neededRole, refusedStream } from '../../../src/shared/refusal-texts.js';
+import { mentionsStream, neededRole, refusedStream } from '../../../src/cli/refusal-texts.js';
 import { ACME_INGEST } from '../../sim/guards/principals.js';
 
 const stream = { tenant: 'acme', name: 'web', incarnation: 1, state: 'ACTIVE', revision: 1 } as StreamRecord;
