@@ -8,11 +8,6 @@ export function refusedStream(message: string): string | undefined {
   return /^stream '([^']+)'/.exec(message)?.[1];
 }
 
-/** `quotedName` is from `describeName`. */
-export function mentionsStream(message: string, quotedName: string): boolean {
-  return message.includes(quotedName);
-}
-
 /** The weakest role that a PERMISSION_DENIED asks for. */
 export function neededRole(message: string): string | undefined {
   return /needs the role (\w+)/.exec(message)?.[1];

@@ -9,9 +9,11 @@ import { LAYERS } from './layers.js';
 const granted = (targets, target) =>
   targets.some((allowed) => target === allowed || target.startsWith(`${allowed}/`));
 
-/** The row of a path below `src/`, or its first folder if it has no row. */
+const LONGEST_FIRST = Object.keys(LAYERS).toSorted((a, b) => b.length - a.length);
+
+/** The row of a path below `src/` without its extension, or its folder if it has no row. */
 const layerOf = (target) =>
-  Object.keys(LAYERS).find((layer) => granted([layer], target)) ?? target.split('/')[0];
+  LONGEST_FIRST.find((layer) => granted([layer], target)) ?? path.posix.dirname(target);
 
 const ownsPackage = (packages, name) =>
   packages.some((allowed) => (allowed.endsWith('/') ? name.startsWith(allowed) : name === allowed));
@@ -46,7 +48,7 @@ export const layerFence = {
   create(context) {
     const src = path.join(context.cwd, 'src');
     const file = context.filename;
-    const layer = layerOf(path.relative(src, file).split(path.sep).join('/'));
+    const layer = layerOf(path.relative(src, file).split(path.sep).join('/').replace(/\.ts$/, ''));
     const rules = LAYERS[layer];
 
     function check(node, source, how) {

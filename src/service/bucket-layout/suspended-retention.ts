@@ -1,13 +1,10 @@
-/** What the helper, the leader and the check agree on about the retention of held streams. */
+/** How the retention of a held stream is suspended in Parseable's metadata. The helper, the audit and the check share this format. */
 
 /** The longest retention that Parseable accepts, about 100 years. It deletes nothing, and a suspended retention has this duration. */
 export const RETENTION_DAYS_MAX = 36_500;
 
 /** Begins the description of a suspended retention. Stored in Parseable, and therefore permanent. */
 export const SUSPENDED_MARK = 'Suspended by Sexton while the stream is held. Afterwards: ';
-
-/** Streams in each list of a report of the helper. */
-export const SUSPENSIONS_MAX = 10_000;
 
 interface Rule {
   readonly description: string;

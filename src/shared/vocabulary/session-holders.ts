@@ -24,3 +24,6 @@ export function holderOf(session: {
 
 /** Limit on the uploads with an unknown outcome that one report names. */
 export const UNSETTLED_UPLOADS_MAX = 100;
+
+/** Limit on the held streams in each list of a report of the helper. */
+export const SUSPENSIONS_MAX = 10_000;

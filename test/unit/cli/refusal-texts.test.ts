@@ -11,7 +11,7 @@ import {
 } from '../../../src/service/catalog/refusals.js';
 import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import { errorText } from '../../../src/shared/error-text.js';
-import { mentionsStream, neededRole, refusedStream } from '../../../src/cli/refusal-texts.js';
+import { neededRole, refusedStream } from '../../../src/cli/refusal-texts.js';
 import { ACME_INGEST } from '../../sim/guards/principals.js';
 
 const stream = { tenant: 'acme', name: 'web', incarnation: 1, state: 'ACTIVE', revision: 1 } as StreamRecord;
@@ -23,8 +23,8 @@ it.each([
   refuseStream('PURGE_STARTED', stream, 'is being purged'),
 ])('finds the stream in $reason', ({ message }) => {
   expect(refusedStream(message)).toBe('acme/web');
-  expect(mentionsStream(message, describeName(stream))).toBe(true);
-  expect(mentionsStream(message, describeName({ tenant: '', name: 'web' }))).toBe(false);
+  expect(message).toContain(describeName(stream));
+  expect(message).not.toContain(describeName({ tenant: '', name: 'web' }));
 });
 
 it('finds the role that the policy or a method asks for', () => {

@@ -6,7 +6,8 @@
  */
 import { layoutOf, WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import type { NodeProblems, SextonClient, Stream } from '../../../client/index.js';
-import { RETENTION_DAYS_MAX, SUSPENSIONS_MAX } from '../../../service/bucket-layout/suspended-retention.js';
+import { RETENTION_DAYS_MAX } from '../../../service/bucket-layout/suspended-retention.js';
+import { SUSPENSIONS_MAX } from '../../../shared/vocabulary/session-holders.js';
 import type { Logger } from '../../../shared/logger.js';
 import type { StorageReader } from '../stored-retention.js';
 import { nameOf, type StreamKey } from '../stream-key.js';

@@ -18,7 +18,6 @@ import {
 } from '../../catalog/streams/incarnations.js';
 import type { Command, HoldStream, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { ignoreReasons, invalidArgument, SextonError } from '../../../shared/errors.js';
-import { mentionsStream } from '../../../cli/refusal-texts.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
 import type { CatalogReads, Incarnations } from './catalog-reads.js';
@@ -162,8 +161,9 @@ function earlierChoice(
   };
 }
 
+/** The catalog stores refusals, and this one has the name only in its text. Those words are therefore permanent. */
 function isNameInUse({ reason, message }: Refusal, command: NamedCommand): boolean {
-  return reason === 'STREAM_EXISTS' && mentionsStream(message, describeName(command));
+  return reason === 'STREAM_EXISTS' && message.includes(describeName(command));
 }
 
 function rememberedOf({ current }: CatalogReads, command: NamedCommand, requestId: string | undefined) {

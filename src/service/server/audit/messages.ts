@@ -1,4 +1,4 @@
-/** Audits and adoptions: validates their requests, and converts the results of `reports/audit/` to messages. */
+/** Audits and adoptions: validates their requests, and converts the results of `service/audit/` to messages. */
 import type { AuditItem, Finding, Totals } from '../../audit/findings.js';
 import { WRITER_LAYOUT } from '../../bucket-layout/layouts.js';
 import type { AdoptStream, StreamRecord } from '../../catalog/types.js';

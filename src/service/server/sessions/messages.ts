@@ -25,9 +25,8 @@ import type {
 import { unlessEmpty } from '../../../shared/absent.js';
 import { BinaryReader, BinaryWriter } from '../../../shared/binary.js';
 import { NODE_FAULTS, NODE_KINDS } from '../../../shared/vocabulary/enum-names.js';
-import { SUSPENSIONS_MAX } from '../../bucket-layout/suspended-retention.js';
 import { REPORTED_STREAMS_MAX } from '../../../shared/vocabulary/late-events.js';
-import { UNSETTLED_UPLOADS_MAX } from '../../../shared/vocabulary/session-holders.js';
+import { UNSETTLED_UPLOADS_MAX, SUSPENSIONS_MAX } from '../../../shared/vocabulary/session-holders.js';
 import { MINUTE_MS, SECOND_MS } from '../../../shared/time-units.js';
 import { pageSizeOf, safeInteger, toWrite, type WriteRequest } from '../convert/common-fields.js';
 import { decodePageToken, encodePageToken, type KeyValidator } from '../convert/page-token.js';

@@ -17,10 +17,10 @@ it.each([
   expect(layoutOf({ tenant, name, prefix }).name).toBe(expected);
 });
 
-it.each(['reports/audit', 'purge', 'server'])(
+it.each(['audit', 'purge', 'server'])(
   "the code in %s/ spells none of Parseable's names",
   (folder) => {
-    const root = new URL(`../../../../src/${folder}/`, import.meta.url);
+    const root = new URL(`../../../../src/service/${folder}/`, import.meta.url);
     const names =
       /bucket-layout\/parseable|['"`/]\.(?:stream|parseable|tombstones)\b|date=|manifest\.json|['"]pstats/;
     const code = (file: string) =>

@@ -39,7 +39,7 @@ describe('the env file', () => {
 
   it("passes on each of Parseable's variables that the program reads", () => {
     const source = join(import.meta.dirname, '../../../../../src');
-    const names = ['objectstore', 'parseable/run', 'cli'].flatMap((folder) =>
+    const names = ['service/objectstore', 'addons/parseable/run', 'cli'].flatMap((folder) =>
       checkoutFiles(join(source, folder))
         .filter((file) => file.endsWith('.ts'))
         .flatMap((file) => readFileSync(join(source, folder, file), 'utf8').match(/(?<=')P_\w+(?=')/g) ?? []),
