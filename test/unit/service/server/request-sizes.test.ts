@@ -32,11 +32,10 @@ import {
 import type { AccessLog } from '../../../../src/service/server/security/access-log.js';
 import { fromKeepAlive } from '../../../../src/service/server/sessions/messages.js';
 import { systemClock as clock } from '../../../../src/shared/clock.js';
-import { SUSPENSIONS_MAX } from '../../../../src/service/bucket-layout/suspended-retention.js';
 import { REPORTED_STREAMS_MAX } from '../../../../src/shared/vocabulary/late-events.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { systemRandom } from '../../../../src/shared/random.js';
-import { UNSETTLED_UPLOADS_MAX } from '../../../../src/shared/vocabulary/session-holders.js';
+import { SUSPENSIONS_MAX, UNSETTLED_UPLOADS_MAX } from '../../../../src/shared/vocabulary/session-holders.js';
 import { MemberAuthenticator } from '../../../../src/service/transport/member-authenticator.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
 import { startGrpc, unary } from '../../../support/grpc-fixture.js';
