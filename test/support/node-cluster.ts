@@ -6,6 +6,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FLOOR_LEVEL } from '../../src/service/catalog/features.js';
 import { resolveNodeOptions, type NodeSettings } from '../../src/service/node/api/options.js';
 import { SextonNode, type NodeDeps } from '../../src/service/node/node.js';
 import { IDLE_PURGES } from '../../src/service/purge/purge-status.js';
@@ -156,7 +157,7 @@ export class NodeCluster {
     return this.until(async () => {
       for (const node of this.nodes.values()) {
         const view = await node.cluster.leaderView().catch(() => undefined);
-        if (view !== undefined && node.engine?.leadership.isServing === true) return node;
+        if (view !== undefined && view.featureLevel >= FLOOR_LEVEL) return node;
       }
       return undefined;
     });

@@ -286,7 +286,7 @@ describe('GrpcTransport', () => {
 
   it('sends nothing to a peer whose program does not know the feature level of the cluster', async () => {
     const [a, b] = await peers();
-    a.featureLevel = { level: 46, programVersion: '3.0.0' };
+    a.featureLevel = { level: NEWEST_LEVEL + 1, programVersion: '99.0.0' };
     a.transport.setPeers([a.member, b.member]);
     while (a.refused.length === 0) await new Promise((resolve) => setImmediate(resolve));
     expect([a.refused[0], a.transport.isConnected(2)]).toEqual(['2 program_too_old', false]);

@@ -65,7 +65,7 @@ export class Recording {
       ...names
         .filter((name) => !isVarying(name))
         .map((name) => `  ${name}: ${shown(name, String(headers[name]))}`),
-      `  with any value: ${names.filter(isVarying).join(', ')}`,
+      `  with any value: ${names.filter(isVarying).join(', ') || 'none'}`,
     ];
     this.#requests.add(lines.join('\n').replaceAll(UUID, 'UUID'));
   }
