@@ -58,10 +58,10 @@ function stored(nodes: NodeCluster, id: number, stream: StreamRecord | undefined
   return readStreamByIncarnation(nodes.storage(id).catalog, stream?.incarnation ?? 0);
 }
 
+/** The transfer resolves once that member leads. It may hand the lead on before anybody looks again. */
 async function wrongLeads(nodes: NodeCluster): Promise<void> {
   const call = { signal: new AbortController().signal, deadlineMs: 5_000 };
   await (await nodes.leader()).cluster.transferLeadership(WRONG, call);
-  expect((await nodes.leader()).memberId).toBe(WRONG);
 }
 
 describe('a leader whose clock is two hours ahead', () => {
@@ -72,6 +72,7 @@ describe('a leader whose clock is two hours ahead', () => {
     const { stream: kept } = await propose(nodes, create('kept'));
     await propose(nodes, markDeleted('kept', { gracePeriodMs: HOUR_MS }));
     await wrongLeads(nodes);
+    expect((await nodes.leader()).memberId).toBe(WRONG);
 
     const { stream: gone } = await propose(nodes, create('gone'));
     await propose(nodes, markDeleted('gone', { gracePeriodMs: 0 }));
