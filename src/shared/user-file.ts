@@ -2,7 +2,7 @@
  * Reads the small files that users write: access rules, tokens, secrets, passwords, certificates and keys. No read goes
  * beyond the size limit, and text is accepted as editors and shells save it. No message quotes a file, because it may hold a secret.
  *
- * The formats are in `json-file.ts` and `pem-file.ts`. `watched-files.ts` reads a file again while the process runs.
+ * The formats are in `service/access/json-file.ts` and `pem-file.ts`. `watched-files.ts` reads a file again while the process runs.
  */
 import { closeSync, createReadStream, lstatSync, openSync, readSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
