@@ -15,7 +15,7 @@ function compilerErrors(cwd: string): Promise<string[]> {
       ['--noEmit', '--pretty', 'false'],
       { cwd },
       (error, stdout) => {
-        if (stdout === '' && error !== null) reject(error);
+        if (stdout === '' && error !== null) reject(new Error('the compiler did not run', { cause: error }));
         else resolve(stdout.split('\n').filter(Boolean));
       },
     );

@@ -17,16 +17,13 @@ it.each([
   expect(layoutOf({ tenant, name, prefix }).name).toBe(expected);
 });
 
-it.each(['audit', 'purge', 'server'])(
-  "the code in %s/ spells none of Parseable's names",
-  (folder) => {
-    const root = new URL(`../../../../src/service/${folder}/`, import.meta.url);
-    const names =
-      /bucket-layout\/parseable|['"`/]\.(?:stream|parseable|tombstones)\b|date=|manifest\.json|['"]pstats/;
-    const code = (file: string) =>
-      readFileSync(new URL(file, root), 'utf8').replaceAll(/\/\*[^]*?\*\/|\/\/ .*/g, '');
-    const files = checkoutFiles(fileURLToPath(root)).filter((file) => file.endsWith('.ts'));
-    expect(files.length).toBeGreaterThan(10);
-    expect(files.filter((file) => names.test(code(file)))).toEqual([]);
-  },
-);
+it.each(['audit', 'purge', 'server'])("the code in %s/ spells none of Parseable's names", (folder) => {
+  const root = new URL(`../../../../src/service/${folder}/`, import.meta.url);
+  const names =
+    /bucket-layout\/parseable|['"`/]\.(?:stream|parseable|tombstones)\b|date=|manifest\.json|['"]pstats/;
+  const code = (file: string) =>
+    readFileSync(new URL(file, root), 'utf8').replaceAll(/\/\*[^]*?\*\/|\/\/ .*/g, '');
+  const files = checkoutFiles(fileURLToPath(root)).filter((file) => file.endsWith('.ts'));
+  expect(files.length).toBeGreaterThan(10);
+  expect(files.filter((file) => names.test(code(file)))).toEqual([]);
+});
