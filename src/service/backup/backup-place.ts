@@ -14,7 +14,7 @@ import type { Clearance } from '../gate/destruction-gate.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { fileCalls } from '../objectstore/file-calls.js';
 import { silentLogger } from '../../shared/logger.js';
-import { makeOwnDirectory } from '../../shared/own-directory.js';
+import { makeOwnDirectory } from '../storage/directory/own-directory.js';
 import { threadShares } from '../../shared/thread-share.js';
 import { ignoreMissing } from '../../shared/volume.js';
 import { syncDirectory } from '../storage/files/local-durable-files.js';

@@ -6,7 +6,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '../../../shared/error-text.js';
 import { invalidArgument } from '../../../shared/errors.js';
 import { quoted } from '../../../shared/text.js';
-import { makeOwnDirectory } from '../../../shared/own-directory.js';
+import { makeOwnDirectory } from '../../../service/storage/directory/own-directory.js';
 import { DEFAULT_DIRECTORY, SERVICE_DIRECTORY } from './own-tokens.js';
 import { IDENTITY_FILE, isHarmlessLeftover, pathExists, volumeAdvice } from '../../../shared/volume.js';
 

@@ -5,7 +5,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { ignoreMissing } from '../../../shared/volume.js';
 import type { DurableFiles, SlotFile } from './durable-file.js';
-import { makeOwnDirectory } from '../../../shared/own-directory.js';
+import { makeOwnDirectory } from '../directory/own-directory.js';
 
 export class LocalDurableFiles implements DurableFiles {
   readonly #directory: string;

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { makeOwnDirectory } from '../../../src/shared/own-directory.js';
+import { makeOwnDirectory } from '../../../../../src/service/storage/directory/own-directory.js';
 
 it("adds no folder to Parseable's store, but keeps using one that exists", async () => {
   const root = await mkdtemp(join(tmpdir(), 'sexton-own-'));

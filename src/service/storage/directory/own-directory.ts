@@ -1,6 +1,6 @@
 /** Creates the directories that an operator names for catalogs and backups. */
 import { dirname, join } from 'node:path';
-import { highestMissing, makeDirectories, pathExists } from './volume.js';
+import { highestMissing, makeDirectories, pathExists } from '../../../shared/volume.js';
 
 const PARSEABLE_STORE_FILE = '.parseable/.parseable.json';
 
