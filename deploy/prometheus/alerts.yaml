@@ -441,10 +441,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.job }} has too many sessions, and writers cannot open new ones'
+          summary: '{{ $labels.job }} refuses sessions to writers'
           description: >-
-            `sexton status` names the nodes that hold the most. Stop those that keep crashing, or that open sessions without
-            closing them. Their sessions then end by themselves.
+            There are too many sessions, or writers still belong to the cluster from before a restore. `sexton status` names
+            the nodes and the remedy.
 
       - alert: SextonDiskVerySlow
         expr: max by (job, namespace, member) (sexton_alarms{kind="disk_slow"}) > 0

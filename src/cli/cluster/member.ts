@@ -170,8 +170,7 @@ function addedText({ member, members, clusterId, joinArguments }: AddMemberAnswe
   // A voter has a directory, and must never start with an empty one.
   if (member.role === 'VOTER')
     return `member ${member.memberId} is a voter at ${printable(member.address)}\nNothing was changed. To replace it, follow docs/operating/members.md#replace-a-member\n`;
-  const others = members.filter(({ memberId }) => memberId !== member.memberId);
-  const list = others.map(({ memberId, address }) => `${memberId}=${address}`).join(',');
+  const list = members.map(({ memberId, address }) => `${memberId}=${address}`).join(',');
   const serve = [
     'sexton serve --join',
     `--cluster-id ${clusterId}`,

@@ -104,9 +104,7 @@ export const ALARMS = {
   },
   SESSIONS_REFUSED: {
     severity: 'critical',
-    title: 'There are too many sessions, so writers cannot open new ones.',
-    advice: () =>
-      'stop the nodes that keep crashing, or that open sessions without closing them; their sessions then end by themselves',
+    title: 'Writers cannot open sessions.',
     next: SESSIONS,
     mayNameStreams: true,
   },

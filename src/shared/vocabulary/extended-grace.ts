@@ -11,7 +11,7 @@ interface Target {
 export function extensionText(stream: Target, purgeAfterMs: number): string {
   return (
     `the grace period is extended until ${new Date(purgeAfterMs).toISOString()}, because the cluster was down, its leader has restarted, or a clock was wrong. ` +
-    `Check the clocks. If the whole grace period has really passed, an admin can end the wait with '${endGraceCommand(stream)}'`
+    `Check the clocks. If the whole grace period has really passed, an admin who did not delete the stream can end the wait with '${endGraceCommand(stream)}'`
   );
 }
 

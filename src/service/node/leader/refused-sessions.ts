@@ -6,6 +6,8 @@ import { some } from './alarm-text.js';
 
 /** The alarm ends this long after the last refusal. Kubernetes waits as long before it starts a refused program again. */
 const ALARM_MS = 5 * MINUTE_MS;
+const ADVICE =
+  'Stop the nodes that keep crashing, or that open sessions without closing them; their sessions then end by themselves';
 
 export class RefusedSessions {
   #last: { readonly nodeId: string; readonly why: string; readonly atMs: number } | undefined;
@@ -19,7 +21,7 @@ export class RefusedSessions {
     const { nodeId, why } = this.#last;
     const holders = holdersOf(sessions());
     const most = holders.length === 0 ? '' : `. These nodes hold the most: ${some(holders, ', ')}`;
-    const message = `sessions were refused in the last ${ALARM_MS / MINUTE_MS} min, most recently to ${nodeId} (${why})${most}`;
+    const message = `sessions were refused in the last ${ALARM_MS / MINUTE_MS} min, most recently to ${nodeId} (${why})${most}. ${ADVICE}`;
     return [{ kind: 'SESSIONS_REFUSED', memberId: undefined, message, raisedMs: undefined }];
   }
 }

@@ -8,9 +8,10 @@
 import type { Configuration, Member, MemberId, StepOutcome } from '../../raft/types.js';
 import type { Clock } from '../../../shared/clock.js';
 import type { Logger } from '../../../shared/logger.js';
-import type { HandshakeInfo, Transport } from '../../transport/transport.js';
+import type { HandshakeInfo, HandshakeOutcome, Transport } from '../../transport/transport.js';
 
 const ASK_AGAIN_MS = 500;
+const IN_USE = 'its directory is already in use, and a new member needs an empty one';
 
 export interface DirectoryBindingDeps {
   readonly clock: Clock;
@@ -64,7 +65,8 @@ export class DirectoryBinding {
       logger.debug({ aboutMember: member.id, cause: outcome.message }, 'a new member cannot be reached yet');
       return;
     }
-    const objection = outcome.kind === 'refused' ? outcome.message : whyNot(outcome.info, info(member.id));
+    const objection =
+      outcome.kind === 'refused' ? whyRefused(outcome) : whyNot(outcome.info, info(member.id));
     if (objection !== undefined) {
       this.#warnOnce(member, objection);
       return;
@@ -95,7 +97,10 @@ export class DirectoryBinding {
 function whyNot(answer: HandshakeInfo, asked: HandshakeInfo): string | undefined {
   if (answer.clusterId !== asked.clusterId) return `it belongs to cluster '${answer.clusterId}'`;
   if (answer.from !== asked.to) return `it is member ${answer.from}`;
-  return answer.initialized
-    ? 'its directory is already in use, and a new member needs an empty one'
-    : undefined;
+  return answer.initialized ? IN_USE : undefined;
+}
+
+/** Only a node with a configuration judges who is a member. Its text would be about this leader, as its own cluster sees it. */
+function whyRefused({ refusal, message }: Extract<HandshakeOutcome, { kind: 'refused' }>): string {
+  return refusal === 'NOT_A_MEMBER' || refusal === 'DIRECTORY_MISMATCH' ? IN_USE : message;
 }

@@ -24,7 +24,7 @@ export class TooEarlyForStore extends PurgeFailure {
   constructor(env: PurgeEnvironment, stream: StreamRecord) {
     const { membersMs, storeMs } = timesOf(env);
     const override = env.cluster.hasFeature('lateGraceEnd')
-      ? `. Only if the members' clocks are right, an admin can end the wait with \`${endGraceCommand(stream)}\``
+      ? `. Only if the members' clocks are right, an admin who did not delete the stream can end the wait with \`${endGraceCommand(stream)}\``
       : '';
     super(
       'METADATA_UNCLEAR',

@@ -15,7 +15,7 @@ import {
 import { randomUUID } from 'node:crypto';
 import type { Principal } from '../../access/roles.js';
 import { callSpanOptions, endCallSpan, TRACEPARENT_HEADER } from '../../../rpc/call-span.js';
-import type { Method } from '../../../rpc/methods.js';
+import type { Method, RequestOf } from '../../../rpc/methods.js';
 import { type CallStatus, toCallStatus } from '../../../rpc/status.js';
 import { onAbort } from '../../../shared/abort.js';
 import type { Clock } from '../../../shared/clock.js';
@@ -29,6 +29,7 @@ import type { CallAdmission } from '../admission/call-admission.js';
 import type { CallLane } from '../admission/call-lane.js';
 import type { ServerLimits } from '../limits.js';
 import { authorize, SERVED_METHODS, type ServedMethod } from '../methods.js';
+import type { StrandedWriters } from '../recovery/stranded-writers.js';
 import { CallScope, type SurfaceCall } from './call-scope.js';
 import type { ClusterBinding } from './cluster-binding.js';
 import { ResponseWriter, type Sink } from './response-writer.js';
@@ -44,6 +45,7 @@ export interface CallsDeps {
   /** Undefined: every call begins at once. */
   readonly admission?: CallAdmission | undefined;
   readonly accessLog?: AccessLog | undefined;
+  readonly strandedWriters?: StrandedWriters | undefined;
   /** Undefined: tracing is off. */
   readonly tracer?: Tracer | undefined;
   /** Fires when the server stops, with NODE_STOPPING: ends streaming calls. */
@@ -314,6 +316,8 @@ export class Calls {
     response?: unknown,
     error?: unknown,
   ): void {
+    if (method === SERVED_METHODS.OpenSession && request !== undefined)
+      this.#deps.strandedWriters?.note((request as RequestOf<'OpenSession'>).nodeId, error);
     this.#deps.accessLog?.record(
       method.name,
       scope.peer,

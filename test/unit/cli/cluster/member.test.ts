@@ -122,7 +122,7 @@ describe('member add', () => {
       member 4 is a learner at host-4:7401
 
       Start its node with an empty directory and the same object store as the other members:
-        sexton serve --join --cluster-id logs --member-id 4 --advertise host-4:7401 --members 1=host-1:7401,2=host-2:7401 --data-dir DIRECTORY --object-store URL
+        sexton serve --join --cluster-id logs --member-id 4 --advertise host-4:7401 --members 1=host-1:7401,2=host-2:7401,4=host-4:7401 --data-dir DIRECTORY --object-store URL
       After it has caught up, make it a voter:
         sexton member promote 4
       In Kubernetes, follow docs/operating/kubernetes.md instead.

@@ -117,6 +117,13 @@ describe('a leader binds the directory of a new member', () => {
     expect(service.objectionTo(4)).toBeUndefined();
   });
 
+  it('and does not repeat what a node with a cluster of its own says about this leader', async () => {
+    const { transport, tick, service } = binding(unbound);
+    transport.answers = () => ({ kind: 'refused', refusal: 'NOT_A_MEMBER', message: 'member 1 was removed' });
+    await tick();
+    expect(service.objectionTo(4)).toContain('needs an empty one');
+  });
+
   it('and asks nobody when it does not lead, or all are bound', async () => {
     const { transport, state, tick } = binding(unbound);
     state.isLeader = false;

@@ -22,7 +22,8 @@ it('names the nodes that hold the most, from a refusal until five minutes after 
       kind: 'SESSIONS_REFUSED',
       message:
         'sessions were refused in the last 5 min, most recently to healthy (no room). These nodes hold the most: ' +
-        'crashing (1 open, 3 expired), b (2 open, 0 expired), a (0 open, 1 expired), c (1 open, 0 expired), d (1 open, 0 expired), and 1 more',
+        'crashing (1 open, 3 expired), b (2 open, 0 expired), a (0 open, 1 expired), c (1 open, 0 expired), d (1 open, 0 expired), and 1 more. ' +
+        'Stop the nodes that keep crashing, or that open sessions without closing them; their sessions then end by themselves',
     },
   ]);
   await world.clock.advance(300_000);
