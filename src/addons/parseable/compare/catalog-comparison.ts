@@ -25,9 +25,9 @@ import {
 import { CatalogDiff, type CatalogDiffView } from './catalog-diff.js';
 import { NodeProblem, type ParseableNode } from '../parseable-node.js';
 import { prefixOf } from '../stream-key.js';
+import { unusableStreamsText } from '../unusable-names.js';
 import type { Times } from './missing-streams.js';
 import { type HeldStream, ReplacedStreams } from './replaced-streams.js';
-import { unusableStreamsText } from './unusable-streams.js';
 
 /** An alarm about a failed listing must not outlast the repair by a long interval. */
 const RELIST_MS_MAX = 30_000;
@@ -158,7 +158,9 @@ export class CatalogComparison {
       await this.#scan(signal);
       await this.#adopt(signal);
       await this.#follow(signal);
-      await this.#findUnusable(signal);
+      this.#unusableProblem = unusableStreamsText(
+        Iterator.from(this.#diff.owners()).filter(({ isActive }) => isActive),
+      );
     } catch (error) {
       if (!(error instanceof ClusterProblem)) throw error;
       this.#clusterProblem = error.message;
@@ -284,16 +286,6 @@ export class CatalogComparison {
       } else if (missing.notFollowed(stream, problem, clock.monotonicMs()))
         logger.warn({ ...facts, problem }, 'missing stream not deleted in the catalog');
     }
-  }
-
-  async #findUnusable(signal: AbortSignal): Promise<void> {
-    const { client, workers } = this.#deps;
-    const isDistributed = workers().some(({ node }) => node.kind === 'ingest');
-    this.#unusableProblem = await unusableStreamsText(
-      client,
-      isDistributed ? this.#diff.owners() : [],
-      signal,
-    );
   }
 
   #now(): Times {

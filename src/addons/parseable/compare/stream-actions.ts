@@ -22,7 +22,7 @@ import type { NewStream } from './new-streams.js';
 export type ComparisonClient = Pick<
   SextonClient,
   'getStream' | 'listStreams' | 'adoptStream' | 'auditStorage' | 'deleteStream'
-> & { readonly storage: Pick<SextonClient['storage'], 'listUsagePage' | 'startScan' | 'check'> };
+> & { readonly storage: Pick<SextonClient['storage'], 'listUsagePage' | 'startScan'> };
 
 /** A node and its last known state. */
 export interface ComparedNode {

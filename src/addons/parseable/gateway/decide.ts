@@ -14,7 +14,8 @@
  * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
- * - Beside a distributed Parseable, a name outside ASCII gets neither a create nor events (400), in any state. It can be deleted.
+ * - A name outside ASCII gets no create (400), and beside a distributed Parseable no events either. A standalone node may serve an
+ *   existing stream until its next start, so those events pass. Such a stream can be deleted.
  * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
  *   reach the store (503).
  */
@@ -26,7 +27,7 @@ import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
 import type { Route } from './route.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
-import { isUnusableWhenDistributed, UNUSABLE_NAME_CAUSE } from '../unusable-names.js';
+import { hasUnusableName, UNUSABLE_NAME_CAUSE } from '../unusable-names.js';
 
 export type Decision =
   /** `revealsState`: another name might get another answer. */
@@ -111,7 +112,7 @@ export function decide(route: Route, knowledge: Knowledge, rules: Rules): Decisi
       return route.writes ? change(route.stream, knowledge) : detail(route.stream, knowledge);
     case 'create':
       if (route.isUpdate) return change(route.stream, knowledge);
-      return unusable(route.stream, rules) ?? inCatalog(route, knowledge, rules);
+      return unusable(route.stream) ?? inCatalog(route, knowledge, rules);
     case 'delete':
       return inCatalog(route, knowledge, rules);
   }
@@ -139,7 +140,7 @@ function inCatalog(
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
   let pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
   for (const stream of streams) {
-    const misnamed = unusable(stream, rules);
+    const misnamed = rules.isDistributed === true ? unusable(stream) : undefined;
     if (misnamed !== undefined) return misnamed;
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;
@@ -296,8 +297,8 @@ function unproved(stream: StreamKey, { trustsTenantHeader }: Rules): Decision | 
 }
 
 /** A client drops its events after 400. After 503 it would repeat them for ever, and stall its other streams. */
-function unusable(stream: StreamKey, { isDistributed }: Rules): Refused | undefined {
-  if (isDistributed !== true || !isUnusableWhenDistributed(stream)) return undefined;
+function unusable(stream: StreamKey): Refused | undefined {
+  if (!hasUnusableName(stream)) return undefined;
   const error = `stream ${nameOf(stream)} cannot be used: ${UNUSABLE_NAME_CAUSE}; choose a name of ASCII letters, digits, - and _`;
   return refuse({ status: 400, reason: 'INVALID_ARGUMENT', error, stream });
 }

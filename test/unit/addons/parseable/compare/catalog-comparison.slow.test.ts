@@ -413,16 +413,13 @@ describe('nothing is concluded', () => {
 describe('a stream whose name is not ASCII', () => {
   const created = { name: 'größe', prefix: 'gr%C3%B6%C3%9Fe/' };
 
-  it('is reported beside a distributed Parseable that has it, until it is deleted', async () => {
+  it('is reported beside a distributed Parseable, until it is deleted', async () => {
     const { ingest, start } = await deployment('web');
     const reported = () => sessions.holders.get(ingest.url)?.problems();
-    catalog.withMetadata.add('web');
-    catalog.change('CREATED', created);
     start();
     await clock.advance(2 * MINUTE_MS);
-    // Without Parseable's metadata, it belongs to another writer.
     expect(reported()?.nodeProblem).toBeUndefined();
-    catalog.withMetadata.add('größe');
+    catalog.change('CREATED', created);
     await clock.advance(2 * MINUTE_MS);
     expect(reported()?.nodeProblem).toMatch(/^the events of größe .*outside ASCII/);
     expect(reported()?.objection).toBeUndefined();
@@ -431,12 +428,11 @@ describe('a stream whose name is not ASCII', () => {
     expect(reported()?.nodeProblem).toBeUndefined();
   });
 
-  it('is not reported beside a standalone Parseable', async () => {
+  it('is reported beside a standalone Parseable', async () => {
     const standalone = await node('Standalone');
-    catalog.withMetadata.add('größe');
     catalog.change('CREATED', created);
     run({ standaloneNodes: [standalone.url], comparison: SETTINGS });
     await clock.advance(5 * MINUTE_MS);
-    expect(sessions.holders.get(standalone.url)?.problems()).toMatchObject({ nodeProblem: undefined });
+    expect(sessions.holders.get(standalone.url)?.problems().nodeProblem).toMatch(/^the events of größe /);
   });
 });

@@ -1,4 +1,4 @@
-/** A distributed Parseable accepts a name outside ASCII, and cannot serve it. */
+/** Parseable accepts a name outside ASCII, and cannot serve it. */
 import { describe, expect, it } from 'vitest';
 import { streamOf } from '../../../../support/parseable/fixtures.js';
 import { EDITOR } from '../../../../support/parseable/parseable-model.js';
@@ -46,10 +46,17 @@ describe('a name outside ASCII', () => {
     expect((await send('GET', `${pathOf('größe')}/info`)).status).toBe(200);
   });
 
-  it.each([
-    ['größe', false],
-    ['Web_2-b', true],
-  ])('is the only name that is refused, and only there: %s', async (name, isDistributed) => {
+  it('gets no create beside a standalone Parseable, whose existing stream keeps its events', async () => {
+    const { node, send } = await started(false);
+    node.create('größe');
+    expect([
+      (await send('PUT', pathOf('größe'))).status,
+      (await send('POST', pathOf('größe'))).status,
+    ]).toEqual([400, 200]);
+  });
+
+  it.each([true, false])('is the only name that is refused (distributed: %s)', async (isDistributed) => {
+    const name = 'Web_2-b';
     const { node, send } = await started(isDistributed);
     expect([(await send('PUT', pathOf(name))).status, (await send('POST', pathOf(name))).status]).toEqual([
       200, 200,
