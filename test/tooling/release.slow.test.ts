@@ -196,9 +196,9 @@ it('finds that the simulator loads Raft and the purger, but neither the demo nor
   const files = execFileSync(process.execPath, ['.ci/imports', 'test/sim/worker.ts'], {
     cwd: root,
   }).toString();
-  expect(new Set(files.match(/(?<=^src\/)(raft|purge|demo|cli|generated)(?=\/)/gm))).toEqual(
-    new Set(['raft', 'purge']),
-  );
+  expect(
+    new Set(files.match(/(?<=^src\/(?:service\/|addons\/)?)(raft|purge|demo|cli|generated)(?=\/)/gm)),
+  ).toEqual(new Set(['raft', 'purge']));
 });
 
 it('installs the packages again unless they are exactly those of the lock file', () => {

@@ -14,8 +14,7 @@
  * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
  * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
  *   (403).
- * - A name outside ASCII gets no create (400), and beside a distributed Parseable no events either. A standalone node may serve an
- *   existing stream until its next start, so those events pass. Such a stream can be deleted.
+ * - A name outside ASCII gets neither a create nor events (400), in any state. It can be deleted.
  * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
  *   reach the store (503).
  */
@@ -70,8 +69,6 @@ export interface Rules {
   readonly refusesWhenStale: boolean;
   /** Trust `X-P-Tenant` in creates, deletes and changes of a retention. */
   readonly trustsTenantHeader: boolean;
-  /** Parseable has ingest nodes and a query node. */
-  readonly isDistributed?: boolean;
 }
 
 export const STATE_UNKNOWN_RETRY_MS = 5_000;
@@ -140,7 +137,7 @@ function inCatalog(
 function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rules): Decision {
   let pass: Decision = { kind: 'forward', to: 'ingest', counts: streams };
   for (const stream of streams) {
-    const misnamed = rules.isDistributed === true ? unusable(stream) : undefined;
+    const misnamed = unusable(stream);
     if (misnamed !== undefined) return misnamed;
     const stale = unknown(stream, knowledge);
     if (stale !== undefined && rules.refusesWhenStale) return stale;

@@ -25,7 +25,7 @@ import { ClientConnections } from './client-connections.js';
 import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
-import { decide, notReadyBecause, type Decision, type Refused, type Rules } from './decide.js';
+import { decide, notReadyBecause, type Decision, type Refused } from './decide.js';
 import { deleteStream, inUseLines, type DeleteStreamDeps } from './delete-stream.js';
 import { isEmptyBatch, mayBeEmptyBatch, mayStillBeEmptyBatch } from './empty-batch.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
@@ -87,7 +87,6 @@ const KEEP_ALIVE_MS = 65_000;
 
 export class GatewayServer {
   readonly #deps: GatewayServerDeps;
-  readonly #rules: Rules;
   readonly #forwarder: Forwarder;
   readonly #answers: Answers;
   readonly #server: Server;
@@ -100,7 +99,6 @@ export class GatewayServer {
     this.#deps = deps;
     const { settings, clock, metrics, logger } = deps;
     const { connectTimeoutMs, idleTimeoutMs } = settings;
-    this.#rules = { ...settings, isDistributed: settings.node === undefined };
     this.#answers = new Answers(metrics, deps.crossOrigin);
     this.#connections = new ClientConnections(clock);
     this.#queryBodies = new QueryBodies(clock, idleTimeoutMs);
@@ -212,7 +210,7 @@ export class GatewayServer {
     if (link.isCatchingUp && isChange(route)) await link.caughtUp();
     if (exchange.res.destroyed) return;
     const knowledge = link.knowledge();
-    const decision = decide(route, knowledge, this.#rules);
+    const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
       const outage = pools.ingest.notReadyBecause(clock.monotonicMs());
@@ -284,7 +282,7 @@ export class GatewayServer {
   }
 
   #decide(route: Route): Decision {
-    return decide(route, this.#deps.link.knowledge(), this.#rules);
+    return decide(route, this.#deps.link.knowledge(), this.#deps.settings);
   }
 
   // --------------------------------------------------------------------------------------- events

@@ -26,7 +26,7 @@ const PENDING_RETRY_MS = 10 * SECOND_MS;
 /** The limit of ListRetentionWork. */
 const INCARNATIONS_MAX = 1_000;
 const WHEN_TO_REPEAT =
-  "repeat the request when 'sexton stream get' no longer shows that as pending, usually within a minute; otherwise 'sexton status' says why";
+  "repeat the request when 'sexton status' no longer shows that work as pending, usually within a minute";
 
 export async function maySetRetention(
   { client, caller }: RetentionDeps,

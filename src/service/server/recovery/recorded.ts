@@ -6,7 +6,7 @@ import type { ServedMethod } from '../methods.js';
 import type { BackupEvidence } from './backup-evidence.js';
 
 const FULL_NOTE =
-  "the change is in force, but the record of protections is full until the next backup outside a recovery. Until then, a recovery may report only that changes are lost, and not name this one. 'sexton backup save' keeps it now";
+  "the change is in force, but the record of protections is full until the next backup outside a recovery. Until then, a recovery may report only that changes are lost, and not name this one. 'sexton backup save FILE' keeps it now";
 
 /** The change is committed, so the call succeeds even if it cannot be recorded. Refusing a hold would be worse. */
 export function recordedCall(

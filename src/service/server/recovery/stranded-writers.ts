@@ -13,7 +13,7 @@ import { some } from '../../node/leader/alarm-text.js';
 /** A client that can move to this cluster is refused once or twice first. */
 const STRANDED_AFTER_MS = 10 * SECOND_MS;
 /** A writer that has not asked for this long has stopped, or has a session through another member. */
-const FORGET_AFTER_MS = 2 * MINUTE_MS;
+const FORGET_AFTER_MS = 5 * MINUTE_MS;
 const WRITERS_MAX = 1_000;
 /** The request has not been validated. */
 const NODE_ID_LENGTH_MAX = 128;

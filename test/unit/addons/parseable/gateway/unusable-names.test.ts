@@ -46,13 +46,13 @@ describe('a name outside ASCII', () => {
     expect((await send('GET', `${pathOf('größe')}/info`)).status).toBe(200);
   });
 
-  it('gets no create beside a standalone Parseable, whose existing stream keeps its events', async () => {
+  it('gets neither beside a standalone Parseable, even if the stream exists', async () => {
     const { node, send } = await started(false);
     node.create('größe');
     expect([
       (await send('PUT', pathOf('größe'))).status,
       (await send('POST', pathOf('größe'))).status,
-    ]).toEqual([400, 200]);
+    ]).toEqual([400, 400]);
   });
 
   it.each([true, false])('is the only name that is refused (distributed: %s)', async (isDistributed) => {

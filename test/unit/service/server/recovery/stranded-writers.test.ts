@@ -26,7 +26,7 @@ it('names a writer that keeps being refused, until it has stopped asking', () =>
   expect(writers.alarms()).toEqual([
     { kind: 'SESSIONS_REFUSED', message: expect.stringContaining('ingest-1') },
   ]);
-  clock.advanceSync(3 * MINUTE_MS);
+  clock.advanceSync(6 * MINUTE_MS);
   expect(writers.alarms()).toEqual([]);
   writers.note('ingest-1', REPLACED);
   expect(writers.alarms()).toEqual([]);
