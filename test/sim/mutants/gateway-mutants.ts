@@ -62,7 +62,11 @@ const BUGS: readonly Pick<Mutant, 'name' | 'about' | 'edits'>[] = [
   {
     name: 'gateway-sets-a-retention-on-a-held-stream',
     about: 'Parseable gets a retention for a held stream, and deletes its old days.',
-    edits: [{ file: RETENTION, find: 'return hold !== undefined;', replace: 'return false;' }],
+    edits: [
+      { file: RETENTION, find: 'return hold !== undefined;', replace: 'return false;' },
+      // No helper confirms a suspension in these worlds, so the pending work would refuse the request too.
+      { file: RETENTION, find: 'streams.some(({ pending }) => pending)', replace: 'streams.length < 0' },
+    ],
   },
   {
     name: 'gateway-finds-holds-by-name-alone',
