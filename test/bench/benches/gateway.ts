@@ -30,6 +30,8 @@ const QUERY = JSON.stringify({
 const SMALL_EVENTS: Load = { name: '1 KiB', path: 'ingest', flags: { bytes: 1_024 } };
 const QUERIES: Load = { name: 'query', path: 'query', flags: { body: QUERY } };
 const LOADS: readonly Load[] = [
+  // The gateway looks into a body of this size, because it could be an empty list.
+  { name: '200 B', path: 'ingest', flags: { bytes: 200 } },
   SMALL_EVENTS,
   { name: '64 KiB', path: 'ingest', flags: { bytes: 65_536 } },
   { name: '1 MiB', path: 'ingest', flags: { bytes: 1_048_576 } },

@@ -30,7 +30,14 @@ import { deleteStream, inUseLines, type DeleteStreamDeps } from './delete-stream
 import { isEmptyBatch, mayBeEmptyBatch, mayStillBeEmptyBatch } from './empty-batch.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
 import type { GatewayMetrics } from './gateway-metrics.js';
-import { addForwarded, headWithoutOffer, isWebSocket, normalizeHead, removeHopByHop } from './headers.js';
+import {
+  addForwarded,
+  bodyBytesOf,
+  headWithoutOffer,
+  isWebSocket,
+  normalizeHead,
+  removeHopByHop,
+} from './headers.js';
 import type { StreamList } from './list-filter.js';
 import type { Arrival } from './late-events.js';
 import {
@@ -71,7 +78,7 @@ interface Exchange {
   /** Monotonic. */
   readonly beganMs: number;
   /** The body, if the gateway has seen that it is no empty batch. */
-  readonly begun?: RequestBody;
+  readonly begun: RequestBody | undefined;
 }
 
 /** What the head of a request asks for, beyond an answer. */
@@ -184,7 +191,7 @@ export class GatewayServer {
       this.#connections.requestEnded(socket, res);
       metrics.answered(route.kind, res.writableFinished ? res.statusCode : 0, clock.monotonicMs() - startMs);
     });
-    const exchange = { req, res, route, wish, beganMs: startMs };
+    const exchange = { req, res, route, wish, beganMs: startMs, begun: undefined };
     if (flaw !== undefined) {
       res.shouldKeepAlive = false;
       this.#refuse(exchange, flaw);
@@ -208,6 +215,12 @@ export class GatewayServer {
     // The waits come first, because no time may pass between a decision and the counting of its write.
     if (origin !== undefined && route.kind !== 'own') await crossOrigin.learn(origin);
     if (link.isCatchingUp && isChange(route)) await link.caughtUp();
+    let unexamined = streamOfUnexaminedBatch(exchange);
+    if (unexamined !== undefined) {
+      // Node first parses what has arrived together with the head. That is all of most small bodies.
+      await Promise.resolve();
+      if (hasArrivedWithEvents(exchange.req)) unexamined = undefined;
+    }
     if (exchange.res.destroyed) return;
     const knowledge = link.knowledge();
     const decision = decide(route, knowledge, settings);
@@ -221,7 +234,6 @@ export class GatewayServer {
       return;
     }
     const { requestsMax } = settings;
-    const unexamined = streamOfUnexaminedBatch(exchange);
     if (this.#isStopping && route.kind === 'health')
       this.#refuse(exchange, retryLater('STOPPING', 'the gateway is stopping'));
     else if (this.#inFlight > requestsMax)
@@ -544,6 +556,14 @@ function streamOfUnexaminedBatch({ req, route, begun }: Exchange): StreamKey | u
   return stream !== undefined && mayBeEmptyBatch(req.headers) && VALID_NAME.test(stream.name)
     ? stream
     : undefined;
+}
+
+/** Peeks only at a whole body, because Node no longer skips the rest of one that somebody has begun to read. */
+function hasArrivedWithEvents(req: IncomingMessage): boolean {
+  if (req.readableLength !== bodyBytesOf(req.headers)) return false;
+  const body = req.read(req.readableLength) as Buffer;
+  req.unshift(body);
+  return !isEmptyBatch(req.headers, body);
 }
 
 function arrivalOf({ req: { headers }, beganMs }: Exchange): Arrival {
