@@ -10,8 +10,9 @@ const LATER_EVENTS = 30;
 const WATCH_MS = 45_000;
 /** A restored purge waits for the earlier gateway's session to expire, and for its last writes. */
 const EARLIER_GATEWAY_MS = 420_000;
-const RETENTION_WORK_MS = 180_000;
 const CONFLICT = 409;
+/** The helper is stopped, so its work on the retention stays pending. A removal is made all the same. */
+const PENDING = 503;
 const RETENTION = [{ description: 'one day', action: 'delete', duration: '1d' }];
 
 /** Runs `act` when the stream is past its point of no return, and before the helper has asked any node. */
@@ -110,37 +111,34 @@ async function heldAtGateway(stage: Stage): Promise<void> {
     const answered = await call;
     stage.must(answered === status, `${what} must be answered with ${status}, not ${answered}`);
   };
-  const whenSettled = async (rules: typeof RETENTION): Promise<number> => {
-    let status = 0;
-    await untilTrue("the helper's work on the retention has ended", RETENTION_WORK_MS, async () => {
-      status = await gateway.node.setRetention(name, rules);
-      return status !== 503;
-    });
-    return status;
-  };
   await expect('the create', 200, gateway.node.create(name));
   await expect('a retention before the hold', 200, gateway.node.setRetention(name, RETENTION));
   await client.guards.hold({ name, reason: 'test' });
   await expect('the delete of a held stream', CONFLICT, gateway.node.remove(name));
-  await expect('the removal of its retention', 200, whenSettled([]));
+  await expect('the removal of its retention', PENDING, gateway.node.setRetention(name, []));
   await expect('a new retention', CONFLICT, gateway.node.setRetention(name, RETENTION));
   stage.must(
     (await query.retention(name)).length === 0,
     'Parseable must have no retention for the held stream',
   );
   await client.guards.release({ name });
-  await expect('a retention after the release', 200, whenSettled(RETENTION));
+  await expect('a retention after the release', PENDING, gateway.node.setRetention(name, RETENTION));
+  await expect('a retention on the node itself', 200, query.setRetention(name, RETENTION));
   await expect('the delete after the release', 200, gateway.node.remove(name));
   const { stderr } = await stage.world.program('stream', 'hold', name, '--reason=test');
   stage.must(stderr.includes(`${name}/retention`), `the hold must warn of the retention; it says ${stderr}`);
-  await expect('the removal of the retention of a deleted stream', 200, whenSettled([]));
+  await expect(
+    'the removal of the retention of a deleted stream',
+    PENDING,
+    gateway.node.setRetention(name, []),
+  );
   stage.must(
     (await query.retention(name)).length === 0,
     'Parseable must have no retention for the deleted stream',
   );
   await client.guards.release({ name });
   stage.note(
-    '409 for delete and retention during the hold, 200 after it; a deleted stream loses its retention',
+    '409 for delete and retention during the hold, 503 for a retention until the helper is back; a deleted stream loses its retention',
   );
 }
 
