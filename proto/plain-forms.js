@@ -61,8 +61,11 @@ export const PLAIN_FORMS = {
   Hold: {},
   Approval: {},
   GraceEnd: {},
+  Policy: {},
   PurgeReceipt: {},
   ReceiptPage: { message: 'ListReceiptsResponse' },
+  History: { fields: { incarnation: UNLESS_ZERO } },
+  Decision: { fields: { decideTime: ALWAYS } },
 
   // Sessions
   Session: { fields: { ttl: ALWAYS, uploadDeadline: ALWAYS, nodeKind: UNLESS_ZERO } },
@@ -162,6 +165,7 @@ export const NAMED_ENUMS = [
   'DrainWait',
   'StopReason',
   'Remainder',
+  'DecisionKind',
   'SessionState',
   'AuditFindingKind',
   'CheckFindingKind',

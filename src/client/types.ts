@@ -13,6 +13,6 @@ export type * from '../generated/plain-types.js';
 export type { ClockMeasurement } from '../rpc/plain-values.js';
 export type { Consistency } from './calls/requests.js';
 export type * from './cluster/types.js';
-export type { Policy, PolicyAnswer, PolicyRules } from './guards/policy.js';
+export type { PolicyAnswer, PolicyRules } from './guards/policy.js';
 export type { CheckItem, CheckSummary, PurgedStreamCheck } from './storage/check-items.js';
 export type * from './streams/answers.js';

@@ -29,7 +29,7 @@ export interface CreateOptions extends ValidatedWriteOptions {
   readonly onNote?: (note: string) => void;
 }
 
-/** The options of a hold, an undelete, a pause or a change of the policy. */
+/** The options of a hold, a pause, their ends, an undelete or a change of the policy. */
 export interface ProtectOptions extends WriteOptions {
   /**
    * Called with a text for people if the change is not recorded in the backup location yet. It is in force all the same, but a

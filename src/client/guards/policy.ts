@@ -1,6 +1,7 @@
-/** The policy. Its rules are both an input and a part of the answer, so its plain form is not generated. */
-import type { Policy as WirePolicy, Policy__Output } from '../../generated/sexton/v1/Policy.js';
-import { durationMs, timeMs, wireDuration } from '../../rpc/plain-values.js';
+/** The rules of the policy as an input, and the answer that contains it. */
+import type { Policy } from '../../generated/plain-types.js';
+import type { Policy as WirePolicy } from '../../generated/sexton/v1/Policy.js';
+import { wireDuration } from '../../rpc/plain-values.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { TEN_YEARS_MS } from '../calls/requests.js';
 import { within } from '../options.js';
@@ -15,15 +16,6 @@ export interface PolicyRules {
   readonly purgesPerHourMax?: number | undefined;
   /** How long receipts are kept. Default 400 days. 1 day to 10 years. */
   readonly receiptRetentionMs?: number | undefined;
-}
-
-/** The rules that are in force, and who set them. */
-export interface Policy extends PolicyRules {
-  /** Pass it to a change that must apply only to this version of the policy. */
-  readonly etag: string;
-  /** '' = unknown: access control was off. */
-  readonly updatedBy: string;
-  readonly updateTimeMs: number | undefined;
 }
 
 /** The policy, and what the guards hold back in the whole cluster. */
@@ -50,18 +42,5 @@ export function wirePolicy(rules: PolicyRules): WirePolicy {
     minGracePeriod: period('min_grace_period', rules.minGracePeriodMs),
     receiptRetention: period('receipt_retention', rules.receiptRetentionMs),
     ...(purgesPerHourMax === undefined ? {} : { purgesPerHourMax }),
-  };
-}
-
-export function toPolicy(wire: Policy__Output | null): Policy | undefined {
-  if (!wire) return undefined;
-  return {
-    defaultGracePeriodMs: durationMs(wire.defaultGracePeriod),
-    minGracePeriodMs: durationMs(wire.minGracePeriod),
-    purgesPerHourMax: wire.purgesPerHourMax,
-    receiptRetentionMs: durationMs(wire.receiptRetention),
-    etag: wire.etag,
-    updatedBy: wire.updatedBy,
-    updateTimeMs: timeMs(wire.updateTime),
   };
 }

@@ -3,28 +3,18 @@
  * has yet. A follower remembers them too, because its leader may end before it has recorded them.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
-import { readGuards } from '../catalog/guards/state.js';
 import { readMeta } from '../catalog/queries.js';
-import type {
-  CatalogReader,
-  Command,
-  CommandKind,
-  Signature,
-  StateBefore,
-  StreamRecord,
-} from '../catalog/types.js';
+import type { AppliedDecision, CatalogReader, Command, CommandKind, StreamRecord } from '../catalog/types.js';
 import type { AppliedCommand } from '../node/driver/applier.js';
 import { Condition } from '../../shared/condition.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import {
   clusterPauseOf,
   type HoldOrPause,
-  holdsAndPauseOf,
   keyOf,
-  policyProtection,
   protectedStream,
   type Protection,
+  rulesOf,
 } from './protections.js';
 
 /** Between two backups. */
@@ -82,14 +72,15 @@ export class ChangeRecord {
   /** `catalog`: after these commands. */
   add(commands: readonly AppliedCommand[], catalog: CatalogReader): void {
     const sequence = this.#sequence;
-    for (const { envelope, result, before } of commands) {
+    for (const { envelope, result, decision } of commands) {
       if (!result.ok) continue;
       const { command } = envelope;
       if (result.changed && isWorthRestoring(command, result.stream)) {
         this.#changeCount++;
         this.#sequence++;
       }
-      for (const protection of this.#protectionsOf(command, result, before, catalog))
+      if (decision === undefined) continue;
+      for (const protection of this.#protectionsOf(decision, result.stream))
         this.#put(protection, 'by' in command ? command.by : undefined, catalog);
     }
     if (this.#sequence > sequence) this.changed.notify();
@@ -149,54 +140,41 @@ export class ChangeRecord {
     this.#entries.set(key, { protection, sequence, addedMs, by: replaced === undefined ? by : replaced.by });
   }
 
-  /** They are taken from the state, because a repeated request succeeds even if its effect has been taken back since. */
-  #protectionsOf(
-    command: Command,
-    { stream, changed }: { readonly stream: StreamRecord | undefined; readonly changed: boolean },
-    before: StateBefore,
-    catalog: CatalogReader,
-  ): readonly Protection[] {
-    const now = (): Signature => ({
-      timeMs: readMeta(catalog).committedTimeMs,
-      ...('by' in command && { by: command.by }),
-    });
-    const mark = (): { isInRecovery: true } | false =>
-      recoveryPhaseOf(readMeta(catalog)) !== 'none' && { isInRecovery: true };
-    const ended = (earlier: readonly HoldOrPause[], later: readonly HoldOrPause[]): readonly Protection[] => {
-      const lasting = new Set(later.map(keyOf));
-      return earlier.flatMap((each) =>
-        lasting.has(keyOf(each)) ? [] : { ...each, isEnded: true, ...(mark() || now()) },
-      );
-    };
-    if (command.kind === 'setPolicy') {
-      const { policy } = readGuards(catalog);
-      if (policy !== undefined) return [{ ...policyProtection(policy), ...mark() }];
-      return changed ? [{ kind: 'policy', ...now(), ...mark() }] : [];
-    }
-    if (command.kind === 'setPurgePaused' && command.name === undefined) {
-      const pauses = clusterPauseOf(readMeta(catalog).pause);
-      return [...ended(clusterPauseOf(before.clusterPause), pauses), ...pauses];
-    }
-    if (stream === undefined) return [];
-    const endedOfStream = (): readonly Protection[] =>
-      before.stream === undefined ? [] : ended(holdsAndPauseOf(before.stream), holdsAndPauseOf(stream));
-    if (command.kind === 'holdStream' || command.kind === 'adoptStream')
-      return holdsAndPauseOf(stream).filter(
-        ({ kind, reason }) =>
-          kind === 'hold' && (command.kind === 'adoptStream' || reason === command.reason),
-      );
-    if (command.kind === 'setPurgePaused' && command.paused)
-      return holdsAndPauseOf(stream).filter(({ kind }) => kind === 'pause');
-    if (command.kind === 'setPurgePaused' || command.kind === 'releaseHold') return endedOfStream();
-    if (command.kind === 'undelete' && stream.state === 'ACTIVE')
-      return [...endedOfStream(), { kind: 'undelete', stream: protectedStream(stream), ...now() }];
-    if (command.kind === 'markDeleted') {
-      const undelete = this.#entries.get(keyOf({ kind: 'undelete', stream }))?.protection;
-      const { purgeAfterMs } = stream;
-      if (undelete?.kind === 'undelete' && purgeAfterMs !== undefined) return [{ ...undelete, purgeAfterMs }];
-    }
-    return [];
+  /** A delete protects nothing. But after an undelete, its deadline is later than that of the delete which a rollback brings back. */
+  #protectionsOf(decision: AppliedDecision, stream: StreamRecord | undefined): readonly Protection[] {
+    if (decision.kind !== 'DELETE') return protectionsOf(decision, stream);
+    const undelete = this.#entries.get(keyOf({ kind: 'undelete', stream }))?.protection;
+    const purgeAfterMs = stream?.purgeAfterMs;
+    return undelete?.kind === 'undelete' && purgeAfterMs !== undefined ? [{ ...undelete, purgeAfterMs }] : [];
   }
+}
+
+function protectionsOf(decision: AppliedDecision, record: StreamRecord | undefined): readonly Protection[] {
+  const { kind, timeMs, by, reason = '', policy, ended, isInRecovery } = decision;
+  const signature = { timeMs, ...(by !== undefined && { by }) };
+  const stream = record && protectedStream(record);
+  const ofStream = (pause: HoldOrPause): HoldOrPause => ({ ...pause, ...(stream && { stream }) });
+  const end = (begun: HoldOrPause): Protection => ({
+    ...begun,
+    isEnded: true,
+    ...(isInRecovery ? { isInRecovery } : signature),
+  });
+  const endedPause = clusterPauseOf(ended).map(ofStream).map(end);
+  if (kind === 'PAUSE') return clusterPauseOf({ reason, ...signature }).map(ofStream);
+  if (kind === 'RESUME') return endedPause;
+  if (kind === 'SET_POLICY' || kind === 'REMOVE_POLICY')
+    return [
+      {
+        kind: 'policy',
+        ...(policy && { rules: rulesOf(policy) }),
+        ...signature,
+        ...(isInRecovery && { isInRecovery }),
+      },
+    ];
+  if (stream === undefined) return [];
+  if (kind === 'HOLD') return [{ kind: 'hold', stream, reason, ...signature }];
+  if (kind === 'RELEASE' && ended !== undefined) return [end({ kind: 'hold', stream, ...ended })];
+  return kind === 'UNDELETE' ? [...endedPause, { kind: 'undelete', stream, ...signature }] : [];
 }
 
 function isWorthRestoring({ kind }: Command, stream: StreamRecord | undefined): boolean {

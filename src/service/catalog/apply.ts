@@ -16,6 +16,8 @@ import { restartsDigest } from './cluster/feature-level.js';
 import { rollDigest } from './digest.js';
 import { execute } from './execute.js';
 import { guardWrites } from './guards/state.js';
+import { decisionOf } from './history/decisions.js';
+import { historyWrites } from './history/stored.js';
 import {
   digestCommand,
   evictRequests,
@@ -89,11 +91,12 @@ export function applyEntry(
   const context: ExecutionContext = { reader, index: asRevision(index), nowMs };
 
   const by = before.hasGuards ? requesterOf(envelope.command) : undefined;
-  const decision = decide(context, envelope, by);
-  const effects = effectsOf(context, before, decision.outcome);
-  const writes = [...effects.writes];
+  const { outcome, rememberAs } = evaluate(context, envelope, by);
+  const effects = effectsOf(context, before, outcome);
+  const step = { context, meta: before, command: envelope.command, outcome };
+  const decision = decisionOf(step);
+  const writes = [...effects.writes, ...historyWrites(step, decision)];
 
-  const { rememberAs } = decision;
   const evicted = evictRequests(reader, before, nowMs, rememberAs !== undefined);
   writes.push(...evicted.writes);
   let requests = evicted.queue;
@@ -123,26 +126,24 @@ export function applyEntry(
   const { digest } = restartsDigest(reader, envelope.command) ? EMPTY_META : before;
   meta.digest = rollDigest(digest, index, [...writes, { key: META_KEY, value: body }]);
   writes.push({ key: META_KEY, value: encodeMeta(body, meta.digest) });
-  const stream = decision.outcome.kind === 'changed' ? decision.outcome.change.before : undefined;
-  const { result, event } = effects;
-  return { result, writes, event, before: { stream, clusterPause: before.pause }, meta };
+  return { result: effects.result, writes, event: effects.event, decision, meta };
 }
 
-// ----------------------------------------------------------------------------------------- decision
+// --------------------------------------------------------------------------------------- evaluation
 
-interface Decision {
+interface Evaluation {
   readonly outcome: Outcome;
   /** The id to store, if the command was executed as a new request. */
   readonly rememberAs: string | undefined;
 }
 
 /** `by`: the principal that the request id belongs to. */
-function decide(
+function evaluate(
   context: ExecutionContext,
   { requestId, command }: CommandEnvelope,
   by: string | undefined,
-): Decision {
-  const forgettable = (outcome: Outcome): Decision => ({ outcome, rememberAs: undefined });
+): Evaluation {
+  const forgettable = (outcome: Outcome): Evaluation => ({ outcome, rememberAs: undefined });
 
   // Only the part of the rules that never changes: see the header of names.ts (C3).
   const violations = [...requestIdViolations(requestId), ...validateCommand(command, 'anyNonAscii')];

@@ -94,6 +94,8 @@ const OTHER_FEATURES = {
   wasHeld: 46,
   /** `endGracePeriod` is recorded after the deadline too, so that it ends a wait for the store's clock. */
   lateGraceEnd: 47,
+  /** The decisions of people, for each stream and for the cluster. */
+  history: 47,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

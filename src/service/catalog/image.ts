@@ -8,6 +8,13 @@ import { decodeFeatureLevel, type FeatureLevel } from './cluster/feature-level.j
 import { GENERATION } from './cluster/generation.js';
 import { decodeClusterUid } from './cluster/identity.js';
 import { type Guards, GUARDS, NO_GUARDS } from './guards/state.js';
+import {
+  DECISION,
+  HISTORY,
+  HISTORY_BEGIN,
+  type HistoryRecord,
+  type StoredDecision,
+} from './history/stored.js';
 import { decodeQueued, decodeRequest, type QueuedRequest } from './idempotency.js';
 import {
   decodeCurrentKey,
@@ -16,6 +23,7 @@ import {
   decodeSessionCountKey,
   decodeStreamListKey,
   decodeSweepQueueKey,
+  incarnationOfListKey,
   KEY_SPACE,
 } from './keys.js';
 import { REPRESENTED_NODES } from './purges/given-up-nodes.js';
@@ -67,6 +75,10 @@ export interface CatalogImage {
   guards: Guards;
   receiptNumbers: ReceiptNumbers;
   readonly receipts: Map<number, PurgeReceipt>;
+  /** By incarnation. 0: the cluster. */
+  readonly histories: Map<number, HistoryRecord>;
+  /** By revision. */
+  readonly decisions: Map<number, StoredDecision>;
 }
 
 export type Entries = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
@@ -92,6 +104,8 @@ export function readImage(entries: Entries): CatalogImage {
     guards: NO_GUARDS,
     receiptNumbers: NO_RECEIPTS,
     receipts: new Map(),
+    histories: new Map(),
+    decisions: new Map(),
   };
   for (const [key, value] of entries) readEntry(image, key, value);
   return image;
@@ -168,6 +182,15 @@ function readEntry(image: CatalogImage, key: Uint8Array, value: Uint8Array): voi
       return;
     case KEY_SPACE.RECEIPT:
       image.receipts.set(numberIn(key), decodeReceipt(value));
+      return;
+    case KEY_SPACE.HISTORY_BEGIN:
+      HISTORY_BEGIN.decode(value);
+      return;
+    case KEY_SPACE.HISTORY:
+      image.histories.set(key.length === 1 ? 0 : incarnationOfListKey(key), HISTORY.decode(value));
+      return;
+    case KEY_SPACE.DECISION:
+      image.decisions.set(numberIn(key), DECISION.decode(value));
       return;
     default:
       throw new DecodeError(`no key space ${key[0] ?? 'at all'}`);

@@ -22,7 +22,10 @@
  *   13                                     the nodes that the helper represents, and which of them are given up
  *   14                                     the parts beside Parseable that are missing
  *   15                                     the generation
- *   16 to 1f                               free
+ *   16                                     since when decisions are stored
+ *   17 tenant 00 name 00 incarnation:u64   history: the revisions of a stream's decisions; 17 alone: those of the cluster
+ *   18 revision:u64                        decision
+ *   19 to 1f                               free
  *
  * Texts are UTF-8 and contain no 00 (C6), so that no key is accidentally a prefix of another.
  * Decoders throw DecodeError on any key that this file did not create. They also decode page tokens, which are such keys.
@@ -53,6 +56,9 @@ export const KEY_SPACE = {
   REPRESENTED_NODES: 0x13,
   ABSENCES: 0x14,
   GENERATION: 0x15,
+  HISTORY_BEGIN: 0x16,
+  HISTORY: 0x17,
+  DECISION: 0x18,
 } as const;
 
 /** Keys in unsigned byte order; gte inclusive, lt exclusive. Never gte > lt. */
@@ -75,6 +81,7 @@ export const RECEIPT_NUMBERS_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.RECEIPT_N
 export const REPRESENTED_NODES_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.REPRESENTED_NODES);
 export const ABSENCES_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.ABSENCES);
 export const GENERATION_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.GENERATION);
+export const HISTORY_BEGIN_KEY: Uint8Array = Uint8Array.of(KEY_SPACE.HISTORY_BEGIN);
 
 // --------------------------------------------------------------------------------------------- keys
 
@@ -87,7 +94,17 @@ export function currentKey(tenant: string, name: string): Uint8Array {
 }
 
 export function listingKey(tenant: string, name: string, incarnation: Incarnation): Uint8Array {
-  const key = textKey(KEY_SPACE.LISTING, `${tenant}\0${name}\0`, U64_BYTES);
+  return incarnationKey(KEY_SPACE.LISTING, tenant, name, incarnation);
+}
+
+/** Without a stream: of the cluster. */
+export function historyKey(stream: ListedStream | undefined): Uint8Array {
+  if (stream === undefined) return Uint8Array.of(KEY_SPACE.HISTORY);
+  return incarnationKey(KEY_SPACE.HISTORY, stream.tenant, stream.name, stream.incarnation);
+}
+
+function incarnationKey(space: number, tenant: string, name: string, incarnation: Incarnation): Uint8Array {
+  const key = textKey(space, `${tenant}\0${name}\0`, U64_BYTES);
   putU64(key, key.length - U64_BYTES, incarnation);
   return key;
 }
@@ -139,6 +156,10 @@ export function sessionCountKey(principal: string): Uint8Array {
 
 export function receiptKey(number: number): Uint8Array {
   return numberKey(KEY_SPACE.RECEIPT, number);
+}
+
+export function decisionKey(revision: Revision): Uint8Array {
+  return numberKey(KEY_SPACE.DECISION, revision);
 }
 
 // Keys are built by hand, and ASCII texts without TextEncoder, because apply builds a dozen keys for each entry.
@@ -242,7 +263,7 @@ export function decodeStreamListKey(key: Uint8Array): ListedStream {
   return { tenant: utf8(text.subarray(0, first)), name: utf8(text.subarray(first + 1, second)), incarnation };
 }
 
-/** The last field of {@link decodeStreamListKey} alone, of a key that this node has stored. */
+/** The last field of {@link decodeStreamListKey} alone, of a key that this node has stored. It fits the key of a history too. */
 export function incarnationOfListKey(key: Uint8Array): Incarnation {
   let high = 0;
   let low = 0;

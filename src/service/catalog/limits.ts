@@ -65,6 +65,8 @@ export const EVENTS_TRIMMED_PER_ENTRY_MAX = 2;
 export const REASON_BYTES_MAX = 1024;
 /** Holds on one incarnation. Together they are about as large as its labels may be. */
 export const HOLDS_MAX = 10;
+/** In the history of one incarnation, and in that of the cluster. */
+export const DECISIONS_MAX = 100;
 /** Principals that are counted by name for each alarm of the guards. */
 export const COUNTED_PRINCIPALS_MAX = 32;
 

@@ -714,6 +714,25 @@ export interface StreamEvent {
   readonly stream: StreamRecord;
 }
 
+/** What a person has decided, see `history/decisions.ts`. */
+export interface Decision extends Signature {
+  readonly kind: (typeof api.DECISION_KINDS)[number];
+  /** For whom the principal has acted. */
+  readonly note?: string | undefined;
+  /** Of the hold or the pause that begins or ends. */
+  readonly reason?: string | undefined;
+  /** SET_POLICY: the new rules. */
+  readonly policy?: Policy | undefined;
+}
+
+/** With what the state after the entry no longer shows. */
+export interface AppliedDecision extends Decision {
+  /** The hold that a release has ended, or the person's pause that a resume or an undelete has ended. */
+  readonly ended?: Hold | Pause | undefined;
+  /** The catalog was outdated, so the person may not have known of earlier decisions. */
+  readonly isInRecovery: boolean;
+}
+
 // ------------------------------------------------------------------------------------ state access
 
 /** Point reads of the catalog's key space: all that apply may read (C1, C3). */
@@ -732,14 +751,8 @@ export interface AppliedEntry {
   readonly result: CommandResult;
   readonly writes: readonly CatalogWrite[];
   readonly event: StreamEvent | undefined;
-  readonly before: StateBefore;
-}
-
-/** What a release or a resume has ended, which the state after it no longer shows. */
-export interface StateBefore {
-  /** Undefined: the entry has changed no stream that existed. */
-  readonly stream: StreamRecord | undefined;
-  readonly clusterPause: Pause | undefined;
+  /** It is about the stream of the result. Without one, it is about the cluster. */
+  readonly decision: AppliedDecision | undefined;
 }
 
 /** Counters kept by apply, so that status needs no scan. */

@@ -77,6 +77,12 @@ const METHODS = {
   GetPolicy: { permission: 'read', limits: inHandler },
   SetPolicy: { permission: 'administer', limits: wholeCluster('set the policy'), isRecorded: true },
   ListReceipts: { permission: 'read', limits: requireListedTenant, lane: 'list' },
+  // The reason for a pause of all purges may name any stream.
+  ListHistory: {
+    permission: 'read',
+    limits: streamOrCluster('read the history of the policy and of all purges'),
+    lane: 'list',
+  },
   AmendReceipt: { permission: 'operate', limits: requireStream },
   // Events wait for it.
   RecordLateEvents: { permission: 'upload', limits: requireStream, lane: 'control' },
@@ -85,12 +91,17 @@ const METHODS = {
   RetryPurge: { permission: 'operate', limits: requireStream },
   PausePurges: {
     permission: 'operate',
-    limits: requirePurgeTarget,
+    limits: streamOrCluster('pause or resume all purges'),
     needsLeader: true,
     lane: 'control',
     isRecorded: true,
   },
-  ResumePurges: { permission: 'operate', limits: requirePurgeTarget, needsLeader: true, isRecorded: true },
+  ResumePurges: {
+    permission: 'operate',
+    limits: streamOrCluster('pause or resume all purges'),
+    needsLeader: true,
+    isRecorded: true,
+  },
   FinishRecovery: { permission: 'administer', limits: wholeCluster('finish a recovery') },
 
   AuditStorage: { permission: 'operate', limits: requireAuditedKeys },
@@ -210,12 +221,11 @@ function requireListedTenant(
   if (!allTenants) requireTenant(principal, tenant);
 }
 
-function requirePurgeTarget(
-  principal: Principal,
-  { target }: RequestOf<'PausePurges' | 'ResumePurges'>,
-): void {
-  if (target) requireStream(principal, target);
-  else requireWholeCluster(principal, 'pause or resume all purges');
+function streamOrCluster(
+  what: string,
+): (principal: Principal, request: Pick<RequestOf<'PausePurges'>, 'target'>) => void {
+  return (principal, { target }) =>
+    target ? requireStream(principal, target) : requireWholeCluster(principal, what);
 }
 
 /** A check that names no stream is filtered by its handler. */

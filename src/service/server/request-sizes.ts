@@ -38,6 +38,7 @@ export const REQUEST_BYTES_MAX: Readonly<Record<Method, number>> = {
   GetPolicy: ORDINARY,
   SetPolicy: ORDINARY,
   ListReceipts: ORDINARY,
+  ListHistory: ORDINARY,
   AmendReceipt: ORDINARY,
   RecordLateEvents: ORDINARY,
 

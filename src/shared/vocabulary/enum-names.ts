@@ -20,6 +20,23 @@ export const STREAM_EVENT_TYPES = [
   'FORGOTTEN',
 ] as const;
 
+/** The values of `DecisionKind`. Nodes store a value as its position: only append. */
+export const DECISION_KINDS = [
+  'DELETE',
+  'UNDELETE',
+  'HOLD',
+  'RELEASE',
+  'PAUSE',
+  'RESUME',
+  'APPROVE',
+  'END_GRACE_PERIOD',
+  'DISCARD_NEW_WRITES',
+  'SET_POLICY',
+  'REMOVE_POLICY',
+  'ADMIT_WRITERS',
+  'FINISH_RECOVERY',
+] as const;
+
 /** The values of `PurgePhase`. */
 export const PURGE_PHASES = [
   'WAITING',

@@ -1,6 +1,8 @@
 import { type Guards, readGuards } from '../../../src/service/catalog/guards/state.js';
 import type { CallContext, Consistency } from '../../../src/service/node/api/calls.js';
 import type {
+  HistoryPage,
+  HistoryQuery,
   PurgeListPage,
   PurgeListQuery,
   PurgesApi,
@@ -25,6 +27,16 @@ export class FakePurges extends FakeCommands implements PurgesApi {
     this.node.note('getGuards', { consistency, ...contextOf(context) });
     await this.node.read(consistency, context);
     return readGuards(this.node.catalog);
+  }
+
+  async listHistory(
+    query: HistoryQuery,
+    consistency: Consistency,
+    context: CallContext,
+  ): Promise<HistoryPage> {
+    this.node.note('listHistory', { consistency, ...contextOf(context) });
+    await this.node.read(consistency, context);
+    return this.node.reads.history(query, this.node.clock.wallMs());
   }
 
   async listReceipts(

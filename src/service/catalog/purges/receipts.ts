@@ -6,7 +6,8 @@
 import { assertDefined } from '../../../shared/assert.js';
 import { MAY_REMAIN, SIGNATURE_FIELDS, SWEEP } from '../field-codec.js';
 import { readGuards } from '../guards/state.js';
-import { RECEIPT_NUMBERS_KEY, receiptKey } from '../keys.js';
+import { removeHistory } from '../history/stored.js';
+import { RECEIPT_NUMBERS_KEY, receiptKey, streamKey } from '../keys.js';
 import { added, bool, Layout, object, optional, text, textOrNone, varint } from '../layout.js';
 import { RECEIPT_RETENTION_MS_DEFAULT, RECEIPTS_EVICTED_PER_PURGE_MAX, RECEIPTS_MAX } from '../limits.js';
 import { purgeEndOf, tombstoneOf, wasDiscarded } from '../streams/milestones.js';
@@ -132,8 +133,10 @@ export function addReceipt(
   const writes: CatalogWrite[] = [];
   let oldest = first;
   for (; oldest < Math.min(end, first + RECEIPTS_EVICTED_PER_PURGE_MAX); oldest++) {
-    if (end - oldest < countMax && readReceipt(reader, oldest).purgeTimeMs >= oldestMs) break;
+    const old = readReceipt(reader, oldest);
+    if (end - oldest < countMax && old.purgeTimeMs >= oldestMs) break;
     writes.push({ key: receiptKey(oldest), value: undefined });
+    if (reader.get(streamKey(old.incarnation)) === undefined) writes.push(...removeHistory(reader, old));
   }
   writes.push({ key: receiptKey(end), value: RECEIPT.encode(receipt) });
   writes.push({ key: RECEIPT_NUMBERS_KEY, value: RECEIPT_NUMBERS.encode({ first: oldest, end: end + 1 }) });

@@ -9,6 +9,7 @@
 import { laterOf } from '../../../shared/absent.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { refusedUntilFinish } from '../cluster/recovery.js';
+import { keepHistory, removeHistory } from '../history/stored.js';
 import { add } from '../limits.js';
 import {
   changed,
@@ -24,7 +25,7 @@ import { refuseStream, timeText } from '../refusals.js';
 import { purgeEndOf } from '../streams/milestones.js';
 import { fencePrefix, forgetPrefix, maySweepPrefix } from '../streams/ownership.js';
 import type { BeginSweep, ForgetStream, RecordSweep, StreamRecord, StreamSweep } from '../types.js';
-import { updateReceipt } from './receipts.js';
+import { readReceiptOf, updateReceipt } from './receipts.js';
 
 /**
  * The time when the leader must handle a PURGED stream next: for its next sweep, otherwise to forget it. Undefined: never.
@@ -118,11 +119,13 @@ export function forgetStream(context: ExecutionContext, command: ForgetStream): 
     return refused({ ...refusal, metadata });
   }
   const isCurrent = readCurrent(reader, before.tenant, before.name)?.incarnation === before.incarnation;
+  const history =
+    readReceiptOf(reader, before) === undefined ? removeHistory(reader, before) : keepHistory(reader, before);
   return changed({
     before,
     after: undefined,
     event: 'FORGOTTEN',
     current: isCurrent ? 'deleted' : undefined,
-    writes: forgetPrefix(reader, before, nowMs),
+    writes: [...forgetPrefix(reader, before, nowMs), ...history],
   });
 }

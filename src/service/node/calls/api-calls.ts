@@ -5,6 +5,8 @@ import { type Guards, readGuards } from '../../catalog/guards/state.js';
 import type { CatalogReader, Command } from '../../catalog/types.js';
 import type { CallContext, Consistency, CommandsApi, ProposeOptions, ProposeResult } from '../api/calls.js';
 import type {
+  HistoryPage,
+  HistoryQuery,
   PurgeListPage,
   PurgeListQuery,
   PurgesApi,
@@ -69,6 +71,15 @@ export class PurgeCalls extends CommandCalls implements PurgesApi {
   async getGuards(consistency: Consistency, context: CallContext): Promise<Guards> {
     const reads = await this.readable(consistency, context);
     return readGuards(reads.current);
+  }
+
+  async listHistory(
+    query: HistoryQuery,
+    consistency: Consistency,
+    context: CallContext,
+  ): Promise<HistoryPage> {
+    const reads = await this.readable(consistency, context);
+    return reads.history(query, this.running().clusterClock.wallMs());
   }
 
   async listReceipts(

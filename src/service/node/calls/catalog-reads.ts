@@ -27,6 +27,8 @@ import { Semaphore } from '../../../shared/semaphore.js';
 import { SharedRound } from '../../../shared/shared-round.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
 import type {
+  HistoryPage,
+  HistoryQuery,
   PurgeListPage,
   PurgeListPosition,
   PurgeListQuery,
@@ -40,6 +42,7 @@ import type {
   StreamRead,
   StreamSelector,
 } from '../api/streams-api.js';
+import { readHistoryPage } from './history-page.js';
 import { readReceiptPage } from './receipt-page.js';
 
 /** Limit of keys read for one page. A filter that matches nothing must not scan a million streams in one call. */
@@ -213,6 +216,10 @@ export class CatalogReads {
   /** `nowMs` decides which receipts have expired. */
   receipts(query: ReceiptQuery, nowMs: number): Promise<ReceiptPage> {
     return this.#listed((view) => readReceiptPage(view, query, nowMs));
+  }
+
+  history(query: HistoryQuery, nowMs: number): Promise<HistoryPage> {
+    return this.#listed((view) => readHistoryPage(view, query, nowMs));
   }
 
   prefix(prefix: string): Promise<PrefixLookup> {

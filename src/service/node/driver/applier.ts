@@ -12,11 +12,11 @@ import { DIGEST_CHECKPOINT_ENTRIES, formatDigest, type StateDigest } from '../..
 import { Overlay } from '../../catalog/overlay.js';
 import { readMeta } from '../../catalog/queries.js';
 import type {
+  AppliedDecision,
   AppliedEntry,
   CommandEnvelope,
   CommandResult,
   SessionId,
-  StateBefore,
   StreamEvent,
   StreamRecord,
 } from '../../catalog/types.js';
@@ -33,7 +33,7 @@ export interface AppliedCommand {
   readonly index: LogIndex;
   readonly envelope: CommandEnvelope;
   readonly result: CommandResult;
-  readonly before: StateBefore;
+  readonly decision: AppliedDecision | undefined;
 }
 
 /** One applied batch, for everything that follows the catalog. */
@@ -152,7 +152,7 @@ export class Applier {
         const applied = applyEntry(overlay, envelope, entry.index, meta);
         meta = applied.meta;
         overlay.add(applied.writes);
-        commands.push({ index: entry.index, envelope, result: applied.result, before: applied.before });
+        commands.push({ index: entry.index, envelope, result: applied.result, decision: applied.decision });
         const progress = progressOf(applied, entry.index);
         if (applied.event !== undefined) events.push(applied.event);
         if (progress !== undefined) progressed.push(progress);

@@ -70,6 +70,19 @@ export function decodePageToken(
   return position;
 }
 
+/** For a list whose position is a number. */
+export function encodeNumber(number: number): Uint8Array {
+  return new BinaryWriter().varint(number).finish();
+}
+
+/** Throws DecodeError. */
+export function decodeNumber(bytes: Uint8Array): number {
+  const reader = new BinaryReader(bytes);
+  const number = reader.varint();
+  reader.end();
+  return number;
+}
+
 function read(
   token: string,
   query: readonly unknown[],

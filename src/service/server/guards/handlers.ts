@@ -7,6 +7,7 @@ import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
 import { answerWith, write } from '../streams/write.js';
+import { listHistory } from './history.js';
 import {
   fromAmendReceipt,
   fromApprovePurge,
@@ -35,13 +36,17 @@ export function guardHandlers({
   | 'AmendReceipt'
   | 'RecordLateEvents'
   | 'ListReceipts'
+  | 'ListHistory'
 > {
   return {
     HoldStream: async (request, call) => ({
       ...answerWith(await write(streams, fromHoldStream(request), call)),
       note: '',
     }),
-    ReleaseHold: async (request, call) => answerWith(await write(streams, fromReleaseHold(request), call)),
+    ReleaseHold: async (request, call) => ({
+      ...answerWith(await write(streams, fromReleaseHold(request), call)),
+      note: '',
+    }),
     ApprovePurge: async (request, call) => answerWith(await write(purges, fromApprovePurge(request), call)),
     EndGracePeriod: async (request, call) =>
       answerWith(await write(purges, fromEndGracePeriod(request), call)),
@@ -57,6 +62,7 @@ export function guardHandlers({
     },
     RecordLateEvents: async (request, call) =>
       answerWith(await write(purges, fromRecordLateEvents(request), call)),
+    ListHistory: (request, call) => listHistory(purges, request, call),
     ListReceipts: async (request, call) => {
       const { query, matches, consistency, nextToken } = fromListReceipts(request);
       const page = await purges.listReceipts(

@@ -39,7 +39,6 @@ import type { SetPolicyRequest__Output } from '../../../generated/sexton/v1/SetP
 import type { Consistency } from '../../node/api/calls.js';
 import type { ReceiptPage, ReceiptQuery } from '../../node/api/purges-api.js';
 import { unlessEmpty } from '../../../shared/absent.js';
-import { BinaryReader, BinaryWriter } from '../../../shared/binary.js';
 import {
   consistencyOf,
   GRACE_PERIOD,
@@ -51,7 +50,7 @@ import {
   type WriteRequest,
 } from '../convert/common-fields.js';
 import { fromEtag, toEtag } from '../convert/etag.js';
-import { decodePageToken, encodePageToken } from '../convert/page-token.js';
+import { decodeNumber, decodePageToken, encodeNumber, encodePageToken } from '../convert/page-token.js';
 import {
   type DurationBounds,
   durationMs,
@@ -204,17 +203,8 @@ export function fromListReceipts(request: ListReceiptsRequest__Output): ListRece
         [receipt.deletedBy, receipt.approval?.by, receipt.graceEnd?.by].includes(principal)),
     consistency,
     nextToken: ({ next, revision }) =>
-      next === undefined
-        ? ''
-        : encodePageToken({ revision, stage: 0, after: new BinaryWriter().varint(next).finish() }, bound),
+      next === undefined ? '' : encodePageToken({ revision, stage: 0, after: encodeNumber(next) }, bound),
   };
-}
-
-function decodeNumber(bytes: Uint8Array): number {
-  const reader = new BinaryReader(bytes);
-  const number = reader.varint();
-  reader.end();
-  return number;
 }
 
 // -------------------------------------------------------------------------------------------------- answers

@@ -68,7 +68,7 @@ export class BackupLocation {
       const result = catalog.applyEnvelope(entry);
       log.push(entry);
       changes.add(
-        [{ index: catalog.index, envelope: entry, result, before: catalog.last!.before }],
+        [{ index: catalog.index, envelope: entry, result, decision: catalog.last!.decision }],
         catalog.store,
       );
       return result;

@@ -358,11 +358,11 @@ it.each([
 
 /** Only the record gets these holds, because a catalog would take seconds to apply them. */
 function holdOthers(first: number, count: number, by = 'legal'): void {
-  const stream = { ...readCurrent(right.catalog, '', 'web')!, hold: { reason: 'case 1', timeMs: 1 } };
+  const stream = readCurrent(right.catalog, '', 'web')!;
   const applied = Array.from({ length: count }, (_, index) => ({
     index,
     envelope: envelope(hold('web', { reason: 'case 1', by })),
-    before: { stream: undefined, clusterPause: undefined },
+    decision: { kind: 'HOLD' as const, reason: 'case 1', timeMs: 1, isInRecovery: false },
     result: { ok: true as const, changed: true, stream: { ...stream, prefix: `${first + index}/` } },
   }));
   right.changes.add(applied, right.catalog);

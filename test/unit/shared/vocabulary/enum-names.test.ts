@@ -7,6 +7,7 @@ import { BlockedReason } from '../../../../src/generated/sexton/v1/BlockedReason
 import { CheckFindingKind } from '../../../../src/generated/sexton/v1/CheckFindingKind.js';
 import { CheckScope } from '../../../../src/generated/sexton/v1/CheckScope.js';
 import { CheckSeverity } from '../../../../src/generated/sexton/v1/CheckSeverity.js';
+import { DecisionKind } from '../../../../src/generated/sexton/v1/DecisionKind.js';
 import { DrainWait } from '../../../../src/generated/sexton/v1/DrainWait.js';
 import { EstimateBasis } from '../../../../src/generated/sexton/v1/EstimateBasis.js';
 import { LinkState } from '../../../../src/generated/sexton/v1/LinkState.js';
@@ -32,6 +33,7 @@ const PROTO_ENUMS: Readonly<Record<keyof typeof names, readonly [values: object,
   STREAM_EVENT_TYPES: [StreamEventType, 'STREAM_EVENT_TYPE_'],
   PURGE_PHASES: [PurgePhase, 'PURGE_PHASE_'],
   BLOCKED_REASONS: [BlockedReason, 'BLOCKED_REASON_'],
+  DECISION_KINDS: [DecisionKind, 'DECISION_KIND_'],
   DRAIN_WAITS: [DrainWait, 'DRAIN_WAIT_'],
   ESTIMATE_BASES: [EstimateBasis, 'ESTIMATE_BASIS_'],
   STOP_REASONS: [StopReason, 'STOP_REASON_'],

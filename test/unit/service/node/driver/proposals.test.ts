@@ -8,8 +8,6 @@ import { SextonError } from '../../../../../src/shared/errors.js';
 import type { PeerItem } from '../../../../../src/service/transport/transport.js';
 import { VirtualClock } from '../../../../support/clocks.js';
 
-const NOTHING_BEFORE = { stream: undefined, clusterPause: undefined };
-
 const LEADER: Leadership = { isLeader: true, leader: 1, term: 3 };
 const FOLLOWER: Leadership = { isLeader: false, leader: 2, term: 3 };
 const NOBODY: Leadership = { isLeader: false, leader: undefined, term: 3 };
@@ -45,7 +43,7 @@ function setUp(maxPending = 10) {
   const apply = (payload: EntryPayload | undefined, index: number): void => {
     if (payload?.kind !== 'command') throw new Error('not a command');
     const result = { ok: true, stream: undefined, changed: true } as const;
-    proposals.applied([{ index, envelope: decodeEnvelope(payload.data), result, before: NOTHING_BEFORE }]);
+    proposals.applied([{ index, envelope: decodeEnvelope(payload.data), result, decision: undefined }]);
   };
   return { clock, sent, proposals, append, apply, time };
 }
@@ -107,7 +105,7 @@ describe('Proposals', () => {
         index: 10,
         envelope: { ...envelope, proposal: { ...envelope.proposal, processEpoch: 76 } },
         result,
-        before: NOTHING_BEFORE,
+        decision: undefined,
       },
     ]);
     expect(proposals.pendingCount).toBe(1);
