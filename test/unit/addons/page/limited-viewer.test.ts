@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { StatusDocument } from '../../../../src/addons/page/status-document.js';
 import { PageCluster } from '../../../support/page-cluster.js';
 import { guarded, scanned } from '../../../system/page/states.js';
+import { create, hold, markDeleted, openSession } from '../../service/catalog/support/memory-catalog.js';
 import { securedCluster } from '../../service/server/secured-cluster.js';
 
 it('shows a viewer the guards and streams within its present limits', async () => {
@@ -91,4 +92,63 @@ it('shows a viewer with limits only the sizes and details of its own streams', a
   const web = cluster.scans.report()!.streams.find(({ name }) => name === 'web')!;
   const byIncarnation = await get(`stream?tenant=acme&name=api-gateway&incarnation=${web.incarnation}`);
   expect(await byIncarnation.json()).toMatchObject({ stream: null, usage: null });
+});
+
+it('sends a viewer with limits no text of another stream, a session or a pause of all purges', async () => {
+  const { security, bearer } = await securedCluster({
+    eve: { role: 'reader', namePrefixes: ['own'] },
+    alice: { role: 'reader' },
+  });
+  const cluster = await PageCluster.start(security.authenticator);
+  onTestFinished(() => cluster.close());
+  for (const node of cluster.nodes) node.raiseFeatureLevel();
+  const pause = { kind: 'setPurgePaused', tenant: '', incarnation: undefined, paused: true } as const;
+  for (const name of ['own', 'secret-name']) {
+    cluster.purged(`${name}-purged`, 1, 0);
+    const created = cluster.apply(
+      create(name, { labels: [['team', `${name}-label`]], by: `${name}-creator` }),
+    );
+    cluster.scans.add(created.stream!, 10, 0);
+    const deletion = { gracePeriodMs: 3_600_000, by: `${name}-deleter`, note: `${name}-note` };
+    const { stream } = cluster.apply(markDeleted(name, deletion));
+    cluster.leader.cluster.nextPurge = { stream, streamCount: 2 };
+    cluster.apply({ ...pause, name, reason: `${name}-pause` });
+    cluster.apply(hold(name, { reason: `${name}-hold` }));
+  }
+  cluster.create('own-waiting');
+  cluster.delete('own-waiting', 3_600_000);
+  cluster.apply({ ...pause, name: undefined, reason: 'secret-reason', by: 'secret-pauser' });
+  cluster.apply(openSession('secret-node'));
+  cluster.leader.cluster.alarms = [
+    { kind: 'STREAM_REBORN', memberId: undefined, message: 'secret-alarm', raisedMs: undefined },
+  ];
+  await cluster.scans.scanNow();
+
+  const textsFor = async (viewer: string): Promise<Set<string>> => {
+    const headers = { authorization: String(bearer(viewer).get('authorization')[0]) };
+    const get = (path: string) => fetch(`${cluster.url}status/${path}`, { headers });
+    const paths = ['usage', 'streams', 'streams?sort=size', 'stream?name=own', 'stream?name=own-waiting'];
+    const answers = await Promise.all(paths.map(async (path) => (await get(path)).text()));
+    for await (const line of createInterface({ input: Readable.fromWeb((await get('events')).body!) })) {
+      answers.push(line);
+      const status = line === '' ? undefined : (JSON.parse(line.slice('data: '.length)) as StatusDocument);
+      if (status?.leader && status.guards) break;
+    }
+    return new Set(answers.join().match(/\b(own|secret)[a-z-]*/g));
+  };
+  const ofStream = (name: string) => [
+    name,
+    `${name}-purged`,
+    `${name}-deleter`,
+    `${name}-pause`,
+    `${name}-hold`,
+  ];
+  const ofCluster = ['secret-reason', 'secret-pauser', 'secret-node', 'secret-alarm'];
+
+  expect([...(await textsFor('alice'))]).toEqual(
+    expect.arrayContaining([...ofStream('secret-name'), ...ofCluster]),
+  );
+  const limited = [...(await textsFor('eve'))];
+  expect(limited).toEqual(expect.arrayContaining([...ofStream('own'), 'own-label', 'own-note']));
+  expect(limited.filter((text) => text.startsWith('secret'))).toEqual([]);
 });
