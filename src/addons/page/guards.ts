@@ -1,22 +1,12 @@
 /** Guards on the status page: the policy, holds, pauses, purges that wait for approval, and receipts, from what this node has applied. */
-import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
 import type { CatalogSummary, StreamRecord } from '../../service/catalog/types.js';
 import type { CallContext } from '../../service/node/api/calls.js';
 import type { NodeApi } from '../../service/node/api/node-api.js';
 import type { PurgeListPage, PurgeListPosition } from '../../service/node/api/purges-api.js';
 import type { Clock } from '../../shared/clock.js';
 import { ignoreReasons } from '../../shared/errors.js';
-import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
-import type {
-  GuardsPart,
-  HoldFacts,
-  HoldRow,
-  NamedStream,
-  PauseFacts,
-  PauseRow,
-  ReceiptRow,
-  UnapprovedRow,
-} from './status-document.js';
+import type { GuardsPart } from './status-document.js';
+import { toPlainStream, toReceiptRow } from './to-document.js';
 import { countAwaitingApproval } from '../../service/server/guards/messages.js';
 
 const ROWS = 20;
@@ -75,17 +65,17 @@ export class GuardReader {
     );
     return {
       revision,
-      policy:
-        policy === undefined
-          ? null
-          : { minGracePeriodMs: policy.minGracePeriodMs, purgesPerHourMax: policy.purgesPerHourMax ?? null },
+      policy: policy && {
+        minGracePeriodMs: policy.minGracePeriodMs,
+        purgesPerHourMax: policy.purgesPerHourMax,
+      },
       heldStreams,
-      holds: (await this.#streamsWith('hold', heldStreams)).map(toHoldRow),
+      held: (await this.#streamsWith('hold', heldStreams)).map(toPlainStream),
       areAllPurgesPaused: purgesPaused,
       pausedStreams,
-      pauses: (await this.#streamsWith('pause', pausedStreams)).map(toPauseRow),
+      paused: (await this.#streamsWith('pause', pausedStreams)).map(toPlainStream),
       awaitingApproval,
-      unapproved: (await this.#streamsWith('approval', awaitingApproval)).map(toUnapprovedRow),
+      unapproved: (await this.#streamsWith('approval', awaitingApproval)).map(toPlainStream),
       receipts: receipts.map(toReceiptRow),
     };
   }
@@ -145,53 +135,4 @@ export class GuardReader {
     }
     return found;
   }
-}
-
-function named({ tenant, name, incarnation, prefix }: NamedStream): NamedStream {
-  return { tenant, name, incarnation, prefix };
-}
-
-export function toHoldFacts(hold: StreamRecord['hold']): HoldFacts {
-  return { reason: hold?.reason ?? '', heldBy: hold?.by ?? '', holdTimeMs: hold?.timeMs ?? 0 };
-}
-
-function toHoldRow(record: StreamRecord): HoldRow {
-  const { state, hold, laterHolds = [], purge } = record;
-  return {
-    ...named(record),
-    state,
-    ...toHoldFacts(hold),
-    laterHolds: laterHolds.length,
-    objectsDeleted: purge.objectsDeleted,
-  };
-}
-
-export function toOwnPause({ purge: { pause, pauseTimeMs = 0 } }: StreamRecord): PauseFacts {
-  return { reason: pause?.reason ?? '', pausedBy: pause?.by ?? '', pauseTimeMs };
-}
-
-function toPauseRow(record: StreamRecord): PauseRow {
-  return { ...named(record), state: record.state, ...toOwnPause(record) };
-}
-
-function toUnapprovedRow(record: StreamRecord): UnapprovedRow {
-  return { ...named(record), deletedBy: record.deletedBy ?? '', deleteTimeMs: record.deleteTimeMs ?? 0 };
-}
-
-export function toReceiptRow(receipt: PurgeReceipt): ReceiptRow {
-  const { approval, graceEnd, purgeTimeMs, objectsDeleted, bytesDeleted } = receipt;
-  return {
-    ...named(receipt),
-    deletedBy: receipt.deletedBy ?? '',
-    deleteNote: receipt.deleteNote ?? '',
-    approvedBy: approval === undefined ? null : (approval.by ?? ''),
-    graceEndedBy: graceEnd === undefined ? null : (graceEnd.by ?? ''),
-    purgeTimeMs,
-    objectsDeleted,
-    bytesDeleted,
-    lateObjects: receipt.sweep.objectsFound,
-    countsExact: receipt.countsExact,
-    mayRemain: receipt.mayRemain,
-    mayRemainTexts: receipt.mayRemain.map(remainderText),
-  };
 }

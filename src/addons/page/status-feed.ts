@@ -1,19 +1,16 @@
 /**
- * Sends one document to all viewers of the status page, once a second, as server-sent events. A viewer with limits gets its part of
- * it. Nothing runs while nobody watches.
+ * Reads the status once a second for all viewers of the status page, and sends it as server-sent events. A viewer with limits gets its
+ * part of it. Nothing runs while nobody watches.
  * A viewer that does not read as fast misses documents: each one is complete.
  */
 import type { ServerResponse } from 'node:http';
-import type { Principal, StreamLimits } from '../../service/access/roles.js';
-import { isInScope } from '../../service/catalog/sessions/scope.js';
+import type { Principal } from '../../service/access/roles.js';
 import { type Clock, sleep } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
-import type { StreamName } from '../../service/server/security/principal-limits.js';
-import { withVisibleAlarms } from '../../service/server/cluster/visible-status.js';
-import type { StatusDocument } from './status-document.js';
 import { StatusRound } from './status-round.js';
 import type { StatusSourcesDeps } from './status-sources.js';
+import { type Readings, toDocument } from './to-document.js';
 
 const EVERY_MS = 1_000;
 const VIEWERS_MAX = 32;
@@ -109,10 +106,9 @@ export class StatusFeed {
     const unsubscribe = this.#deps.onAccessChanged(() => this.#checkAccessAgain());
     while (!signal.aborted) {
       try {
-        const found = await round.next();
-        this.#record(found);
-        const document: StatusDocument = { ...found, history: { ...found.history, rates: this.#rates } };
-        this.#send(document);
+        const readings = await round.next();
+        this.#record(readings);
+        this.#send(readings);
       } catch (err) {
         this.#deps.logger.error({ err }, 'the status page has no data');
       }
@@ -122,62 +118,27 @@ export class StatusFeed {
     round.close();
   }
 
-  #record({
-    leader,
-    leaderProblem,
-    timeMs,
-  }: Pick<StatusDocument, 'leader' | 'leaderProblem' | 'timeMs'>): void {
+  #record({ leader: { value, problem }, timeMs }: Readings): void {
     const last = this.#rates.at(-1)?.timeMs ?? 0;
-    if (leader === null || leaderProblem !== '' || timeMs - last < RATE_EVERY_MS) return;
-    const objectsPerSecond = leader.purges.rows.reduce((sum, row) => sum + row.objectsPerSecond, 0);
+    if (value === undefined || problem !== undefined || timeMs - last < RATE_EVERY_MS) return;
+    const objectsPerSecond = value.purges.purges.reduce((sum, purge) => sum + purge.objectsPerSecond, 0);
     this.#rates.push({ timeMs, objectsPerSecond: Math.round(objectsPerSecond) });
     if (this.#rates.length > RATES_MAX) this.#rates.shift();
   }
 
-  #send(document: StatusDocument): void {
-    const whole = JSON.stringify(document);
+  #send(readings: Readings): void {
+    const whole = JSON.stringify(toDocument(readings, this.#rates, undefined));
     const nowMs = this.#clock.monotonicMs();
     for (const [response, viewer] of this.#viewers) {
       if (!response.writableNeedDrain) {
         viewer.blockedSinceMs = undefined;
         const limits = viewer.principal.streams;
         response.write(
-          `data: ${limits === undefined ? whole : JSON.stringify(limitedDocument(document, limits))}\n\n`,
+          `data: ${limits === undefined ? whole : JSON.stringify(toDocument(readings, this.#rates, limits))}\n\n`,
         );
       } else if (nowMs - (viewer.blockedSinceMs ??= nowMs) > STALLED_MS) {
         response.destroy();
       }
     }
   }
-}
-
-/** What a viewer with limits sees of the document that all viewers share. */
-function limitedDocument(document: StatusDocument, limits: StreamLimits): StatusDocument {
-  const own = <Row extends StreamName>(rows: readonly Row[]): readonly Row[] =>
-    rows.filter((row) => isInScope(limits, row));
-  const { leader, guards } = document;
-  const next = leader?.purges.next ?? null;
-  return {
-    ...withVisibleAlarms(limits, document),
-    isLimited: true,
-    scope: JSON.stringify([limits.tenants, limits.namePrefixes]),
-    leader: leader && {
-      ...leader,
-      purges: {
-        ...leader.purges,
-        rows: own(leader.purges.rows),
-        pause: null,
-        next: !next?.stream || isInScope(limits, next.stream) ? next : null,
-      },
-      // A row does not say whose session it is.
-      sessions: { ...leader.sessions, rows: [] },
-    },
-    guards: guards && {
-      ...guards,
-      holds: own(guards.holds),
-      pauses: own(guards.pauses),
-      unapproved: own(guards.unapproved),
-      receipts: own(guards.receipts),
-    },
-  };
 }

@@ -19,7 +19,7 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import type { Caller } from '../../service/server/grpc/call-scope.js';
 import { streamDetails, searchStreams } from './streams.js';
 import { UsageReader } from './usage.js';
-import type { SizedList, StreamDetails, UsageOverview } from './status-document.js';
+import type { StreamDetails, StreamList, Usage } from './status-document.js';
 import { StatusFeed, type StatusFeedDeps, type ViewerAccess } from './status-feed.js';
 import { StatusSources } from './status-sources.js';
 
@@ -46,7 +46,7 @@ export class StatusPage {
     this.#feed.add(response, access);
   }
 
-  streams(query: URLSearchParams, principal: Principal): Promise<SizedList> {
+  streams(query: URLSearchParams, principal: Principal): Promise<StreamList> {
     return this.#answer(principal, (usage, caller) =>
       searchStreams(this.#deps.node.streams, usage, query, caller),
     );
@@ -58,7 +58,7 @@ export class StatusPage {
     );
   }
 
-  usage(principal: Principal): Promise<UsageOverview> {
+  usage(principal: Principal): Promise<Usage> {
     return this.#answer(principal, (usage) => usage.overview());
   }
 
@@ -94,8 +94,8 @@ const SCRIPTS = [
   'address.js',
   'storage.js',
   'alarms.js',
-  'summary.js',
   'members.js',
+  'summary.js',
   'guards.js',
   'purges.js',
   'streams.js',

@@ -8,9 +8,9 @@ import { waitAtMost } from '../../shared/time-limit.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { GuardReader } from './guards.js';
 import { type PurgeHistory, readPurgeHistory } from './purges.js';
-import type { GuardsPart, MemberRow, StatusDocument } from './status-document.js';
+import type { GuardsPart } from './status-document.js';
 import { type LeaderAnswer, StatusSources, type StatusSourcesDeps } from './status-sources.js';
-import { toAlarms, toLeaderPart, toMemberRow } from './to-document.js';
+import type { Reading, Readings } from './to-document.js';
 
 /** Slower answers are in a later document. */
 const WAIT_MS = 700;
@@ -48,30 +48,22 @@ export class StatusRound {
     this.#guards = new Latest(deps, () => guards.read());
   }
 
-  async next(): Promise<Omit<StatusDocument, 'history'> & { readonly history: PurgeHistory }> {
+  async next(): Promise<Readings> {
     await waitAtMost(this.#clock, WAIT_MS, this.#own.refresh());
     const own = this.#own.value;
     const asked = [this.#leader.refresh(), this.#guards.refresh(), ...this.#askOthers(own)];
     if (this.#isHistoryDue()) asked.push(this.#history.refresh());
     await waitAtMost(this.#clock, WAIT_MS, Promise.all(asked));
 
-    const { value: leader, problem, problemTimeMs, asOfTimeMs } = this.#leader;
-    const { cluster } = this.#node;
-    const statuses = [own, ...[...this.#others.values()].map(({ value }) => value)];
     return {
       timeMs: this.#clock.wallMs(),
-      clusterId: cluster.clusterId,
-      node: { memberId: cluster.memberId, version: own?.version ?? '' },
-      leaderProblem: problem ?? '',
-      leaderProblemTimeMs: problemTimeMs ?? 0,
-      leader: leader === undefined ? null : toLeaderPart(leader, asOfTimeMs),
-      ...toAlarms(leader, statuses),
-      members: this.#members(own),
+      clusterId: this.#node.cluster.clusterId,
+      memberId: this.#node.cluster.memberId,
+      leader: this.#leader,
+      own: this.#own,
+      others: this.#others,
+      guards: this.#guards,
       history: this.#history.value ?? { hours: [], isPartial: false },
-      guards: this.#guards.value ?? null,
-      guardsTimeMs: this.#guards.asOfTimeMs ?? 0,
-      isLimited: false,
-      scope: '',
     };
   }
 
@@ -107,31 +99,13 @@ export class StatusRound {
       return other.refresh();
     });
   }
-
-  #members(own: NodeStatus | undefined): MemberRow[] {
-    const { memberId: ownId } = this.#node.cluster;
-    const progress = this.#leader.problem === undefined ? this.#leader.value?.status.members : undefined;
-    return (own?.members ?? []).map(({ memberId, address, role }) =>
-      toMemberRow({
-        id: memberId,
-        address,
-        isVoter: role !== 'MEMBER_ROLE_LEARNER',
-        own: memberId === ownId ? this.#own : this.#others.get(address),
-        progress: progress?.find(({ member }) => member?.memberId === memberId),
-        link: own?.links.find(({ to }) => to === memberId),
-      }),
-    );
-  }
 }
 
-/** The last answer of one source, and since when later ones are missing. An old answer with its age is worth more than none. */
-class Latest<Value> {
+/** Keeps the last answer of a source, because an old answer with its age is worth more than none. */
+class Latest<Value> implements Reading<Value> {
   value: Value | undefined;
-  /** Undefined: there has been no answer. */
   asOfTimeMs: number | undefined;
-  /** Why the last question has no answer; undefined: it has one. */
   problem: string | undefined;
-  /** When the first question without an answer ended. Undefined: the last one has an answer. */
   problemTimeMs: number | undefined;
   readonly #deps: StatusSourcesDeps;
   readonly #ask: () => Promise<Value>;

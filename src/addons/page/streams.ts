@@ -2,7 +2,6 @@
  * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
  * that this node has applied. Sizes and the progress of a purge come from the leader.
  */
-import { holdsOf } from '../../service/catalog/guards/holds.js';
 import { decodeStreamListKey, listingKey } from '../../service/catalog/keys.js';
 import { nameViolations, tenantViolations } from '../../service/catalog/names.js';
 import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
@@ -17,21 +16,11 @@ import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { requireStream, type StreamName } from '../../service/server/security/principal-limits.js';
 import { Violations } from '../../service/server/convert/violations.js';
 import type { Caller } from '../../service/server/grpc/call-scope.js';
-import { toHoldFacts, toOwnPause, toReceiptRow } from './guards.js';
-import type {
-  PurgeRow,
-  StreamList,
-  StreamRow,
-  SizedList,
-  SizedRow,
-  StreamDetails,
-  StreamFacts,
-} from './status-document.js';
+import type { PurgeRow, StreamDetails, StreamFacts, StreamList, StreamRow } from './status-document.js';
 import type { StatusSources } from './status-sources.js';
-import { toPurgeRow } from './to-document.js';
+import { toPlainStream, toPurgeRow, toReceiptRow } from './to-document.js';
 import { listVisibleStreams } from '../../service/server/streams/visible-streams.js';
-import { toRowUsage, type UsageReader } from './usage.js';
-import { WIRE_STATE } from '../../service/server/streams/messages.js';
+import type { UsageReader } from './usage.js';
 
 // ------------------------------------------------------------------------------------------------- the list
 
@@ -55,7 +44,7 @@ export async function searchStreams(
   usage: UsageReader,
   query: URLSearchParams,
   caller: Caller,
-): Promise<SizedList> {
+): Promise<StreamList> {
   const asked = {
     state: STREAM_STATES.find((each) => each === query.get('state')),
     search: (query.get('search') ?? '').slice(0, SEARCH_CHARACTERS_MAX).toLowerCase(),
@@ -69,12 +58,10 @@ export async function searchStreams(
       asked,
       caller,
     );
-  const list = await byName(streams, asked, caller);
-  const sizes = await usage.sizes(list.streams.map(({ incarnation }) => incarnation));
-  return {
-    ...list,
-    streams: list.streams.map((row) => ({ ...row, usage: sizes.get(row.incarnation) ?? null })),
-  };
+  const { records, next, examined } = await byName(streams, asked, caller);
+  const sizes = await usage.sizes(records.map(({ incarnation }) => incarnation));
+  const rows = records.map((record) => ({ ...toPlainStream(record), usage: sizes.get(record.incarnation) }));
+  return { streams: rows, next, examined };
 }
 
 /** Has only streams with a size. A scan keeps a limited number of them, so that a page can begin at a position. */
@@ -83,16 +70,16 @@ async function bySize(
   sorted: ReturnType<UsageReader['sorted']>,
   { state, search, from }: Search,
   caller: Caller,
-): Promise<SizedList> {
+): Promise<StreamList> {
   if (!/^\d{0,9}$/.test(from)) throw notFromAnswer();
-  const rows: SizedRow[] = [];
+  const rows: StreamRow[] = [];
   let position = 0;
   for await (const entry of sorted) {
     if (position++ < Number(from) || !hasInName(entry, search)) continue;
-    if (state !== undefined && entry.state !== WIRE_STATE[state]) continue;
+    if (state !== undefined && entry.state !== state) continue;
     if (rows.length === ROWS) return { streams: rows, next: String(position - 1), examined: position };
     const record = await findStream(streams, entry, caller);
-    if (record !== undefined) rows.push({ ...toStreamRow(record), usage: toRowUsage(entry) });
+    if (record !== undefined) rows.push({ ...toPlainStream(record), usage: entry });
   }
   return { streams: rows, next: '', examined: position };
 }
@@ -115,7 +102,7 @@ async function byName(
   streams: StreamsApi,
   { state, search, from }: Search,
   caller: Caller,
-): Promise<StreamList> {
+): Promise<Omit<StreamList, 'streams'> & { readonly records: readonly StreamRecord[] }> {
   let after = keyOf(from);
   const found: StreamRecord[] = [];
   let examined = 0;
@@ -140,7 +127,7 @@ async function byName(
     }
   } while (search !== '' && after !== undefined && found.length < ROWS && examined < EXAMINED_MAX);
   return {
-    streams: found.map(toStreamRow),
+    records: found,
     next: after === undefined ? '' : Buffer.from(after).toString('base64url'),
     examined,
   };
@@ -159,26 +146,6 @@ function keyOf(text: string): Uint8Array | undefined {
 
 function notFromAnswer(cause?: unknown): SextonError {
   return new SextonError('INVALID_ARGUMENT', "after: is not the 'next' of an earlier answer", { cause });
-}
-
-function toStreamRow(record: StreamRecord): StreamRow {
-  const { tenant, name, incarnation, state, prefix } = record;
-  const { createTimeMs, deleteTimeMs = 0, purgeAfterMs = 0, purgeTimeMs = 0 } = record;
-  return {
-    tenant,
-    name,
-    incarnation,
-    state,
-    prefix,
-    createTimeMs,
-    deleteTimeMs,
-    purgeAfterMs,
-    purgeTimeMs,
-    isHeld: record.hold !== undefined,
-    isPaused: record.purge.paused,
-    awaitsApproval: record.awaitsApproval === true,
-    isBlocked: record.purge.phase === 'BLOCKED',
-  };
 }
 
 // ----------------------------------------------------------------------------------------------- one stream
@@ -229,46 +196,43 @@ export async function streamDetails(
       ? (current ?? withData.at(-1))
       : await findStream(node.streams, { tenant, name, incarnation }, caller);
   const [purge, sizes, receipts] = await Promise.all([
-    record?.state === 'DELETED' || record?.state === 'PURGING' ? purgeOf(leader, record) : null,
+    record?.state === 'DELETED' || record?.state === 'PURGING' ? purgeOf(leader, record, caller) : undefined,
     // No stream has the incarnation 0.
     usage.details(record?.incarnation ?? 0),
     receiptsOf(node.purges, { tenant, name }, caller),
   ]);
   return {
     purge,
-    stream: record === undefined ? null : toFacts(record, current?.state === 'ACTIVE'),
-    otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toStreamRow),
+    stream: record && toFacts(record, current?.state === 'ACTIVE'),
+    otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toPlainStream),
     hasMoreIncarnations: next !== undefined,
-    ...sizes,
+    usage: sizes,
     ...receipts,
   };
 }
 
-async function purgeOf(leader: DetailSources['leader'], record: StreamRecord): Promise<PurgeRow | null> {
+async function purgeOf(
+  leader: DetailSources['leader'],
+  record: StreamRecord,
+  caller: Caller,
+): Promise<PurgeRow | undefined> {
   try {
-    const purge = await leader.purge(record);
-    return purge === undefined ? null : toPurgeRow(purge);
+    const purge = await leader.purge(record, caller.principal);
+    return purge && toPurgeRow(purge);
   } catch (error) {
     // The page says that the progress is not known, and still shows what this node knows.
-    if (error instanceof SextonError) return null;
+    if (error instanceof SextonError) return undefined;
     throw error;
   }
 }
 
 function toFacts(record: StreamRecord, isNameActive: boolean): StreamFacts {
-  const { state, labels, createdBy = '', deletedBy = '', purge, hold, purgeAfterMs = 0 } = record;
+  const { state, hold, purgeAfterMs = 0 } = record;
   return {
-    ...toStreamRow(record),
-    labels,
-    createdBy,
-    deletedBy,
-    deleteNote: record.deleteNote ?? '',
-    lateEvents: record.lateEvents ?? null,
+    ...toPlainStream(record),
     undeleteCommand: state === 'DELETED' && !isNameActive ? undeleteCommand(record) : '',
     approveCommand: record.awaitsApproval === true ? approveCommand(record) : '',
-    graceLeftUnderHoldMs: hold === undefined ? null : graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
-    holds: holdsOf(record).map(toHoldFacts),
-    pause: purge.paused ? toOwnPause(record) : null,
+    graceLeftUnderHoldMs: hold && graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
   };
 }
 

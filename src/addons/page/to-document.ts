@@ -1,293 +1,180 @@
-/** Converts the answers of the leader and of the members to what the status page shows. */
+/** Makes the document for one viewer from what the node has read for all. The API's own rules decide what a viewer's limits hide. */
+import type { Alarm, NodeStatus, Session, Stream } from '../../generated/plain-types.js';
 import type { Alarm__Output } from '../../generated/sexton/v1/Alarm.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
-import type { MemberLink__Output } from '../../generated/sexton/v1/MemberLink.js';
-import type { MemberProgress__Output } from '../../generated/sexton/v1/MemberProgress.js';
-import type { ObjectStoreStatus__Output } from '../../generated/sexton/v1/ObjectStoreStatus.js';
-import type { Pause__Output } from '../../generated/sexton/v1/Pause.js';
 import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
-import type { Session__Output } from '../../generated/sexton/v1/Session.js';
-import type { Stream__Output } from '../../generated/sexton/v1/Stream.js';
-import { durationMs } from '../../rpc/plain-values.js';
+import * as plain from '../../generated/to-plain.js';
+import type { StreamLimits } from '../../service/access/roles.js';
+import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
+import { isInScope } from '../../service/catalog/sessions/scope.js';
+import type { StreamRecord } from '../../service/catalog/types.js';
+import { visibleLeaderStatus, withVisibleAlarms } from '../../service/server/cluster/visible-status.js';
+import { toReceipt } from '../../service/server/guards/messages.js';
+import type { StreamName } from '../../service/server/security/principal-limits.js';
+import { toStream } from '../../service/server/streams/messages.js';
 import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
+import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
 import { holderOf } from '../../shared/vocabulary/session-holders.js';
-import { fromTimestamp } from '../../service/server/convert/time.js';
 import type {
   AlarmRow,
+  GuardsPart,
+  History,
   LeaderPart,
-  MemberRole,
   MemberRow,
-  NextPurgeRow,
-  PauseFacts,
-  PhaseName,
   PurgeRow,
+  ReceiptRow,
   SessionRow,
-  StorePart,
-  StreamStateName,
+  StatusDocument,
 } from './status-document.js';
 import type { LeaderAnswer } from './status-sources.js';
 
 const ALARMS_MAX = 100;
 
-type NodeStatus = GetNodeStatusResponse__Output;
+/** The last answer of one source, and since when later ones are missing. */
+export interface Reading<Value> {
+  readonly value: Value | undefined;
+  /** Undefined: there has been no answer. */
+  readonly asOfTimeMs: number | undefined;
+  /** Why the last question has no answer; undefined: it has one. */
+  readonly problem: string | undefined;
+  /** When the first question without an answer ended. Undefined: the last one has an answer. */
+  readonly problemTimeMs: number | undefined;
+}
 
-export function toLeaderPart(
+/** Read without limits. */
+export interface Readings {
+  readonly timeMs: number;
+  readonly clusterId: string;
+  readonly memberId: number;
+  readonly leader: Reading<LeaderAnswer>;
+  readonly own: Reading<GetNodeStatusResponse__Output>;
+  /** By address. */
+  readonly others: ReadonlyMap<string, Reading<GetNodeStatusResponse__Output>>;
+  readonly guards: Reading<GuardsPart>;
+  readonly history: Omit<History, 'rates'>;
+}
+
+/** `limits` is undefined for a viewer who may see all streams. */
+export function toDocument(
+  readings: Readings,
+  rates: History['rates'],
+  limits: StreamLimits | undefined,
+): StatusDocument {
+  const { timeMs, clusterId, memberId, leader, own, others, guards, history } = readings;
+  const ofMembers = [own, ...others.values()].flatMap(({ value }) => value?.alarms ?? []);
+  return {
+    timeMs,
+    clusterId,
+    node: { memberId, version: own.value?.version ?? '' },
+    leaderProblem: leader.problem ?? '',
+    leaderProblemTimeMs: leader.problemTimeMs,
+    leader: leader.value && toLeaderPart(leader.value, leader.asOfTimeMs ?? 0, limits),
+    ...withVisibleAlarms(limits, toAlarms(leader.value?.status.alarms ?? [], ofMembers)),
+    members: toMemberRows(readings),
+    history: { ...history, rates },
+    guards: guards.value && visibleGuards(guards.value, limits),
+    guardsTimeMs: guards.asOfTimeMs ?? 0,
+    isLimited: limits !== undefined,
+    scope: limits === undefined ? '' : JSON.stringify([limits.tenants, limits.namePrefixes]),
+  };
+}
+
+function toLeaderPart(
   { status, purges, sessions }: LeaderAnswer,
-  asOfTimeMs: number | undefined,
+  asOfTimeMs: number,
+  limits: StreamLimits | undefined,
 ): LeaderPart {
-  const { summary } = purges;
-  const { nextPurge } = status;
-  const streams = { ACTIVE: 0, DELETED: 0, PURGING: 0, PURGED: 0 };
-  for (const { state, count } of status.streamCounts)
-    streams[withoutPrefix(state, 'STREAM_STATE_') as StreamStateName] = count;
+  const { alarms, ...rest } = plain.toLeaderStatus(limits ? visibleLeaderStatus(limits, status) : status);
   return {
-    memberId: status.leader?.memberId ?? 0,
-    address: status.leader?.address ?? '',
-    term: status.term,
-    sinceTimeMs: fromTimestamp(status.leaderSince) ?? 0,
-    asOfTimeMs: asOfTimeMs ?? 0,
-    commitIndex: status.commitIndex,
-    revision: status.revision,
-    membershipChangePending: status.membershipChangePending,
-    unreportedVoters: status.members.filter(
-      ({ member, alarmsReported }) => member?.role === 'MEMBER_ROLE_VOTER' && !alarmsReported,
-    ).length,
-    features: {
-      level: status.featureLevel,
-      levelMax: status.featureLevelMax,
-      waitsFor: status.featureLevelWaitsFor,
-    },
-    streams,
-    purges: {
-      rows: purges.purges.map(toPurgeRow),
-      hasMore: purges.nextPageToken !== '',
-      next: nextPurge && {
-        stream: nextPurge.stream && toNextPurgeRow(nextPurge.stream),
-        streamCount: nextPurge.streamCount,
-      },
-      stopMessage: summary?.stopMessage ?? '',
-      pause: toPauseFacts(summary?.clusterPause ?? {}),
-      objectsDeleted: summary?.objectsDeletedTotal ?? 0,
-      bytesDeleted: summary?.bytesDeletedTotal ?? 0,
-      lateObjects: summary?.lateObjectsTotal ?? 0,
-      sweepsRetrying: summary?.sweepsRetrying ?? 0,
-    },
-    sessions: {
-      open: status.openSessions,
-      rows: sessions?.map((each) => toSessionRow(each, status.alarms)) ?? null,
-    },
-    store: toStorePart(status.objectStore),
+    ...rest,
+    asOfTimeMs,
+    pending: purges.purges.map(toPurgeRow).filter(({ stream }) => isInScope(limits, stream)),
+    hasMorePending: purges.nextPageToken !== '',
+    // A session does not say whose it is.
+    sessions: limits ? [] : sessions?.map((each) => toSessionRow(plain.toSession(each), alarms)),
   };
 }
 
-function toNextPurgeRow(stream: Stream__Output): NextPurgeRow {
-  const { tenant, name, incarnation, prefix, deletedBy, state, purgeAfter } = stream;
-  const purgeAfterMs = state === 'STREAM_STATE_DELETED' ? (fromTimestamp(purgeAfter) ?? 0) : null;
-  return { tenant, name, incarnation, prefix, deletedBy, purgeAfterMs };
-}
-
-const BASIS = {
-  ESTIMATE_BASIS_AT_LEAST: 'atLeast',
-  ESTIMATE_BASIS_FOLDERS: 'about',
-  ESTIMATE_BASIS_LISTED: 'exactly',
-} as const;
-
-export function toPurgeRow(purge: Purge__Output): PurgeRow {
-  const { stream, estimate, waitingNodeIds, silentNodeIds, unsettledNodeIds } = purge;
-  const status = stream?.purge;
-  const phase = withoutPrefix(status?.phase, 'PURGE_PHASE_') as PhaseName;
-  const nextTime = phase === 'WAITING' ? stream?.purgeAfter : (purge.waitEndTime ?? status?.nextAttemptTime);
-  const basis = BASIS[estimate?.basis as keyof typeof BASIS];
+function visibleGuards(guards: GuardsPart, limits: StreamLimits | undefined): GuardsPart {
+  const isVisible = (stream: StreamName): boolean => isInScope(limits, stream);
   return {
-    tenant: stream?.tenant ?? '',
-    name: stream?.name ?? '',
-    incarnation: stream?.incarnation ?? 0,
-    prefix: stream?.prefix ?? '',
-    phase,
-    isHeld: Boolean(stream?.hold),
-    pause: toPauseFacts(status?.pause ?? { pauseTime: status?.pauseTime ?? null }),
-    awaitsApproval: status?.awaitsApproval ?? false,
-    deletedBy: stream?.deletedBy ?? '',
-    objectsDeleted: status?.objectsDeleted ?? 0,
-    bytesDeleted: status?.bytesDeleted ?? 0,
-    objectsPerSecond: purge.objectsPerSecond,
-    willFree: purge.willFree && { objects: purge.willFree.objectCount, bytes: purge.willFree.byteCount },
-    attempts: status?.attempts ?? 0,
-    left:
-      estimate === null || basis === undefined
-        ? null
-        : { basis, objects: estimate.objectsLeft, timeMs: durationMs(estimate.timeLeft) ?? null },
-    nextTimeMs: fromTimestamp(nextTime ?? null) ?? 0,
-    blockedReason: blockedLabel(
-      withoutPrefix(status?.blockedReason, 'BLOCKED_REASON_'),
-      status?.lastError ?? '',
-    ),
-    lastError: status?.lastError ?? '',
-    waitingSessions: status?.waitingSessions ?? 0,
-    nodes: waitingNodeIds.map((id) => ({
-      id,
-      isSilent: silentNodeIds.includes(id),
-      hasFailedUpload: unsettledNodeIds.includes(id),
-    })),
-    takenUp: purge.takenUp.map(({ nodeId, lastSeenTime }) => ({
-      id: nodeId,
-      lastSeenTimeMs: fromTimestamp(lastSeenTime) ?? 0,
-    })),
+    ...guards,
+    held: guards.held.filter(isVisible),
+    paused: guards.paused.filter(isVisible),
+    unapproved: guards.unapproved.filter(isVisible),
+    receipts: guards.receipts.filter(isVisible),
   };
 }
 
-function toPauseFacts({
-  reason = '',
-  pausedBy = '',
-  pauseTime = null,
-}: Partial<Pause__Output>): PauseFacts | null {
-  const pauseTimeMs = fromTimestamp(pauseTime);
-  return pauseTimeMs === undefined ? null : { reason, pausedBy, pauseTimeMs };
+/** A record of this node, as GetStream would return it. */
+export function toPlainStream(record: StreamRecord): Stream {
+  return plain.toStream(toStream(record));
 }
 
-function toSessionRow(session: Session__Output, alarms: readonly Alarm__Output[]): SessionRow {
-  const isOpen = session.state === 'SESSION_STATE_OPEN';
-  const holder = holderOf({
-    ...session,
-    nodeKind: withoutPrefix(session.nodeKind, 'NODE_KIND_') || undefined,
-  });
+export function toReceiptRow(record: PurgeReceipt): ReceiptRow {
+  return {
+    ...plain.toPurgeReceipt(toReceipt(record)),
+    mayRemainTexts: record.mayRemain.map(remainderText),
+  };
+}
+
+export function toPurgeRow(message: Purge__Output): PurgeRow {
+  const purge = plain.toPurge(message);
+  const { blockedReason = '', lastError = '' } = purge.stream.purge ?? {};
+  return { ...purge, blockedLabel: blockedLabel(blockedReason, lastError) };
+}
+
+export function toSessionRow(session: Session, alarms: readonly Alarm[]): SessionRow {
   // The helper reports a version only while it can use the node. Without the alarm, it may just have started.
   const isUnidentified =
-    holder === 'helper' && session.libraryLevel !== undefined && session.nodeVersion === undefined;
-  return {
-    id: session.sessionId,
-    nodeId: session.nodeId,
-    isOpen,
-    isNodeDown: isOpen && isUnidentified && alarms.some(({ kind }) => kind === 'ALARM_KIND_INGEST_NODE_DOWN'),
-    openTimeMs: fromTimestamp(session.openTime) ?? 0,
-    leaseMs: durationMs(session.leaseRemaining) ?? 0,
-    waitingPurges: session.waitingPurges,
-    takenUpStreams: session.takenUpStreams,
-  };
+    holderOf(session) === 'helper' && session.libraryLevel !== undefined && session.nodeVersion === undefined;
+  const isNodeDown =
+    session.state === 'OPEN' && isUnidentified && alarms.some(({ kind }) => kind === 'INGEST_NODE_DOWN');
+  return { ...session, isNodeDown };
 }
 
-function toStorePart(store: ObjectStoreStatus__Output | null): StorePart {
-  const load = store?.load;
-  return {
-    description: store?.description ?? '',
-    problem: store?.problem ?? '',
-    probeTimeMs: fromTimestamp(store?.probeTime ?? null) ?? 0,
-    deleteBatchMax: store?.deleteBatchLimit ?? 0,
-    isVersioned: store?.versioned ?? false,
-    clockOffsetMs: durationMs(store?.clockOffset) ?? null,
-    clockErrorMs: durationMs(store?.clockOffsetError) ?? null,
-    requestsInFlight: load?.requestsInFlight ?? 0,
-    requestsWaiting: load?.requestsWaiting ?? 0,
-    concurrencyLimit: load?.concurrencyLimit ?? 0,
-    concurrencyMax: load?.concurrencyMax ?? 0,
-    requestsPerSecond: load?.requestsPerSecond ?? 0,
-    requestsPerSecondMax: load?.requestsPerSecondMax ?? 0,
-    throttledTotal: load?.throttledTotal ?? 0,
-    quietMs: durationMs(load?.quiet) ?? 0,
-  };
-}
-
-/** The alarms of the leader and of each member, once each. The worst come first, so that the limit omits only the mildest. */
+/** The alarms of the leader and of the members, once each. The worst come first, so that the limit omits only the mildest. */
 export function toAlarms(
-  leader: LeaderAnswer | undefined,
-  members: readonly (NodeStatus | undefined)[],
-): { readonly alarms: readonly AlarmRow[]; readonly alarmsOmitted: number } {
-  const found = new Map<string, AlarmRow>();
-  const ofLeader = leader?.status.alarms ?? [];
+  ofLeader: readonly Alarm__Output[],
+  ofMembers: readonly Alarm__Output[],
+): Pick<StatusDocument, 'alarms' | 'alarmsOmitted'> {
   // A member and the leader may describe one condition with different figures.
-  const others = members
-    .flatMap((status) => status?.alarms ?? [])
-    .filter(
-      ({ kind, memberId }) => !ofLeader.some((each) => each.kind === kind && each.memberId === memberId),
-    );
-  for (const alarm of [...ofLeader, ...others]) {
-    const row = toAlarm(alarm);
-    const key = JSON.stringify([row.kind, row.memberId, row.message]);
-    if (!found.has(key)) found.set(key, row);
+  const others = ofMembers.filter(
+    ({ kind, memberId }) => !ofLeader.some((each) => each.kind === kind && each.memberId === memberId),
+  );
+  const found = new Map<string, AlarmRow>();
+  for (const alarm of [...ofLeader, ...others].map(plain.toAlarm)) {
+    const { kind, memberId, message } = alarm;
+    const { severity, title } = describeAlarm(kind);
+    const key = JSON.stringify([kind, memberId, message]);
+    if (!found.has(key)) found.set(key, { ...alarm, severity, title, advice: alarmAdvice(kind, memberId) });
   }
   const alarms = worstFirst([...found.values()]);
   return { alarms: alarms.slice(0, ALARMS_MAX), alarmsOmitted: Math.max(0, alarms.length - ALARMS_MAX) };
 }
 
-function toAlarm({ kind: wireKind, memberId, message, raiseTime }: Alarm__Output): AlarmRow {
-  const kind = withoutPrefix(wireKind, 'ALARM_KIND_');
-  const { severity, title } = describeAlarm(kind);
-  return {
-    kind,
-    severity,
-    title,
-    advice: alarmAdvice(kind, memberId),
-    memberId,
-    message,
-    raiseTimeMs: fromTimestamp(raiseTime) ?? 0,
-  };
+/** Of the configuration that this node knows. */
+function toMemberRows({ memberId: ownId, leader, own, others }: Readings): MemberRow[] {
+  if (own.value === undefined) return [];
+  const { members, links } = plain.toNodeStatus(own.value);
+  const current = leader.problem === undefined ? leader.value : undefined;
+  const progress = current?.status.members.map(plain.toMemberProgress);
+  return members.map((member) => {
+    const reading = member.memberId === ownId ? own : others.get(member.address);
+    return {
+      ...member,
+      status: reading?.value && shownOf(plain.toNodeStatus(reading.value)),
+      asOfTimeMs: reading?.asOfTimeMs ?? 0,
+      problem: reading?.problem ?? '',
+      progress: progress?.find((each) => each.member.memberId === member.memberId),
+      link: links.find(({ to }) => to === member.memberId),
+    };
+  });
 }
 
-const ROLES: Readonly<Record<string, MemberRole>> = {
-  NODE_ROLE_LEADER: 'leader',
-  NODE_ROLE_FOLLOWER: 'follower',
-  NODE_ROLE_PRE_CANDIDATE: 'candidate',
-  NODE_ROLE_CANDIDATE: 'candidate',
-  NODE_ROLE_LEARNER: 'learner',
-  NODE_ROLE_JOINING: 'joining',
-  NODE_ROLE_REMOVED: 'removed',
-};
-
-interface OwnAnswer {
-  readonly value: NodeStatus | undefined;
-  readonly asOfTimeMs: number | undefined;
-  readonly problem: string | undefined;
-}
-
-export interface MemberFacts {
-  readonly id: number;
-  readonly address: string;
-  readonly isVoter: boolean;
-  /** What it says about itself. */
-  readonly own: OwnAnswer | undefined;
-  /** What the leader says about it. Undefined: there is no leader. */
-  readonly progress: MemberProgress__Output | undefined;
-  /** What this node measures. Undefined: it is this node. */
-  readonly link: MemberLink__Output | undefined;
-}
-
-export function toMemberRow({ id, address, isVoter, own, progress, link }: MemberFacts): MemberRow {
-  const status = own?.value;
-  const measured = progress ?? link;
-  const errorMs = durationMs(measured?.clockOffsetError) ?? null;
-  return {
-    id,
-    address,
-    isVoter,
-    role: status === undefined ? null : (ROLES[status.role] ?? null),
-    term: status?.term ?? null,
-    diskSyncP50Ms: durationMs(status?.diskSyncP50) ?? null,
-    diskSyncP99Ms: durationMs(status?.diskSyncP99) ?? null,
-    diskFreeBytes: status?.diskFreeBytes || null,
-    version: status?.version ?? '',
-    asOfTimeMs: own?.asOfTimeMs ?? 0,
-    problem: own?.problem ?? '',
-    isSilent: progress?.reachable === false,
-    // The distance is unknown until the member has stored something for this leader.
-    entriesBehind: progress === undefined || progress.matchIndex === 0 ? null : progress.trailingEntries,
-    lastContactMs: durationMs(progress === undefined ? link?.lastHeard : progress.lastContact) ?? null,
-    // The error of a measured clock is half of the round trip in which it was measured.
-    roundTripMs: errorMs === null ? null : 2 * errorMs,
-    clockOffsetMs: durationMs(measured?.clockOffset) ?? null,
-    note: noteOf(progress),
-  };
-}
-
-function noteOf(progress: MemberProgress__Output | undefined): string {
-  if (progress === undefined) return '';
-  const { snapshotBytesSent: sent, snapshotBytesApproximate: whole, promotable } = progress;
-  if (whole > 0) return `receives a snapshot, ${Math.min(99, Math.floor((100 * sent) / whole))} %`;
-  return promotable ? 'can be promoted' : progress.promotionObstacle;
-}
-
-/** UNSPECIFIED, and a value that this version does not know, become ''. */
-export function withoutPrefix(value: string | number | undefined, prefix: string): string {
-  const name = typeof value === 'string' && value.startsWith(prefix) ? value.slice(prefix.length) : '';
-  return name === 'UNSPECIFIED' ? '' : name;
+/** The rest of a member's status would repeat its alarms and all members. */
+function shownOf(status: NodeStatus): MemberRow['status'] {
+  const { role, term, version, diskSyncP50Ms, diskSyncP99Ms, diskFreeBytes } = status;
+  return { role, term, version, diskSyncP50Ms, diskSyncP99Ms, diskFreeBytes };
 }

@@ -68,6 +68,8 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await open(healthy, dark);
     await shows('.headline', 'No alarms');
     await shows('#members tbody tr', /^1.*leader/s);
+    // The round trip is twice the error of the clock.
+    await shows('#members tbody tr', /^3.*follower70 entries60 ms0.8 ms−3.2 ms1.1 ms \/ 12 ms41 GiB$/);
     await shows('#streams tbody', 'payments');
     await shows('.figures', /StoredNot known No scan has ended.*Damage and residue are not known/);
     await shows('#history', '29,500 objects so far');

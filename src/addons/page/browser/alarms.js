@@ -88,7 +88,7 @@ function banner(alarm, nowMs) {
     ' ',
     prose(detailsOf(alarm)),
     severity === 'critical' && advice !== '' && [' ', prose(advice)],
-    raiseTimeMs > 0 &&
+    raiseTimeMs !== undefined &&
       h('time', { title: exactTime(raiseTimeMs) }, ` Noticed ${duration(nowMs - raiseTimeMs)} ago.`),
     ABOUT_MEMBERS.has(kind) && [' ', h('a', { href: '#members' }, 'See the members.')],
   );

@@ -15,17 +15,17 @@ export function historySection({ history, leader, timeMs }) {
   return section(
     'history',
     'Purged',
-    leader !== null &&
-      `${counted(leader.purges.objectsDeleted, 'object')} so far, ${bytes(leader.purges.bytesDeleted)}`,
+    leader !== undefined &&
+      `${counted(leader.purges.objectsDeletedTotal, 'object')} so far, ${bytes(leader.purges.bytesDeletedTotal)}`,
     rateChart(history, timeMs),
     hourChart(history, 'Purged, last 24 h', 'objectsPurged', 'bar'),
     hourChart(history, 'Late objects removed, last 24 h', 'lateObjects', 'bar late'),
-    leader !== null &&
-      leader.purges.lateObjects > 0 &&
+    leader !== undefined &&
+      leader.purges.lateObjectsTotal > 0 &&
       h(
         'p',
         { class: 'hint' },
-        `Sweeps have removed ${counted(leader.purges.lateObjects, 'late object')} so far.`,
+        `Sweeps have removed ${counted(leader.purges.lateObjectsTotal, 'late object')} so far.`,
       ),
     history.isPartial && h('p', { class: 'hint' }, 'There are more purged streams than were counted here.'),
   );

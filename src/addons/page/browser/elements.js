@@ -2,7 +2,7 @@
  * Describes elements, and changes the document to match. What did not change stays as it is, so that a new status every second
  * disturbs neither the focus nor a selection. Text is only ever set as text.
  */
-import { qualified, sentence } from './format.js';
+import { duration, exactTime, qualified, sentence } from './format.js';
 
 /**
  * @typedef {{ tag: string, props: Props, children: Child[] }} Described
@@ -180,6 +180,13 @@ export function withCommands(text) {
   return text
     .split(/(`sexton [^`]+`|'sexton [^'`]+')/)
     .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part.slice(1, -1))));
+}
+
+/** `3 h ago`, with the exact time as its tip. @param {number | undefined} thenMs @param {number} nowMs */
+export function timeAgo(thenMs, nowMs) {
+  return thenMs === undefined
+    ? '-'
+    : h('span', { title: exactTime(thenMs) }, `${duration(nowMs - thenMs)} ago`);
 }
 
 /** The name of a stream, as a link to its view. @param {{ tenant: string, name: string, incarnation: number }} stream */

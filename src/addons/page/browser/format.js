@@ -52,25 +52,25 @@ export function duration(ms) {
   return `${whole}\u00a0${first[1]}${second === undefined || rest === 0 || isNoise ? '' : ` ${rest}\u00a0${second[1]}`}`;
 }
 
-/** `+3 GiB in 7 d`. The span is left out if it is about `titledDays`. @param {{ bytes: number, spanMs: number }} change */
+/** `+3 GiB in 7 d`. The span is left out if it is about `titledDays`. @param {{ byteCount: number, spanMs: number }} change */
 export function growth(change, titledDays = 0) {
-  const { spanMs } = change;
-  const size = `${change.bytes < 0 ? '−' : '+'}${bytes(Math.abs(change.bytes))}`;
+  const { byteCount, spanMs } = change;
+  const size = `${byteCount < 0 ? '−' : '+'}${bytes(Math.abs(byteCount))}`;
   if (Math.abs(spanMs - titledDays * DAY_MS) < 0.15 * titledDays * DAY_MS) return size;
   return `${size} in ${duration(spanMs < DAY_MS ? spanMs : Math.round(spanMs / DAY_MS) * DAY_MS)}`;
 }
 
-/** A short time, as measured. @param {number | null} ms */
+/** A short time, as measured. @param {number | undefined} ms */
 export function milliseconds(ms) {
-  if (ms === null) return '-';
+  if (ms === undefined) return '-';
   if (ms >= 10 * SECOND_MS) return duration(ms);
   if (ms >= SECOND_MS) return `${(ms / SECOND_MS).toFixed(1)} s`;
   return `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
 }
 
-/** @param {number | null} ms */
+/** @param {number | undefined} ms */
 export function offset(ms) {
-  if (ms === null) return '-';
+  if (ms === undefined) return '-';
   const size = milliseconds(Math.abs(ms));
   return size === milliseconds(0) ? size : `${ms < 0 ? '−' : '+'}${size}`;
 }

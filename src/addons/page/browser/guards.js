@@ -1,12 +1,13 @@
 /** What the guards keep back, and the receipts of finished purges. */
-import { bytes, count, counted, duration, exactTime, sentence } from './format.js';
-import { h, prose, section, streamLink, table } from './elements.js';
+import { bytes, count, counted, duration, sentence } from './format.js';
+import { h, prose, section, streamLink, table, timeAgo } from './elements.js';
 
-/** @import { GuardsPart, ReceiptRow, StatusDocument, StreamRow } from '../status-document.js' */
+/** @import { Stream } from '../../../generated/plain-types.js' */
+/** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
 
 /** The section is absent while no purge waits for approval. @param {StatusDocument} status */
 export function approvalSection({ guards, timeMs }) {
-  if (guards === null || guards.awaitingApproval === 0) return null;
+  if (guards === undefined || guards.awaitingApproval === 0) return null;
   const { awaitingApproval, unapproved } = guards;
   return section(
     'approvals',
@@ -32,82 +33,83 @@ export function approvalSection({ guards, timeMs }) {
 
 /** The section is absent while no stream is held. @param {StatusDocument} status */
 export function holdSection({ guards, timeMs }) {
-  if (guards === null || guards.heldStreams === 0) return null;
-  const { heldStreams, holds } = guards;
+  if (guards === undefined || guards.heldStreams === 0) return null;
+  const { heldStreams, held } = guards;
   return section(
     'holds',
     'Holds',
     counted(heldStreams, 'stream'),
-    holds.length > 0 &&
+    held.length > 0 &&
       table(
         'Streams with a hold',
         ['Stream', 'State', 'Reason', 'Held by', { title: 'Placed', class: 'number' }],
-        holds.map((row) => ({
-          key: row.incarnation,
-          cells: [
-            streamLink(row),
-            [
-              sentence(row.state),
-              row.objectsDeleted > 0 && `, ${counted(row.objectsDeleted, 'object')} gone`,
-            ],
-            h('bdi', {}, row.laterHolds > 0 ? `${row.reason} (and ${row.laterHolds} more)` : row.reason),
-            row.heldBy || '-',
-            timeAgo(row.holdTimeMs, timeMs),
-          ],
-        })),
+        held.map((stream) => ({ key: stream.incarnation, cells: holdCells(stream, timeMs) })),
       ),
-    notShown(heldStreams - holds.length),
+    notShown(heldStreams - held.length),
   );
+}
+
+/** The row shows the oldest hold. @param {Stream} stream @param {number} nowMs */
+function holdCells(stream, nowMs) {
+  const { state, hold, holds, purge } = stream;
+  const gone = purge?.objectsDeleted ?? 0;
+  return [
+    streamLink(stream),
+    [sentence(state), gone > 0 && `, ${counted(gone, 'object')} gone`],
+    h('bdi', {}, hold?.reason, holds.length > 1 && ` (and ${holds.length - 1} more)`),
+    hold?.heldBy || '-',
+    timeAgo(hold?.holdTimeMs, nowMs),
+  ];
 }
 
 /** The section is absent while no purge has a pause of its own. @param {StatusDocument} status */
 export function pauseSection({ guards, timeMs }) {
-  if (guards === null || guards.pausedStreams === 0) return null;
-  const { pausedStreams, pauses } = guards;
+  if (guards === undefined || guards.pausedStreams === 0) return null;
+  const { pausedStreams, paused } = guards;
   return section(
     'pauses',
     'Paused purges',
     counted(pausedStreams, 'stream'),
-    pauses.length > 0 &&
+    paused.length > 0 &&
       table(
         'Streams whose purge is paused',
         ['Stream', 'State', 'Reason', 'Paused by', { title: 'Paused', class: 'number' }],
-        pauses.map((row) => ({
+        paused.map((row) => ({
           key: row.incarnation,
           cells: [
             streamLink(row),
             sentence(row.state),
-            row.reason === '' ? '-' : h('bdi', {}, row.reason),
-            row.pausedBy || '-',
-            timeAgo(row.pauseTimeMs, timeMs),
+            row.purge?.pause?.reason ? h('bdi', {}, row.purge.pause.reason) : '-',
+            row.purge?.pause?.pausedBy || '-',
+            timeAgo(row.purge?.pauseTimeMs, timeMs),
           ],
         })),
       ),
-    notShown(pausedStreams - pauses.length),
+    notShown(pausedStreams - paused.length),
   );
 }
 
 /**
  * What keeps a stream from being purged, whatever its deadline is. Every part that names a stream's state or deadline asks here.
  *
- * @param {StreamRow} row
+ * @param {Stream} stream
  * @param {StatusDocument} status
  */
-export function obstacleOf(
-  { incarnation, state, isHeld, isPaused, awaitsApproval, isBlocked },
-  { guards, leader },
-) {
-  if (isHeld) return 'held';
+export function obstacleOf({ incarnation, state, hold, purge }, { guards, leader }) {
+  if (hold !== undefined) return 'held';
   const isPending = state === 'DELETED' || state === 'PURGING';
-  if (isPaused || (isPending && guards?.areAllPurgesPaused)) return 'paused';
-  if (awaitsApproval) return 'waits for approval';
-  const purge = isPending ? leader?.purges.rows.find((each) => each.incarnation === incarnation) : undefined;
-  return isBlocked || purge?.phase === 'BLOCKED' ? 'blocked' : undefined;
+  if (purge?.pauseTimeMs !== undefined || (isPending && guards?.areAllPurgesPaused)) return 'paused';
+  if (purge?.awaitsApproval) return 'waits for approval';
+  // Only the leader knows that the last look blocks a DELETED stream.
+  const row = isPending
+    ? leader?.pending.find(({ stream }) => stream.incarnation === incarnation)
+    : undefined;
+  return purge?.phase === 'BLOCKED' || row?.stream.purge?.phase === 'BLOCKED' ? 'blocked' : undefined;
 }
 
 /** @param {StatusDocument} status */
 export function receiptSection({ guards, timeMs }) {
-  if (guards === null) return null;
+  if (guards === undefined) return null;
   return section(
     'receipts',
     'Receipts',
@@ -142,34 +144,31 @@ export function receiptTable(receipts, nowMs) {
 
 /** @param {GuardsPart['policy']} policy */
 export function policyText(policy) {
-  if (policy === null) return 'No policy: a delete may choose any grace period, and there is no budget.';
+  if (policy === undefined) return 'No policy: a delete may choose any grace period, and there is no budget.';
   const { minGracePeriodMs, purgesPerHourMax } = policy;
   const budget =
-    purgesPerHourMax === null
+    purgesPerHourMax === undefined
       ? 'no budget'
       : `${counted(purgesPerHourMax, 'purge')} an hour without approval`;
   return `Policy: a grace period of at least ${duration(minGracePeriodMs)}, ${budget}.`;
 }
 
 /** @param {ReceiptRow} row */
-function orderText({ deletedBy, deleteNote, approvedBy, graceEndedBy }) {
-  /** @param {string} act @param {string | null} by */
-  const signed = (act, by) => by !== null && (by === '' ? act : `${act} by ${by}`);
-  const graceEnded = signed('grace period ended', graceEndedBy === '' ? 'hand' : graceEndedBy);
-  const parts = [deletedBy, deleteNote && `for ${deleteNote}`, signed('approved', approvedBy), graceEnded];
+function orderText({ deletedBy, deleteNote, approval, graceEnd }) {
+  const parts = [
+    deletedBy,
+    deleteNote && `for ${deleteNote}`,
+    approval && (approval.approvedBy === '' ? 'approved' : `approved by ${approval.approvedBy}`),
+    graceEnd && `grace period ended by ${graceEnd.endedBy || 'hand'}`,
+  ];
   return parts.filter(Boolean).join(', ') || '-';
 }
 
 /** @param {ReceiptRow} row */
-function removedText({ countsExact, objectsDeleted, bytesDeleted, lateObjects }) {
-  const late = lateObjects > 0 ? `, and ${counted(lateObjects, 'late object')}` : '';
+function removedText({ countsExact, objectsDeleted, bytesDeleted, lateObjectsDeleted }) {
+  const late = lateObjectsDeleted > 0 ? `, and ${counted(lateObjectsDeleted, 'late object')}` : '';
   const size = bytes(bytesDeleted).replace(' ', '\u00a0');
   return `${countsExact ? '' : 'at least '}${counted(objectsDeleted, 'object')}, ${size}${late}`;
-}
-
-/** @param {number} thenMs @param {number} nowMs */
-function timeAgo(thenMs, nowMs) {
-  return h('span', { title: exactTime(thenMs) }, `${duration(nowMs - thenMs)} ago`);
 }
 
 /** @param {number} more */

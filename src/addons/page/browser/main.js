@@ -15,7 +15,7 @@ import { purgeInStatus, streamView } from './stream-view.js';
 import { StreamBrowser } from './streams.js';
 import { ageNote, catalogAgeNote, figures, pageHeader, plainHeader } from './summary.js';
 
-/** @import { StatusDocument, StreamDetails, UsageOverview } from '../status-document.js' */
+/** @import { StatusDocument, StreamDetails, Usage } from '../status-document.js' */
 
 /** Nothing in the status shows that a scan has ended, so sizes are also read this often. */
 const SIZES_EVERY_MS = 10_000;
@@ -37,7 +37,7 @@ let data = noData();
 let chosen = streamInAddress();
 
 function noData() {
-  /** @type {Resource<UsageOverview>} */
+  /** @type {Resource<Usage>} */
   const usage = new Resource(askNode, refresh);
   /** @type {Resource<StreamDetails>} */
   const details = new Resource(askNode, refresh);
@@ -68,18 +68,22 @@ function refresh() {
 
 /** @param {StatusDocument} shown */
 function followFront({ leader, leaderProblem, guards, alarms, timeMs }) {
-  const purges = [leader?.streams.DELETED, leader?.streams.PURGING, leader?.purges.objectsDeleted];
+  const purges = leader
+    ? [leader.streamCounts.DELETED, leader.streamCounts.PURGING, leader.purges.objectsDeletedTotal]
+    : [];
   data.usage.follow('status/usage', [Math.floor(timeMs / SIZES_EVERY_MS), alarms.length, ...purges].join());
   // The list comes from this node, so it follows this node's revision, and not the leader's.
-  data.streams.follow([guards?.revision, leaderProblem === '', data.usage.value?.scan.endTimeMs].join());
+  data.streams.follow(
+    [guards?.revision, leaderProblem === '', data.usage.value?.scans?.last?.endTimeMs].join(),
+  );
 }
 
 /** @param {StatusDocument} shown @param {NonNullable<typeof chosen>} stream */
 function followStream(shown, stream) {
   const { guards, timeMs } = shown;
   const details = data.details.value;
-  const purge = details?.purge;
-  const isDue = purge && (purge.phase === 'WAITING' ? purge.nextTimeMs <= timeMs : purge.phase !== 'PAUSED');
+  const { purge, purgeAfterMs = 0 } = details?.purge?.stream ?? {};
+  const isDue = purge && (purge.phase === 'WAITING' ? purgeAfterMs <= timeMs : purge.phase !== 'PAUSED');
   // The progress of a purge changes without a new revision.
   const isMoving = isDue && purgeInStatus(details, shown) === undefined;
   const tick = isMoving ? timeMs : Math.floor(timeMs / SIZES_EVERY_MS);

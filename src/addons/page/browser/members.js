@@ -2,7 +2,8 @@
 import { bytes, count, counted, duration, exactTime, milliseconds, offset } from './format.js';
 import { h, section, table } from './elements.js';
 
-/** @import { FeaturesPart, LeaderPart, MemberRow, StatusDocument } from '../status-document.js' */
+/** @import { NodeRole } from '../../../generated/plain-types.js' */
+/** @import { LeaderPart, MemberRow, StatusDocument } from '../status-document.js' */
 
 /** An answer of a member that is older than this is marked with its age. */
 const FRESH_MS = 5_000;
@@ -33,30 +34,25 @@ export function memberSection({ members, timeMs, node, leader, leaderProblem }) 
       'Members',
       COLUMNS,
       members.map((member) => ({
-        key: member.id,
+        key: member.memberId,
         class: isUnreachable(member) ? 'unreachable' : undefined,
         cells: cells(member, timeMs),
       })),
     ),
-    leader !== null &&
-      h(
-        'p',
-        { class: 'hint' },
-        leaderText(leader, leaderProblem === '', timeMs),
-        ` ${featureText(leader.features)}`,
-      ),
+    leader !== undefined &&
+      h('p', { class: 'hint' }, leaderText(leader, leaderProblem === '', timeMs), ` ${featureText(leader)}`),
   );
 }
 
 /** @param {LeaderPart} leader @param {boolean} isCurrent @param {number} nowMs */
-function leaderText({ memberId, term, sinceTimeMs, revision }, isCurrent, nowMs) {
+function leaderText({ leader: { memberId }, term, leaderSinceMs = 0, revision }, isCurrent, nowMs) {
   return isCurrent
-    ? `Member ${memberId} has led for ${duration(nowMs - sinceTimeMs)}, in term ${term}. The catalog is at revision ${count(revision)}.`
+    ? `Member ${memberId} has led for ${duration(nowMs - leaderSinceMs)}, in term ${term}. The catalog is at revision ${count(revision)}.`
     : `Member ${memberId} was the last leader that answered, in term ${term} and at revision ${count(revision)}.`;
 }
 
-/** @param {FeaturesPart} features */
-function featureText({ level, levelMax, waitsFor }) {
+/** @param {LeaderPart} leader */
+function featureText({ featureLevel: level, featureLevelMax: levelMax, featureLevelWaitsFor: waitsFor }) {
   if (level >= levelMax) return `Feature level ${level}, the newest that the leader knows.`;
   // The list is empty between the last member's consent and the commit of the level.
   const where =
@@ -67,60 +63,78 @@ function featureText({ level, levelMax, waitsFor }) {
 }
 
 /** @param {MemberRow} member */
-function isUnreachable({ problem, isSilent }) {
-  return problem !== '' || isSilent;
+export function isUnreachable({ problem, progress }) {
+  return problem !== '' || progress?.reachable === false;
 }
 
 /** Who cannot reach the member, and what it was before. @param {MemberRow} member @param {number} nowMs */
-function contactText({ problem, isSilent, role, asOfTimeMs }, nowMs) {
-  if (asOfTimeMs === 0) return problem === '' ? 'no answer yet' : 'does not answer';
+function contactText({ problem, progress, status, asOfTimeMs }, nowMs) {
+  if (status === undefined) return problem === '' ? 'no answer yet' : 'does not answer';
   const ageMs = nowMs - asOfTimeMs;
-  if (problem !== '' || ageMs > FRESH_MS) return `was ${role ?? 'a member'} ${duration(ageMs)} ago`;
-  return isSilent ? 'answers this node, but not the leader' : '';
+  if (problem !== '' || ageMs > FRESH_MS) return `was ${roleName(status.role)} ${duration(ageMs)} ago`;
+  return progress?.reachable === false ? 'answers this node, but not the leader' : '';
 }
 
-/** @param {MemberRow} member @param {number} nowMs */
+/** @param {MemberRow} member */
+function progressText({ progress }) {
+  if (progress === undefined) return '';
+  const { snapshotBytesSent: sent, snapshotBytesApproximate: whole, promotable } = progress;
+  if (whole > 0) return `receives a snapshot, ${Math.min(99, Math.floor((100 * sent) / whole))} %`;
+  return promotable ? 'can be promoted' : progress.promotionObstacle;
+}
+
+/** The measurements are the leader's. Without a leader, they are those of this node. @param {MemberRow} member @param {number} nowMs */
 function cells(member, nowMs) {
-  const note = [contactText(member, nowMs), member.note].filter((part) => part !== '');
+  const { status, progress, link, problem } = member;
+  const note = [contactText(member, nowMs), progressText(member)].filter((part) => part !== '');
   const role = roleText(member, nowMs);
+  const lastContactMs = progress === undefined ? link?.lastHeardMs : progress.lastContactMs;
+  const clock = (progress ?? link)?.clock;
   return [
     [
-      h('strong', {}, String(member.id)),
+      h('strong', {}, String(member.memberId)),
       ' ',
       h('code', {}, member.address),
-      note.length > 0 && h('small', { title: member.problem || undefined }, note.join(', ')),
+      note.length > 0 && h('small', { title: problem || undefined }, note.join(', ')),
     ],
     h('span', { class: `role ${role}` }, role),
-    member.term === null ? '-' : count(member.term),
-    member.entriesBehind === null ? '-' : counted(member.entriesBehind, 'entry', 'entries'),
-    member.role === 'leader' && member.problem === ''
+    status === undefined ? '-' : count(status.term),
+    // The distance is unknown until the member has stored something for this leader.
+    progress?.matchIndex ? counted(progress.trailingEntries, 'entry', 'entries') : '-',
+    status?.role === 'LEADER' && problem === ''
       ? '-'
-      : member.lastContactMs === 0
+      : lastContactMs === 0
         ? 'now'
-        : milliseconds(member.lastContactMs),
-    milliseconds(member.roundTripMs),
-    offset(member.clockOffsetMs),
-    member.diskSyncP50Ms === null
+        : milliseconds(lastContactMs),
+    // The error of a measured clock is half of the round trip in which it was measured.
+    milliseconds(clock && 2 * clock.errorMs),
+    offset(clock?.offsetMs),
+    status?.diskSyncP50Ms === undefined
       ? '-'
       : h(
           'span',
           { title: 'A usual and a slow write: the median and the 99th percentile of the last minute' },
-          `${milliseconds(member.diskSyncP50Ms)} / ${milliseconds(member.diskSyncP99Ms)}`,
+          `${milliseconds(status.diskSyncP50Ms)} / ${milliseconds(status.diskSyncP99Ms)}`,
         ),
-    member.diskFreeBytes === null
-      ? '-'
-      : h(
+    status?.diskFreeBytes
+      ? h(
           'span',
-          { title: `Sexton ${member.version}, ${exactTime(member.asOfTimeMs)}` },
-          bytes(member.diskFreeBytes),
-        ),
+          { title: `Sexton ${status.version}, ${exactTime(member.asOfTimeMs)}` },
+          bytes(status.diskFreeBytes),
+        )
+      : '-',
   ];
 }
 
 /** @param {MemberRow} member @param {number} nowMs */
 function roleText(member, nowMs) {
-  const { role, isVoter, asOfTimeMs } = member;
+  const { role, status, asOfTimeMs } = member;
   if (isUnreachable(member)) return 'unreachable';
-  if (role === null || nowMs - asOfTimeMs > FRESH_MS) return 'unknown';
-  return role === 'follower' && !isVoter ? 'learner' : role;
+  if (status === undefined || nowMs - asOfTimeMs > FRESH_MS) return 'unknown';
+  return status.role === 'FOLLOWER' && role === 'LEARNER' ? 'learner' : roleName(status.role);
+}
+
+/** @param {NodeRole} role */
+function roleName(role) {
+  return role === 'PRE_CANDIDATE' ? 'candidate' : role.toLowerCase();
 }

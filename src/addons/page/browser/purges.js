@@ -1,35 +1,37 @@
 /** Purges that are not finished: how far each is, and what it waits for. */
 import { stopText } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { h, prose, section, streamLink, withCommands } from './elements.js';
+import { h, prose, section, streamLink, timeAgo, withCommands } from './elements.js';
 import { policyText } from './guards.js';
 
-/** @import { PauseFacts, PurgeRow, StatusDocument } from '../status-document.js' */
+/** @import { Pause, PurgeEstimate, PurgeStatus } from '../../../generated/plain-types.js' */
+/** @import { PurgeRow, StatusDocument } from '../status-document.js' */
 
 /** Purges in their grace period are many and dull. */
 const WAITING_MAX = 5;
 
 /** @param {StatusDocument} status */
 export function purgeSection({ leader, guards, isLimited, timeMs }) {
-  if (leader === null) return null;
-  const { rows, hasMore, stopMessage, pause, sweepsRetrying } = leader.purges;
-  const due = rows.filter(({ phase }) => phase !== 'WAITING');
-  const waiting = rows.filter(({ phase }) => phase === 'WAITING');
+  if (leader === undefined) return null;
+  const { pending: rows, hasMorePending: hasMore } = leader;
+  const { stopMessage, clusterPause, sweepsRetrying } = leader.purges;
+  const due = rows.filter(({ stream }) => stream.purge?.phase !== 'WAITING');
+  const waiting = rows.filter(({ stream }) => stream.purge?.phase === 'WAITING');
   // Those that wait for an admin must not push out those that will begin by themselves.
   const shown = [
     ...due,
-    ...waiting.filter(({ awaitsApproval }) => !awaitsApproval).slice(0, WAITING_MAX),
-    ...waiting.filter(({ awaitsApproval }) => awaitsApproval).slice(0, WAITING_MAX),
+    ...waiting.filter(({ stream }) => !stream.purge?.awaitsApproval).slice(0, WAITING_MAX),
+    ...waiting.filter(({ stream }) => stream.purge?.awaitsApproval).slice(0, WAITING_MAX),
   ];
   const hidden = rows.length - shown.length;
-  const { DELETED, PURGING } = leader.streams;
+  const { DELETED = 0, PURGING = 0 } = leader.streamCounts;
   return section(
     'purges',
     'Purges',
     `${count(PURGING)} begun, ${count(DELETED)} not begun${isLimited ? ', in the whole cluster' : ''}`,
     stopMessage !== '' &&
       h('p', { class: 'hint warning' }, 'Nothing is purged. ', prose(stopText(stopMessage))),
-    pause !== null && h('p', { class: 'hint' }, pauseText('All purges were paused', pause, timeMs)),
+    clusterPause && h('p', { class: 'hint' }, pauseText('All purges were paused', clusterPause, timeMs)),
     sweepsRetrying > 0 &&
       h(
         'p',
@@ -45,7 +47,7 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
     purgeList(shown, timeMs),
     (hidden > 0 || hasMore) &&
       h('p', { class: 'hint' }, hasMore ? 'and more' : `and ${count(hidden)} more that wait`),
-    guards !== null && h('p', { class: 'hint' }, policyText(guards.policy)),
+    guards !== undefined && h('p', { class: 'hint' }, policyText(guards.policy)),
   );
 }
 
@@ -54,35 +56,36 @@ export function purgeList(rows, nowMs) {
   return h(
     'ul',
     { class: 'purges' },
-    rows.map((row) => purge(row, nowMs)),
+    rows.map((row) => row.stream.purge && purgeItem(row, row.stream.purge, nowMs)),
   );
 }
 
-/** @param {PurgeRow} row @param {number} nowMs */
-function purge(row, nowMs) {
-  const { phase, left, objectsDeleted, bytesDeleted, objectsPerSecond } = row;
-  const name = qualified(row);
+/** @param {PurgeRow} row @param {PurgeStatus} purge @param {number} nowMs */
+function purgeItem(row, purge, nowMs) {
+  const { stream, estimate, objectsPerSecond } = row;
+  const { phase, objectsDeleted, bytesDeleted } = purge;
+  const name = qualified(stream);
   const isWorking = phase === 'RUNNING' || phase === 'VERIFYING';
   // The API reports a held stream as PAUSED. Its phase HELD means that no purge at all can run.
-  const shownPhase = row.isHeld ? 'HELD' : phase === 'HELD' ? 'STOPPED' : phase;
+  const shownPhase = stream.hold ? 'HELD' : phase === 'HELD' ? 'STOPPED' : phase;
   const hasBar = phase !== 'WAITING' && (phase !== 'PAUSED' || objectsDeleted > 0);
-  const share = shareOf(row);
+  const share = shareOf(purge, estimate);
   const done = objectsDeleted > 0 && `${counted(objectsDeleted, 'object')} deleted, ${bytes(bytesDeleted)}`;
   const willFree =
     objectsDeleted === 0 &&
-    !row.isHeld &&
-    row.willFree !== null &&
-    row.willFree.objects > 0 &&
-    `will free about ${bytes(row.willFree.bytes)}, ${counted(row.willFree.objects, 'object')}`;
+    !stream.hold &&
+    row.willFree !== undefined &&
+    row.willFree.objectCount > 0 &&
+    `will free about ${bytes(row.willFree.byteCount)}, ${counted(row.willFree.objectCount, 'object')}`;
   const rate = objectsPerSecond > 0 && `${count(objectsPerSecond)} objects/s`;
   return h(
     'li',
-    { key: `${row.incarnation}`, class: `purge ${shownPhase.toLowerCase()}` },
+    { key: `${stream.incarnation}`, class: `purge ${shownPhase.toLowerCase()}` },
     h(
       'div',
       { class: 'what' },
-      streamLink(row),
-      h('span', { class: 'phase' }, row.isHeld ? 'Paused (held)' : sentence(shownPhase)),
+      streamLink(stream),
+      h('span', { class: 'phase' }, stream.hold ? 'Paused (held)' : sentence(shownPhase)),
     ),
     hasBar &&
       h(
@@ -102,66 +105,77 @@ function purge(row, nowMs) {
       'p',
       { class: 'how' },
       [
-        row.deletedBy !== '' && `deleted by ${row.deletedBy}`,
+        stream.deletedBy !== '' && `deleted by ${stream.deletedBy}`,
         done,
         willFree,
         rate,
-        phase === 'RUNNING' && left !== null && leftText(left),
+        phase === 'RUNNING' && estimate && leftText(estimate),
       ]
         .filter(Boolean)
         .join(' · '),
-      h('span', { class: 'why' }, reasonOf(row, nowMs)),
+      h('span', { class: 'why' }, reasonOf(row, purge, nowMs)),
     ),
   );
 }
 
-/** When, by whom and why. @param {string} subject @param {PauseFacts} pause @param {number} nowMs */
+/** When, by whom and why. @param {string} subject @param {Pause} pause @param {number} nowMs */
 export function pauseText(subject, { reason, pausedBy, pauseTimeMs }, nowMs) {
   return [
     `${subject} `,
-    h('span', { title: exactTime(pauseTimeMs) }, `${duration(nowMs - pauseTimeMs)} ago`),
+    timeAgo(pauseTimeMs, nowMs),
     pausedBy !== '' && ` by ${pausedBy}`,
     reason !== '' && [': ', h('bdi', {}, reason)],
   ];
 }
 
-/** The progress of a purge, or undefined if it is not known how much is left. @param {PurgeRow} row */
-function shareOf({ phase, left, objectsDeleted }) {
+/** Undefined: the stream has no pause of its own. Of an old pause, only the time is stored. @param {PurgeStatus | undefined} purge */
+export function ownPause(purge) {
+  if (purge?.pauseTimeMs === undefined) return undefined;
+  return purge.pause ?? { reason: '', pausedBy: '', pauseTimeMs: purge.pauseTimeMs };
+}
+
+/** The progress of a purge, or undefined if it is not known how much is left. @param {PurgeStatus} purge @param {PurgeEstimate | undefined} estimate */
+function shareOf({ phase, objectsDeleted }, estimate) {
   if (phase === 'VERIFYING') return 1;
-  if (left === null || left.basis === 'atLeast') return phase === 'RUNNING' ? undefined : 0;
-  const all = objectsDeleted + left.objects;
+  if (estimate === undefined || estimate.basis === 'AT_LEAST') return phase === 'RUNNING' ? undefined : 0;
+  const all = objectsDeleted + estimate.objectsLeft;
   return all === 0 ? 0 : objectsDeleted / all;
 }
 
-/** @param {NonNullable<PurgeRow['left']>} left */
-function leftText({ basis, objects, timeMs }) {
-  if (basis === 'atLeast' && objects === 0) return 'still listing';
-  const sign = { atLeast: 'at least ', about: 'about ', exactly: '' }[basis];
-  const time =
-    basis === 'atLeast' || timeMs === null || objects === 0 ? '' : `, about ${duration(timeMs)} to go`;
-  return `${sign}${counted(objects, 'object')} left${time}`;
+/** @param {PurgeEstimate} estimate */
+function leftText({ basis, objectsLeft, timeLeftMs }) {
+  const left = `${counted(objectsLeft, 'object')} left`;
+  if (basis === 'AT_LEAST') return objectsLeft === 0 ? 'still listing' : `at least ${left}`;
+  const time = timeLeftMs === undefined || objectsLeft === 0 ? '' : `, about ${duration(timeLeftMs)} to go`;
+  return `${basis === 'LISTED' ? '' : 'about '}${left}${time}`;
 }
 
-/** What delays it, as far as it is known. @param {PurgeRow} row @param {number} nowMs */
-function reasonOf(row, nowMs) {
-  const { phase, nextTimeMs, waitingSessions, nodes, takenUp } = row;
+/** What delays it, as far as it is known. @param {PurgeRow} row @param {PurgeStatus} purge @param {number} nowMs */
+function reasonOf(row, purge, nowMs) {
+  const { stream, waitingNodeIds: nodes, takenUp } = row;
+  const { phase, waitingSessions, lastError, attempts } = purge;
+  const nextTimeMs =
+    (phase === 'WAITING' ? stream.purgeAfterMs : (row.waitEndTimeMs ?? purge.nextAttemptTimeMs)) ?? 0;
   const next =
     nextTimeMs > nowMs
       ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
       : 'now';
-  if (row.isHeld) return 'The purge waits until an admin releases the hold';
-  if (row.pause !== null) return pauseText('Paused', row.pause, nowMs);
-  if (row.awaitsApproval) return 'Waits for the approval of an admin';
-  if (phase === 'WAITING') return row.lastError === '' ? ['begins ', next] : withCommands(row.lastError);
+  const pause = ownPause(purge);
+  if (stream.hold) return 'The purge waits until an admin releases the hold';
+  if (pause) return pauseText('Paused', pause, nowMs);
+  if (purge.awaitsApproval) return 'Waits for the approval of an admin';
+  if (phase === 'WAITING') return lastError === '' ? ['begins ', next] : withCommands(lastError);
   if (takenUp.length > 0) {
-    const seen = takenUp.map(({ id, lastSeenTimeMs }) => `${id} at ${clockTime(lastSeenTimeMs)}`).join(', ');
+    const seen = takenUp
+      .map(({ nodeId, lastSeenTimeMs = 0 }) => `${nodeId} at ${clockTime(lastSeenTimeMs)}`)
+      .join(', ');
     return `Clients still send to it, last seen on ${seen}`;
   }
   if (waitingSessions > 0) {
     const names = nodes
-      .map(({ id, isSilent, hasFailedUpload }) => {
-        if (isSilent) return `${id} (down or silent)`;
-        return hasFailedUpload ? `${id} (failed upload)` : id;
+      .map((id) => {
+        if (row.silentNodeIds.includes(id)) return `${id} (down or silent)`;
+        return row.unsettledNodeIds.includes(id) ? `${id} (failed upload)` : id;
       })
       .join(', ');
     const more = waitingSessions > nodes.length ? ` and ${count(waitingSessions - nodes.length)} more` : '';
@@ -173,10 +187,8 @@ function reasonOf(row, nowMs) {
   if (phase === 'PAUSED') return 'Waits until all purges are resumed';
   if (phase === 'VERIFYING') return 'Checks that no object is left';
   if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';
-  const cause = [row.blockedReason === '' ? '' : sentence(row.blockedReason), row.lastError].filter(
-    (text) => text !== '',
-  );
+  const cause = [sentence(row.blockedLabel), lastError].filter((text) => text !== '');
   // The last look comes before the first attempt.
-  const tries = row.attempts === 0 ? 'next check ' : `${counted(row.attempts, 'attempt')}, next `;
+  const tries = attempts === 0 ? 'next check ' : `${counted(attempts, 'attempt')}, next `;
   return [withCommands(cause.join(': ')), h('small', {}, tries, next)];
 }

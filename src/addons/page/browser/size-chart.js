@@ -5,7 +5,7 @@
 import { bytes, counted, exactTime } from './format.js';
 import { h } from './elements.js';
 
-/** @import { SizePoint } from '../status-document.js' */
+/** @import { UsagePoint } from '../../../generated/plain-types.js' */
 
 const TICK_HOUR_MS = 3_600_000;
 const TICK_DAY_MS = 24 * TICK_HOUR_MS;
@@ -15,17 +15,19 @@ const TIME_STEPS = [1, 3, 6, 12, 24, 48, 168, 336, 672, 2_184, 4_368, 8_736];
 const TIME_TICKS_MAX = 5;
 const BYTE_STEPS_MAX = 4;
 
-/** `points`: oldest first. @param {string} title @param {readonly SizePoint[]} points */
+/** `points`: oldest first. @param {string} title @param {readonly UsagePoint[]} points */
 export function sizeChart(title, points) {
   const [first, last] = [points[0], points.at(-1)];
   if (first === undefined || last === undefined || first.timeMs === last.timeMs)
     return h('p', { class: 'empty' }, 'A chart follows after the second scan.');
-  const levels = byteTicks(Math.max(...points.map((point) => point.bytes)));
+  const levels = byteTicks(Math.max(...points.map((point) => point.byteCount)));
   /** @param {number} timeMs */
   const x = (timeMs) => (100 * (timeMs - first.timeMs)) / (last.timeMs - first.timeMs);
   /** @param {number} value */
   const y = (value) => 100 - (100 * value) / (levels.at(-1) ?? 1);
-  const line = points.map((point) => `${x(point.timeMs).toFixed(2)},${y(point.bytes).toFixed(2)}`).join(' L');
+  const line = points
+    .map((point) => `${x(point.timeMs).toFixed(2)},${y(point.byteCount).toFixed(2)}`)
+    .join(' L');
   const label = `${title}: from ${pointText(first)} to ${pointText(last)}`;
   return h(
     'div',
@@ -44,7 +46,7 @@ export function sizeChart(title, points) {
       points.map((point, at) => {
         const from = x((point.timeMs + (points[at - 1] ?? point).timeMs) / 2);
         const to = x((point.timeMs + (points[at + 1] ?? point).timeMs) / 2);
-        const tip = h('title', {}, `${pointText(point)}, ${counted(point.objects, 'object')}`);
+        const tip = h('title', {}, `${pointText(point)}, ${counted(point.objectCount, 'object')}`);
         return h('rect', { class: 'point', x: from, width: to - from, y: 0, height: 100 }, tip);
       }),
     ),
@@ -61,9 +63,9 @@ function tick(percent, text) {
   return h('span', { style: { '--at': `${percent.toFixed(2)}%` } }, text);
 }
 
-/** @param {SizePoint} point */
+/** @param {UsagePoint} point */
 function pointText(point) {
-  return `${bytes(point.bytes)} at ${exactTime(point.timeMs)}`;
+  return `${bytes(point.byteCount)} at ${exactTime(point.timeMs)}`;
 }
 
 /** From 0 to at least `highest`, in steps that are round numbers of one unit. @param {number} highest */

@@ -1,22 +1,24 @@
 /** Storage use on the front page: its history, what it consists of, and the damaged streams. */
-import { bytes, count, counted, DAY_MS, duration, exactTime, growth } from './format.js';
-import { facts, h, prose, section, streamLink } from './elements.js';
+import { bytes, count, counted, DAY_MS, growth } from './format.js';
+import { facts, h, prose, section, streamLink, timeAgo } from './elements.js';
 import { sizeChart } from './size-chart.js';
 
-/** @import { ScanPart, Size, Trend, UsageOverview } from '../status-document.js' */
+/** @import { Amount, StoredAmount, StreamUsage, UsageTotals } from '../../../generated/plain-types.js' */
+/** @import { Usage } from '../status-document.js' */
 
-/** @param {UsageOverview | undefined} overview @param {boolean} isLimited @param {number} nowMs */
-export function storageSection(overview, isLimited, nowMs) {
-  if (overview === undefined) return null;
-  const { scan, totals, damaged } = overview;
+/** @param {Usage | undefined} usage @param {boolean} isLimited @param {number} nowMs */
+export function storageSection(usage, isLimited, nowMs) {
+  if (usage === undefined) return null;
+  const { problem, totals, uncounted, streams: damaged } = usage;
   const title = isLimited ? 'Storage of your streams' : 'Storage';
-  if (totals === null) return section('storage', title, '', withoutSizes(scan));
+  if (totals === undefined) return section('storage', title, '', withoutSizes(usage));
   const more = totals.damagedStreams - damaged.length;
+  const oldVersions = sumOf([totals.live, totals.deleted].map(oldVersionsOf));
   return section(
     'storage',
     title,
-    scanAge(scan, nowMs),
-    scan.problem !== '' && h('p', { class: 'hint warning' }, prose(scan.problem)),
+    scanAge(usage, nowMs),
+    problem !== '' && h('p', { class: 'hint warning' }, prose(problem)),
     h(
       'div',
       { class: 'chart-and-facts' },
@@ -24,18 +26,18 @@ export function storageSection(overview, isLimited, nowMs) {
       facts([
         ['Live streams', sizeText(totals.live)],
         ['To be purged', sizeText(totals.willFree)],
-        totals.oldVersions.objects > 0 && ['Old versions', `${sizeText(totals.oldVersions)}, included above`],
+        oldVersions.objectCount > 0 && ['Old versions', `${sizeText(oldVersions)}, included above`],
         ['Growth', trendText(totals)],
-        totals.unknown.objects > 0 && ['Not adopted', sizeText(totals.unknown)],
-        totals.internal.objects > 0 && ["Parseable's own", sizeText(totals.internal)],
+        totals.unknown.objectCount > 0 && ['Not adopted', sizeText(totals.unknown)],
+        totals.internal.objectCount > 0 && ["Parseable's own", sizeText(totals.internal)],
         totals.partlyCheckedStreams > 0 && [
           'Not fully compared',
           counted(totals.partlyCheckedStreams, 'stream'),
         ],
-        ['Residue', totals.residue.objects > 0 ? sizeText(totals.residue) : 'None older than a day'],
+        ['Residue', totals.residue.objectCount > 0 ? sizeText(totals.residue) : 'None older than a day'],
       ]),
     ),
-    totals.uncounted !== '' && h('p', { class: 'hint' }, uncountedNote(totals.uncounted)),
+    uncounted !== '' && h('p', { class: 'hint' }, uncountedNote(uncounted)),
     damaged.length > 0 &&
       h(
         'p',
@@ -52,36 +54,63 @@ export function uncountedNote(uncounted) {
   return prose(`Not counted: ${uncounted}`);
 }
 
-/** Why there are no sizes at all. @param {ScanPart} scan */
-export function withoutSizes({ problem, isRunning, isRegular }) {
-  const first = isRegular ? 'No scan has ended yet.' : 'Regular scans are switched off.';
-  const state = isRunning
+/** Why there are no sizes at all. @param {Usage} usage */
+export function withoutSizes(usage) {
+  const first = usage.scans?.intervalMs ? 'No scan has ended yet.' : 'Regular scans are switched off.';
+  const state = isScanning(usage)
     ? 'Sizes follow when the scan has ended.'
     : `${first} An operator can start one with 'sexton usage --scan'.`;
-  return h('p', { class: 'empty' }, prose(problem || state));
+  return h('p', { class: 'empty' }, prose(usage.problem || state));
 }
 
-/** Older than two intervals, and than two days if scans are frequent or switched off. @param {ScanPart} scan @param {number} nowMs */
-export function isOld({ endTimeMs, intervalMs }, nowMs) {
-  return nowMs - endTimeMs > 2 * Math.max(intervalMs, DAY_MS);
+/** @param {Usage} usage */
+export function isScanning({ scans }) {
+  return scans?.running !== undefined || scans?.loading === true;
 }
 
-/** @param {ScanPart} scan @param {number} nowMs */
-export function scanAge({ endTimeMs, isRunning, isRegular }, nowMs) {
-  const rest = isRunning ? ', another scan runs' : isRegular ? '' : ', regular scans are switched off';
-  return (
-    endTimeMs > 0 &&
-    h('span', { title: exactTime(endTimeMs) }, `scanned ${duration(nowMs - endTimeMs)} ago${rest}`)
-  );
+/** The time since the last scan ended. @param {Usage} usage @param {number} nowMs */
+export function scanAgeMs({ scans }, nowMs) {
+  return nowMs - (scans?.last?.endTimeMs ?? 0);
 }
 
-/** @param {Size} size */
+/** Older than two intervals, and than two days if scans are frequent or switched off. @param {Usage} usage @param {number} nowMs */
+export function isOld(usage, nowMs) {
+  return scanAgeMs(usage, nowMs) > 2 * Math.max(usage.scans?.intervalMs ?? 0, DAY_MS);
+}
+
+/** @param {Usage} usage @param {number} nowMs */
+export function scanAge(usage, nowMs) {
+  const { last, intervalMs } = usage.scans ?? {};
+  const rest = isScanning(usage)
+    ? ', another scan runs'
+    : intervalMs
+      ? ''
+      : ', regular scans are switched off';
+  return last && ['scanned ', timeAgo(last.endTimeMs, nowMs), rest];
+}
+
+/** @param {readonly Amount[]} amounts @returns {Amount} */
+export function sumOf(amounts) {
+  return {
+    objectCount: amounts.reduce((sum, each) => sum + each.objectCount, 0),
+    byteCount: amounts.reduce((sum, each) => sum + each.byteCount, 0),
+  };
+}
+
+/** @param {StoredAmount} stored @returns {Amount} */
+export function oldVersionsOf(stored) {
+  return { objectCount: stored.oldVersionCount, byteCount: stored.oldVersionBytes };
+}
+
+/** @param {Amount} size */
 export function sizeText(size) {
-  return size.objects === 0 ? 'nothing' : `${bytes(size.bytes)}, ${counted(size.objects, 'object')}`;
+  return size.objectCount === 0
+    ? 'nothing'
+    : `${bytes(size.byteCount)}, ${counted(size.objectCount, 'object')}`;
 }
 
-/** @param {Trend} trend */
-export function trendText({ week, month }) {
-  if (week === null || month === null) return 'not known yet';
+/** @param {UsageTotals | StreamUsage} usage */
+export function trendText({ growthWeek: week, growthMonth: month }) {
+  if (week === undefined || month === undefined) return 'not known yet';
   return [...new Set([week, month].map((each) => growth(each)))].map((text) => h('div', {}, text));
 }

@@ -1,17 +1,18 @@
 /** The object store as the leader uses it, and the sessions of ingest nodes. */
-import { count, counted, duration, exactTime, milliseconds, offset } from './format.js';
-import { facts, h, prose, section, table } from './elements.js';
+import { count, counted, duration, milliseconds, offset } from './format.js';
+import { facts, h, prose, section, table, timeAgo } from './elements.js';
 
 /** @import { StatusDocument } from '../status-document.js' */
 
 /** @param {StatusDocument} status */
 export function storeSection({ leader, timeMs }) {
-  if (leader === null) return null;
-  const { store } = leader;
-  const { concurrencyLimit, concurrencyMax, requestsPerSecondMax, probeTimeMs } = store;
+  if (leader === undefined) return null;
+  const store = leader.objectStore;
+  const { load, clock, probeTimeMs } = store;
+  const { concurrencyLimit, concurrencyMax, requestsPerSecondMax, quietMs = 0 } = load;
   /** @type {[string, import('./elements.js').Child][]} */
   const all = [
-    ['In flight', `${counted(store.requestsInFlight, 'request')}, ${count(store.requestsWaiting)} waiting`],
+    ['In flight', `${counted(load.requestsInFlight, 'request')}, ${count(load.requestsWaiting)} waiting`],
     [
       'Limit now',
       concurrencyMax === 0
@@ -20,33 +21,26 @@ export function storeSection({ leader, timeMs }) {
     ],
     [
       'Rate',
-      `${store.requestsPerSecond.toFixed(1)} requests/s${requestsPerSecondMax === 0 ? '' : `, at most ${count(requestsPerSecondMax)}`}`,
+      `${load.requestsPerSecond.toFixed(1)} requests/s${requestsPerSecondMax === 0 ? '' : `, at most ${count(requestsPerSecondMax)}`}`,
     ],
-    ['Throttled', store.throttledTotal === 0 ? 'never' : counted(store.throttledTotal, 'time')],
+    ['Throttled', load.throttledTotal === 0 ? 'never' : counted(load.throttledTotal, 'time')],
     [
       'Batches',
-      store.deleteBatchMax === 0 ? 'not known yet' : `up to ${counted(store.deleteBatchMax, 'object')}`,
+      store.deleteBatchLimit === 0 ? 'not known yet' : `up to ${counted(store.deleteBatchLimit, 'object')}`,
     ],
     [
       'Versions',
-      probeTimeMs === 0
+      probeTimeMs === undefined
         ? 'not known yet'
-        : store.isVersioned
+        : store.versioned
           ? 'kept by the bucket, and purged too'
           : 'not kept',
     ],
     [
       'Clock',
-      store.clockOffsetMs === null
-        ? 'not known'
-        : `${offset(store.clockOffsetMs)} ± ${milliseconds(store.clockErrorMs)}`,
+      clock === undefined ? 'not known' : `${offset(clock.offsetMs)} ± ${milliseconds(clock.errorMs)}`,
     ],
-    [
-      'Last tested',
-      probeTimeMs === 0
-        ? 'not yet'
-        : h('span', { title: exactTime(probeTimeMs) }, `${duration(timeMs - probeTimeMs)} ago`),
-    ],
+    ['Last tested', probeTimeMs === undefined ? 'not yet' : timeAgo(probeTimeMs, timeMs)],
   ];
   return section(
     'store',
@@ -54,25 +48,21 @@ export function storeSection({ leader, timeMs }) {
     store.problem === '' ? 'ready' : '',
     h('p', { class: 'where' }, h('code', {}, store.description)),
     store.problem !== '' && h('p', { class: 'hint serious' }, prose(store.problem)),
-    store.quietMs > 0 &&
-      h(
-        'p',
-        { class: 'hint warning' },
-        `The store asked for a pause: no request for ${duration(store.quietMs)}.`,
-      ),
+    quietMs > 0 &&
+      h('p', { class: 'hint warning' }, `The store asked for a pause: no request for ${duration(quietMs)}.`),
     facts(all),
   );
 }
 
 /** @param {StatusDocument} status */
 export function sessionSection({ leader, isLimited, timeMs }) {
-  if (leader === null || isLimited) return null;
-  const { open, rows } = leader.sessions;
-  if (rows === null) {
+  if (leader === undefined || isLimited) return null;
+  const { openSessions: open, sessions: rows } = leader;
+  if (rows === undefined) {
     const text = 'The leader is new, and does not know the sessions yet.';
     return section('sessions', 'Ingest sessions', '', h('p', { class: 'empty' }, text));
   }
-  const hidden = open - rows.filter(({ isOpen }) => isOpen).length;
+  const hidden = open - rows.filter(({ state }) => state === 'OPEN').length;
   return section(
     'sessions',
     'Ingest sessions',
@@ -83,12 +73,12 @@ export function sessionSection({ leader, isLimited, timeMs }) {
           'Ingest sessions',
           ['Node', 'Delays', { title: 'Lease', class: 'number' }],
           rows.map((row) => ({
-            key: row.id,
+            key: row.sessionId,
             class: row.waitingPurges > 0 ? 'delays' : undefined,
             cells: [
               h(
                 'span',
-                { title: `session ${row.id}, for ${duration(timeMs - row.openTimeMs)}` },
+                { title: `session ${row.sessionId}, for ${duration(timeMs - (row.openTimeMs ?? 0))}` },
                 nameParts(row.nodeId),
                 row.isNodeDown && h('small', {}, h('span', { class: 'hint warning' }, 'down or unusable')),
               ),
@@ -97,9 +87,9 @@ export function sessionSection({ leader, isLimited, timeMs }) {
                 row.takenUpStreams > 0 &&
                   h('small', {}, `receives for ${counted(row.takenUpStreams, 'deleted stream')}`),
               ],
-              row.isOpen
-                ? duration(row.leaseMs)
-                : ['expired', h('small', {}, `ends in ${duration(row.leaseMs)}`)],
+              row.state === 'OPEN'
+                ? duration(row.leaseRemainingMs ?? 0)
+                : ['expired', h('small', {}, `ends in ${duration(row.leaseRemainingMs ?? 0)}`)],
             ],
           })),
         ),

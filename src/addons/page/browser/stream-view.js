@@ -1,14 +1,15 @@
 /** The view of one stream: its size over time, what the last scan found in it, its purge, its record, and the receipts of its name. */
 import { alarmNote } from './alarms.js';
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { facts, h, prose, section, streamLink, table } from './elements.js';
+import { facts, h, prose, section, streamLink, table, timeAgo } from './elements.js';
 import { obstacleOf, receiptTable } from './guards.js';
-import { pauseText, purgeList } from './purges.js';
+import { ownPause, pauseText, purgeList } from './purges.js';
 import { sizeChart } from './size-chart.js';
-import { scanAge, sizeText, trendText, withoutSizes } from './storage.js';
+import { oldVersionsOf, scanAge, sizeText, trendText, withoutSizes } from './storage.js';
 import { stateCell, whenCell } from './streams.js';
 
-/** @import { FindingRow, StatusDocument, StreamDetails, StreamFacts } from '../status-document.js' */
+/** @import { CheckFinding, Hold } from '../../../generated/plain-types.js' */
+/** @import { StatusDocument, StreamDetails, StreamFacts, Usage } from '../status-document.js' */
 /** @import { Resource } from './resource.js' */
 
 /**
@@ -20,6 +21,7 @@ import { stateCell, whenCell } from './streams.js';
 export function streamView(named, resource, status, frontAddress) {
   const value = resource.isOfOtherPath ? undefined : resource.value;
   const state = value?.stream?.state;
+  const pause = ownPause(value?.stream?.purge);
   const nowMs = status.timeMs;
   return [
     h(
@@ -31,18 +33,19 @@ export function streamView(named, resource, status, frontAddress) {
     ),
     alarmNote(status),
     resource.note('This view'),
-    value?.stream === null &&
+    value !== undefined &&
+      value.stream === undefined &&
       h('p', { key: 'gone', class: 'empty' }, 'The catalog has no such stream, or has forgotten it.'),
     ...(value?.stream?.holds ?? []).map((hold) => holdNote(hold, nowMs)),
-    value?.stream?.pause &&
-      h('p', { key: 'pause', class: 'hold' }, pauseText('Its purge was paused', value.stream.pause, nowMs)),
+    pause && h('p', { key: 'pause', class: 'hold' }, pauseText('Its purge was paused', pause, nowMs)),
     value !== undefined && [
       h(
         'div',
         { key: 'wide', class: 'wide' },
         ownPurgeSection(value, status),
         incarnationSection(value, status),
-        value.stream !== null && state !== 'PURGED' && [sizeSection(value, nowMs), findingSection(value)],
+        value.stream !== undefined &&
+          state !== 'PURGED' && [sizeSection(value.usage, nowMs), findingSection(value)],
         section(
           'receipts',
           'Receipts',
@@ -52,7 +55,8 @@ export function streamView(named, resource, status, frontAddress) {
           receiptTable(value.receipts, nowMs),
         ),
       ),
-      value.stream !== null && h('div', { key: 'side', class: 'side' }, recordSections(value.stream, nowMs)),
+      value.stream !== undefined &&
+        h('div', { key: 'side', class: 'side' }, recordSections(value.stream, nowMs)),
     ],
   ];
 }
@@ -60,7 +64,7 @@ export function streamView(named, resource, status, frontAddress) {
 /** The status has only the first purges, but those are the most recent figures. @param {StreamDetails | undefined} details @param {StatusDocument} status */
 export function purgeInStatus(details, { leader, leaderProblem }) {
   if (leaderProblem !== '') return undefined;
-  return leader?.purges.rows.find(({ incarnation }) => incarnation === details?.stream?.incarnation);
+  return leader?.pending.find(({ stream }) => stream.incarnation === details?.stream?.incarnation);
 }
 
 /** @param {StreamDetails} details @param {StatusDocument} status */
@@ -72,7 +76,7 @@ function ownPurgeSection(details, status) {
     'purge',
     'Purge',
     '',
-    purge === null
+    purge === undefined
       ? h('p', { class: 'empty' }, 'The leader has not reported the progress of this purge.')
       : purgeList([purge], status.timeMs),
     stream.state === 'DELETED' &&
@@ -97,9 +101,10 @@ function deadlineText(stream, status) {
   const stoppedMs = stream.graceLeftUnderHoldMs ?? 0;
   if (stoppedMs > 0)
     return `The clock is stopped while the stream is held. After the release, ${duration(stoppedMs)} of the grace period will remain.`;
-  const leftMs = stream.purgeAfterMs - status.timeMs;
+  const { purgeAfterMs = 0 } = stream;
+  const leftMs = purgeAfterMs - status.timeMs;
   const obstacle = obstacleOf(stream, status);
-  const when = `The grace period ${leftMs > 0 ? 'ends' : 'ended'} at ${exactTime(stream.purgeAfterMs)}`;
+  const when = `The grace period ${leftMs > 0 ? 'ends' : 'ended'} at ${exactTime(purgeAfterMs)}`;
   if (obstacle === undefined) return leftMs > 0 ? `${when}, in ${duration(leftMs)}.` : `${when}.`;
   const why = {
     held: 'the stream is held',
@@ -110,7 +115,7 @@ function deadlineText(stream, status) {
   return `${when}, but ${why[obstacle]}.`;
 }
 
-/** @param {StreamFacts['holds'][number]} hold @param {number} nowMs */
+/** @param {Hold} hold @param {number} nowMs */
 function holdNote({ reason, heldBy, holdTimeMs }, nowMs) {
   return h(
     'p',
@@ -148,25 +153,27 @@ function incarnationSection({ otherIncarnations, hasMoreIncarnations }, status) 
   );
 }
 
-/** @param {StreamDetails} details @param {number} nowMs */
-function sizeSection({ usage, scan }, nowMs) {
+/** @param {Usage} usage @param {number} nowMs */
+function sizeSection(usage, nowMs) {
+  const [measured] = usage.streams;
   const none = h('p', { class: 'empty' }, 'The last scan has no size for it: the stream is empty or newer.');
-  if (usage === null)
-    return section('size', 'Size', scanAge(scan, nowMs), scan.endTimeMs > 0 ? none : withoutSizes(scan));
+  if (measured === undefined)
+    return section('size', 'Size', scanAge(usage, nowMs), usage.scans?.last ? none : withoutSizes(usage));
+  const { stored, history, retentionDays } = measured;
   return section(
     'size',
     'Size',
-    scanAge(scan, nowMs),
-    scan.problem !== '' && h('p', { class: 'hint warning' }, prose(scan.problem)),
+    scanAge(usage, nowMs),
+    usage.problem !== '' && h('p', { class: 'hint warning' }, prose(usage.problem)),
     h(
       'div',
       { class: 'chart-and-facts' },
-      sizeChart('Size', usage.history),
+      sizeChart('Size', history),
       facts([
-        ['Stored', sizeText(usage)],
-        usage.oldVersions.objects > 0 && ['Old versions', sizeText(usage.oldVersions)],
-        ['Growth', trendText(usage)],
-        usage.retentionDays !== null && ['Retention', counted(usage.retentionDays, 'day')],
+        ['Stored', sizeText(stored)],
+        stored.oldVersionCount > 0 && ['Old versions', sizeText(oldVersionsOf(stored))],
+        ['Growth', trendText(measured)],
+        retentionDays !== undefined && ['Retention', counted(retentionDays, 'day')],
       ]),
     ),
   );
@@ -174,23 +181,26 @@ function sizeSection({ usage, scan }, nowMs) {
 
 /** @param {StreamDetails} details */
 function findingSection({ usage, stream }) {
-  if (usage === null || (stream?.state !== 'ACTIVE' && !usage.isDamaged)) return null;
-  const none = usage.isDamaged
+  const [measured] = usage.streams;
+  if (measured === undefined || (stream?.state !== 'ACTIVE' && !measured.damaged)) return null;
+  const { damaged, leftOut, findings } = measured;
+  const none = damaged
     ? 'The stream is damaged, but the scan has not kept the details.'
     : 'The last scan has no findings for this stream.';
   return section(
     'findings',
     'Findings',
     prose("'sexton check' shows the current state"),
-    usage.leftOut !== '' && h('p', { class: 'hint' }, `Left out: ${usage.leftOut}`),
-    usage.findings.length === 0 ? h('p', { class: 'empty' }, none) : usage.findings.map(findingCard),
+    leftOut !== '' && h('p', { class: 'hint' }, `Left out: ${leftOut}`),
+    findings.length === 0 ? h('p', { class: 'empty' }, none) : findings.map(findingCard),
   );
 }
 
-/** @param {FindingRow} finding */
+/** @param {CheckFinding} finding */
 function findingCard(finding) {
-  const { kind, isDamage, days, dayCount, files, objects } = finding;
-  const size = `${counted(objects, 'file')}, ${bytes(finding.bytes)}`;
+  const { kind, days, dayCount, files, objectCount } = finding;
+  const isDamage = finding.severity === 'DAMAGE';
+  const size = `${counted(objectCount, 'file')}, ${bytes(finding.byteCount)}`;
   return h(
     'article',
     { key: kind, class: isDamage ? 'finding damage' : 'finding' },
@@ -208,13 +218,17 @@ function findingCard(finding) {
       h(
         'details',
         {},
-        h('summary', {}, objects > files.length ? `Examples of ${size}` : size),
-        files.map(({ key, rows, note }) =>
+        h('summary', {}, objectCount > files.length ? `Examples of ${size}` : size),
+        files.map(({ key, rowCount, note }) =>
           h(
             'p',
             {},
             h('code', {}, key),
-            h('small', {}, [rows !== null && counted(rows, 'row'), note].filter(Boolean).join(', ')),
+            h(
+              'small',
+              {},
+              [rowCount !== undefined && counted(rowCount, 'row'), note].filter(Boolean).join(', '),
+            ),
           ),
         ),
       ),
@@ -223,7 +237,9 @@ function findingCard(finding) {
 
 /** @param {StreamFacts} stream @param {number} nowMs */
 function recordSections(stream, nowMs) {
-  const { labels, deleteTimeMs, deleteNote, lateEvents, purgeTimeMs } = stream;
+  const { deleteTimeMs, purgeTimeMs } = stream;
+  const { deleteNote = '', lateEvents } = stream.purge ?? {};
+  const labels = Object.entries(stream.labels);
   return [
     section(
       'record',
@@ -233,13 +249,13 @@ function recordSections(stream, nowMs) {
         ['Prefix', h('code', {}, stream.prefix)],
         ['Incarnation', String(stream.incarnation)],
         ['Created', whenAndWho(stream.createTimeMs, stream.createdBy, nowMs)],
-        deleteTimeMs > 0 && ['Deleted', whenAndWho(deleteTimeMs, stream.deletedBy, nowMs)],
+        deleteTimeMs !== undefined && ['Deleted', whenAndWho(deleteTimeMs, stream.deletedBy, nowMs)],
         deleteNote !== '' && ['Deleted for', h('bdi', {}, deleteNote)],
-        lateEvents !== null && [
+        lateEvents !== undefined && [
           'Latest event',
           whenAndWho(lateEvents.latestTimeMs, lateEvents.sender, nowMs),
         ],
-        purgeTimeMs > 0 && ['Purged', whenAndWho(purgeTimeMs, '', nowMs)],
+        purgeTimeMs !== undefined && ['Purged', timeAgo(purgeTimeMs, nowMs)],
       ]),
     ),
     section(
@@ -253,12 +269,7 @@ function recordSections(stream, nowMs) {
   ];
 }
 
-/** `principal` is '' if access control was off. @param {number} timeMs @param {string} principal @param {number} nowMs */
+/** `principal` is '' if access control was off. @param {number | undefined} timeMs @param {string} principal @param {number} nowMs */
 function whenAndWho(timeMs, principal, nowMs) {
-  return h(
-    'span',
-    { title: exactTime(timeMs) },
-    `${duration(nowMs - timeMs)} ago`,
-    principal !== '' && ` by ${principal}`,
-  );
+  return [timeAgo(timeMs, nowMs), principal !== '' && ` by ${principal}`];
 }

@@ -1,11 +1,12 @@
 /** The list of streams: by state, by a part of the name, one page at a time. It is read again after a change of the catalog or a scan. */
 import { keepListInHistory, listAddress, listInAddress, listInHistory, SORTS, STATES } from './address.js';
-import { bytes, count, counted, duration, exactTime, growth } from './format.js';
-import { h, section, streamLink, table } from './elements.js';
+import { bytes, count, counted, duration, exactTime, growth, sentence } from './format.js';
+import { h, section, streamLink, table, timeAgo } from './elements.js';
 import { obstacleOf } from './guards.js';
 import { Resource } from './resource.js';
 
-/** @import { SizedList, SizedRow, StatusDocument, StreamList, StreamRow, StreamStateName } from '../status-document.js' */
+/** @import { Stream } from '../../../generated/plain-types.js' */
+/** @import { StatusDocument, StreamList, StreamRow } from '../status-document.js' */
 /** @import { ListChoice } from './address.js' */
 /** @import { Ask } from './resource.js' */
 
@@ -27,7 +28,7 @@ export class StreamBrowser {
   #typing;
   /** The last choice was that of a page. */
   #isTurning = false;
-  /** @type {Resource<SizedList>} */
+  /** @type {Resource<StreamList>} */
   #list;
   #changed;
 
@@ -61,7 +62,7 @@ export class StreamBrowser {
   view(status) {
     const list = this.#list.value;
     // The counts are those of the whole cluster.
-    const counts = status.isLimited ? undefined : status.leader?.streams;
+    const counts = status.isLimited ? undefined : status.leader?.streamCounts;
     const all = counts === undefined ? undefined : Object.values(counts).reduce((sum, each) => sum + each, 0);
     return section(
       'streams',
@@ -82,9 +83,9 @@ export class StreamBrowser {
                 'aria-pressed': String(state === this.#choice.state),
                 onclick: () => this.#choose({ state }),
               },
-              state === '' ? 'All' : titleOf(state),
+              state === '' ? 'All' : sentence(state),
               ' ',
-              counts !== undefined && h('span', {}, count(state === '' ? (all ?? 0) : counts[state])),
+              counts !== undefined && h('span', {}, count((state === '' ? all : counts[state]) ?? 0)),
             ),
           ),
         ),
@@ -191,23 +192,23 @@ export class StreamBrowser {
   }
 }
 
-/** @param {SizedRow} row @param {StatusDocument} status */
+/** @param {StreamRow} row @param {StatusDocument} status */
 function streamCells(row, status) {
   const { usage } = row;
   return [
-    [streamLink(row), usage?.isDamaged === true && [' ', h('span', { class: 'damaged' }, 'damaged')]],
+    [streamLink(row), usage?.damaged === true && [' ', h('span', { class: 'damaged' }, 'damaged')]],
     stateCell(row, status),
-    usage === null ? '-' : bytes(usage.bytes),
-    usage === null ? '-' : count(usage.objects),
-    usage?.week ? growth(usage.week, 7) : '-',
+    usage === undefined ? '-' : bytes(usage.stored.byteCount),
+    usage === undefined ? '-' : count(usage.stored.objectCount),
+    usage?.growthWeek ? growth(usage.growthWeek, 7) : '-',
     whenCell(row, status),
   ];
 }
 
-/** @param {StreamRow} row @param {StatusDocument} status */
+/** @param {Stream} row @param {StatusDocument} status */
 export function stateCell(row, status) {
   const obstacle = obstacleOf(row, status);
-  const title = titleOf(row.state);
+  const title = sentence(row.state);
   if (obstacle === 'held' || obstacle === 'paused')
     return h('span', { class: 'state held' }, `${title} (${obstacle})`);
   return h(
@@ -217,28 +218,16 @@ export function stateCell(row, status) {
   );
 }
 
-/** @param {StreamRow} row @param {StatusDocument} status */
+/** @param {Stream} row @param {StatusDocument} status */
 export function whenCell(row, status) {
   const nowMs = status.timeMs;
-  const { state, createTimeMs, deleteTimeMs, purgeAfterMs, purgeTimeMs } = row;
-  /** @param {string} what @param {number} timeMs */
-  const since = (what, timeMs) =>
-    h('span', { title: exactTime(timeMs) }, `${what} ${duration(nowMs - timeMs)} ago`);
-  const when = {
-    ACTIVE: () => since('created', createTimeMs),
-    DELETED: () =>
-      purgeAfterMs > nowMs
-        ? h('span', { title: exactTime(purgeAfterMs) }, `purge in ${duration(purgeAfterMs - nowMs)}`)
-        : since('due', purgeAfterMs),
-    PURGING: () => since('deleted', deleteTimeMs),
-    PURGED: () => since('purged', purgeTimeMs),
-  };
+  const { state, createTimeMs, deleteTimeMs, purgeAfterMs = 0, purgeTimeMs } = row;
+  if (state === 'ACTIVE') return ['created ', timeAgo(createTimeMs, nowMs)];
+  if (state === 'PURGED') return ['purged ', timeAgo(purgeTimeMs, nowMs)];
   const obstacle = obstacleOf(row, status);
-  if (obstacle === undefined || state !== 'DELETED') return when[state]();
-  return obstacle === 'waits for approval' ? obstacle : since('deleted', deleteTimeMs);
-}
-
-/** @param {StreamStateName} state */
-function titleOf(state) {
-  return state.charAt(0) + state.slice(1).toLowerCase();
+  if (obstacle === 'waits for approval') return obstacle;
+  if (state !== 'DELETED' || obstacle !== undefined) return ['deleted ', timeAgo(deleteTimeMs, nowMs)];
+  return purgeAfterMs > nowMs
+    ? h('span', { title: exactTime(purgeAfterMs) }, `purge in ${duration(purgeAfterMs - nowMs)}`)
+    : ['due ', timeAgo(purgeAfterMs, nowMs)];
 }

@@ -1,10 +1,12 @@
 /** The head of the page: what is stored, what is destroyed next, what needs attention, and how old the data are. */
 import { alarmsOf, severityOf } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, STALE_MS } from './format.js';
-import { h, streamLink } from './elements.js';
-import { isOld, uncountedNote } from './storage.js';
+import { h, streamLink, timeAgo } from './elements.js';
+import { isUnreachable } from './members.js';
+import { isOld, isScanning, scanAgeMs, sumOf, uncountedNote } from './storage.js';
 
-/** @import { LeaderPart, NextPurgeRow, StatusDocument, UsageOverview } from '../status-document.js' */
+/** @import { Stream } from '../../../generated/plain-types.js' */
+/** @import { LeaderPart, StatusDocument, Usage } from '../status-document.js' */
 /** @import { Child } from './elements.js' */
 
 /** @typedef {{ value: Child, look?: string, sentences: Child[] }} Figure */
@@ -37,7 +39,9 @@ export function pageHeader(status, link) {
 
 /** @param {StatusDocument} status */
 function leaderName({ leader, leaderProblem }) {
-  return leader === null || leaderProblem !== '' ? 'no leader answers' : `member ${leader.memberId} leads`;
+  return leader === undefined || leaderProblem !== ''
+    ? 'no leader answers'
+    : `member ${leader.leader.memberId} leads`;
 }
 
 /** @param {StatusDocument} status */
@@ -50,7 +54,7 @@ function alarmCount(status) {
 export function ageNote({ leader, leaderProblem, timeMs }) {
   if (leaderProblem === '') return null;
   const text =
-    leader === null
+    leader === undefined
       ? 'Members and streams are what this node knows. Purges, sessions and the object store are unknown until a leader answers.'
       : `Members and streams are current, as this node knows them. The rest is from ${clockTime(leader.asOfTimeMs)}, ${duration(timeMs - leader.asOfTimeMs)} ago.`;
   return h('p', { key: 'age', class: 'age' }, text);
@@ -58,12 +62,12 @@ export function ageNote({ leader, leaderProblem, timeMs }) {
 
 /** How old the node's own reading of its catalog is. @param {StatusDocument} status */
 export function catalogAgeNote({ guards, guardsTimeMs, timeMs }) {
-  if (guards === null || timeMs - guardsTimeMs <= STALE_MS) return null;
+  if (guards === undefined || timeMs - guardsTimeMs <= STALE_MS) return null;
   const text = `Streams, holds, pauses and receipts are from ${duration(timeMs - guardsTimeMs)} ago.`;
   return h('p', { key: 'catalog age', class: 'age' }, text);
 }
 
-/** @param {StatusDocument} status @param {UsageOverview | undefined} usage @param {boolean} isLive */
+/** @param {StatusDocument} status @param {Usage | undefined} usage @param {boolean} isLive */
 export function figures(status, usage, isLive) {
   /** @type {[string, Figure][]} */
   const all = [
@@ -95,39 +99,40 @@ function notKnown(...sentences) {
   return { value: 'Not known', look: 'unknown', sentences };
 }
 
-/** @param {UsageOverview | undefined} usage @param {number} nowMs @returns {Figure} */
+/** @param {Usage | undefined} usage @param {number} nowMs @returns {Figure} */
 function storedFigure(usage, nowMs) {
   if (usage === undefined) return notKnown('The sizes have not arrived yet.');
-  const { scan, totals } = usage;
-  if (totals === null) {
-    if (scan.problem !== '') return notKnown('No results of a scan are available.');
-    return notKnown(scan.isRunning ? 'The results of a scan are on their way.' : 'No scan has ended yet.');
+  const { scans, problem, totals, uncounted } = usage;
+  if (totals === undefined) {
+    if (problem !== '') return notKnown('No results of a scan are available.');
+    return notKnown(isScanning(usage) ? 'The results of a scan are on their way.' : 'No scan has ended yet.');
   }
-  const { stored } = totals;
+  const stored = sumOf([totals.live, totals.deleted, totals.unknown, totals.internal, totals.residue]);
+  const isPartial = Boolean(scans?.last?.incompleteReason);
   return {
-    value: `${scan.isPartial || totals.uncounted !== '' ? 'At least ' : ''}${bytes(stored.bytes)}`,
+    value: `${isPartial || uncounted !== '' ? 'At least ' : ''}${bytes(stored.byteCount)}`,
     sentences: [
-      h(
-        'span',
-        { title: exactTime(scan.endTimeMs) },
-        `${scan.isPartial ? 'An incomplete' : 'A'} scan counted ${counted(stored.objects, 'object')} ${duration(nowMs - scan.endTimeMs)} ago. Those purged since are left out.`,
-      ),
-      isOld(scan, nowMs) && h('span', { class: 'warning' }, 'The size may have changed much since then.'),
+      [
+        `${isPartial ? 'An incomplete' : 'A'} scan counted ${counted(stored.objectCount, 'object')} `,
+        timeAgo(scans?.last?.endTimeMs, nowMs),
+        '. Those purged since are left out.',
+      ],
+      isOld(usage, nowMs) && h('span', { class: 'warning' }, 'The size may have changed much since then.'),
     ],
   };
 }
 
 /** @param {StatusDocument} status @param {boolean} isLive @returns {Figure} */
 function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive) {
-  if (leader === null) return notKnown('Only a leader knows it.');
-  const { next, rows, hasMore } = leader.purges;
+  if (leader === undefined) return notKnown('Only a leader knows it.');
+  const { nextPurge: next, pending: rows, hasMorePending: hasMore } = leader;
   if (leaderProblem !== '' || !isLive) {
     const then = clockTime(leader.asOfTimeMs);
     return notKnown(
       next?.stream ? `At ${then} it was ${qualified(next.stream)}.` : `The last answer is from ${then}.`,
     );
   }
-  if (leader.streams.DELETED + leader.streams.PURGING === 0)
+  if (!leader.streamCounts.DELETED && !leader.streamCounts.PURGING)
     return { value: 'Nothing', sentences: ['No stream waits for a purge.'] };
   if (guards?.areAllPurgesPaused)
     return {
@@ -139,9 +144,9 @@ function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive
     };
   const underWay = underWayFigure(leader, timeMs);
   if (underWay !== undefined) return underWay;
-  if (next?.stream === null)
-    return { value: 'Nothing', sentences: ['Every deleted stream is held, paused or waits for approval.'] };
-  if (next !== null) {
+  if (next !== undefined) {
+    if (next.stream === undefined)
+      return { value: 'Nothing', sentences: ['Every deleted stream is held, paused or waits for approval.'] };
     const more = next.streamCount - 1;
     const { value, sentences } = purgeFigure(next.stream, leader, timeMs);
     return {
@@ -152,11 +157,12 @@ function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive
   if (!isLimited)
     return notKnown('The leader has not reported which purge is next. The list of purges is below.');
   // The cluster's next purge is hidden from this viewer. The rows are its own, in the order of their deadlines.
-  const pending = rows.filter(({ phase, awaitsApproval }) => phase !== 'PAUSED' && !awaitsApproval);
-  const own = pending.find(({ phase }) => phase !== 'BLOCKED') ?? pending[0];
+  const pending = rows
+    .map(({ stream }) => stream)
+    .filter(({ purge }) => purge?.phase !== 'PAUSED' && !purge?.awaitsApproval);
+  const own = pending.find(({ purge }) => purge?.phase !== 'BLOCKED') ?? pending[0];
   if (own !== undefined) {
-    const purgeAfterMs = own.phase === 'WAITING' ? own.nextTimeMs : null;
-    const { value, sentences } = purgeFigure({ ...own, purgeAfterMs }, leader, timeMs);
+    const { value, sentences } = purgeFigure(own, leader, timeMs);
     return { value, sentences: ['It is the next of your streams.', ...sentences] };
   }
   return hasMore
@@ -169,11 +175,11 @@ function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive
 
 /** A purge that is under way comes first, but must not hide the stream that can still be saved. @param {LeaderPart} leader @param {number} nowMs @returns {Figure | undefined} */
 function underWayFigure(leader, nowMs) {
-  const { rows, hasMore, next } = leader.purges;
-  const [first, ...others] = rows.filter(({ phase }) => UNDER_WAY.has(phase));
+  const { pending, hasMorePending: hasMore, nextPurge: next } = leader;
+  const [first, ...others] = pending.map(({ stream }) => stream).filter(isUnderWay);
   if (first === undefined) return undefined;
-  const { value, sentences } = purgeFigure({ ...first, purgeAfterMs: null }, leader, nowMs);
-  const leftMs = (next?.stream?.purgeAfterMs ?? 0) - nowMs;
+  const { value, sentences } = purgeFigure(first, leader, nowMs);
+  const leftMs = next?.stream ? graceLeftMs(next.stream, nowMs) : 0;
   return {
     value,
     sentences: [
@@ -190,37 +196,52 @@ function underWayFigure(leader, nowMs) {
   };
 }
 
-/** When, how much, and on whose order. @param {NextPurgeRow} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
-function purgeFigure(stream, { purges: { rows, stopMessage } }, nowMs) {
-  const { purgeAfterMs, deletedBy, incarnation } = stream;
-  const row = rows.find((each) => each.incarnation === incarnation);
-  const isWaiting = purgeAfterMs !== null && purgeAfterMs > nowMs;
-  const when = isWaiting
-    ? h(
-        'span',
-        { title: exactTime(purgeAfterMs) },
-        `It can be undeleted for another ${duration(purgeAfterMs - nowMs)}.`,
-      )
-    : `Its grace period is over${row && UNDER_WAY.has(row.phase) ? ', and its purge is under way' : ''}.`;
+/** @param {Stream} stream */
+function isUnderWay({ purge }) {
+  return purge !== undefined && UNDER_WAY.has(purge.phase);
+}
+
+/** At most 0 if it is over. @param {Stream} stream @param {number} nowMs */
+function graceLeftMs({ state, purgeAfterMs = 0 }, nowMs) {
+  return state === 'DELETED' ? purgeAfterMs - nowMs : 0;
+}
+
+/** When, how much, and on whose order. @param {Stream} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
+function purgeFigure(stream, { pending, purges: { stopMessage } }, nowMs) {
+  const { deletedBy, incarnation } = stream;
+  const row = pending.find((each) => each.stream.incarnation === incarnation);
+  const leftMs = graceLeftMs(stream, nowMs);
+  const when =
+    leftMs > 0
+      ? h(
+          'span',
+          { title: exactTime(nowMs + leftMs) },
+          `It can be undeleted for another ${duration(leftMs)}.`,
+        )
+      : `Its grace period is over${row && isUnderWay(row.stream) ? ', and its purge is under way' : ''}.`;
   return {
     value: streamLink(stream),
     sentences: [
       when,
-      row?.phase === 'BLOCKED' && 'Its purge is blocked.',
-      row?.willFree && row.willFree.bytes > 0 && `Its purge frees about ${bytes(row.willFree.bytes)}.`,
+      row?.stream.purge?.phase === 'BLOCKED' && 'Its purge is blocked.',
+      row?.willFree &&
+        row.willFree.byteCount > 0 &&
+        `Its purge frees about ${bytes(row.willFree.byteCount)}.`,
       deletedBy !== '' && `It was deleted by ${deletedBy}.`,
       stopMessage !== '' && 'At present no purge runs.',
     ],
   };
 }
 
-/** "Nothing" needs both a status without alarms and a recent, complete scan. @param {StatusDocument} status @param {UsageOverview | undefined} usage @param {boolean} isLive @returns {Figure} */
+/** "Nothing" needs both a status without alarms and a recent, complete scan. @param {StatusDocument} status @param {Usage | undefined} usage @param {boolean} isLive @returns {Figure} */
 function attentionFigure(status, usage, isLive) {
   if (!isLive) return notKnown('This page has lost its connection to the node.');
   const alarms = alarmsOf(status);
   const sweeps = status.leader?.purges.sweepsRetrying ?? 0;
-  const silent = status.members.filter(({ problem, isSilent }) => problem !== '' || isSilent).length;
-  const unreported = status.leader?.unreportedVoters ?? 0;
+  const silent = status.members.filter(isUnreachable).length;
+  const unreported =
+    status.leader?.members.filter(({ member, alarmsReported }) => member.role === 'VOTER' && !alarmsReported)
+      .length ?? 0;
   const notes = [
     silent > 0 && `${counted(silent, 'member does', 'members do')} not answer.`,
     unreported > silent &&
@@ -229,7 +250,7 @@ function attentionFigure(status, usage, isLive) {
     ...scanNotes(usage, status.timeMs),
   ].filter(Boolean);
   if (alarms.length > 0) return { value: alarmCount(status), look: severityOf(alarms), sentences: notes };
-  if (status.leader === null) return notKnown('The leader has not answered yet.');
+  if (status.leader === undefined) return notKnown('The leader has not answered yet.');
   if (notes.length > 0) return { value: 'No alarms', sentences: notes };
   const where = status.isLimited ? ' in your streams' : '';
   return {
@@ -241,17 +262,17 @@ function attentionFigure(status, usage, isLive) {
   };
 }
 
-/** @param {UsageOverview | undefined} usage @param {number} nowMs */
+/** @param {Usage | undefined} usage @param {number} nowMs */
 function scanNotes(usage, nowMs) {
   if (!usage?.totals) return ['Damage and residue are not known without the results of a scan.'];
-  const { scan, totals } = usage;
+  const { problem, totals, uncounted } = usage;
   return [
     totals.damagedStreams > 0 && `${counted(totals.damagedStreams, 'stream is', 'streams are')} damaged.`,
     totals.uncheckedStreams > 0 && `${counted(totals.uncheckedStreams, 'stream')} could not be checked.`,
-    totals.residue.objects > 0 && `Residue takes ${bytes(totals.residue.bytes)}.`,
-    totals.uncounted !== '' && uncountedNote(totals.uncounted),
-    scan.problem !== ''
+    totals.residue.objectCount > 0 && `Residue takes ${bytes(totals.residue.byteCount)}.`,
+    uncounted !== '' && uncountedNote(uncounted),
+    problem !== ''
       ? 'The last scan was not complete, and may have missed damage or residue.'
-      : isOld(scan, nowMs) && `The last scan is ${duration(nowMs - scan.endTimeMs)} old.`,
+      : isOld(usage, nowMs) && `The last scan is ${duration(scanAgeMs(usage, nowMs))} old.`,
   ];
 }

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
-import type { StatusDocument } from '../../../../src/addons/page/status-document.js';
+import type { StatusDocument, StreamDetails } from '../../../../src/addons/page/status-document.js';
 import { PageCluster } from '../../../support/page-cluster.js';
 import { guarded, scanned } from '../../../system/page/states.js';
 import { create, hold, markDeleted, openSession } from '../../service/catalog/support/memory-catalog.js';
@@ -50,12 +50,16 @@ it('shows a viewer the guards and streams within its present limits', async () =
   const whole = await next(false);
   expect(whole.guards).toMatchObject({
     heldStreams: 1,
-    holds: [{ name: 'audit', heldBy: 'alice' }],
-    pauses: [{ name: 'checkout' }],
+    held: [{ name: 'audit', hold: { heldBy: 'alice' } }],
+    paused: [{ name: 'checkout' }],
     awaitingApproval: 2,
   });
-  expect(whole.guards!.receipts[0]).toMatchObject({ name: 'search', approvedBy: 'alice', countsExact: true });
-  expect(whole.leader!.purges.next?.stream).toMatchObject({ name: 'staging' });
+  expect(whole.guards!.receipts[0]).toMatchObject({
+    name: 'search',
+    approval: { approvedBy: 'alice' },
+    countsExact: true,
+  });
+  expect(whole.leader!.nextPurge?.stream).toMatchObject({ name: 'staging' });
   expect(named(whole)).toEqual(others);
 
   await change({ eve: { role: 'reader', tenants: ['acme'] } });
@@ -63,7 +67,10 @@ it('shows a viewer the guards and streams within its present limits', async () =
   expect(limited.guards!.unapproved).toMatchObject([{ name: 'api-gateway' }]);
   expect(named(limited)).toEqual([]);
   const list = await (await fetch(`${cluster.url}status/streams`, { headers })).json();
-  expect(list).toMatchObject({ streams: [{ name: 'api-gateway', awaitsApproval: true }], next: '' });
+  expect(list).toMatchObject({
+    streams: [{ name: 'api-gateway', purge: { awaitsApproval: true } }],
+    next: '',
+  });
 });
 
 it('shows a viewer with limits only the sizes and details of its own streams', async () => {
@@ -76,22 +83,23 @@ it('shows a viewer with limits only the sizes and details of its own streams', a
 
   expect(await (await get('usage')).json()).toMatchObject({
     totals: {
-      live: { objects: 9_000 },
-      willFree: { objects: 0 },
-      residue: { objects: 0 },
+      live: { objectCount: 9_000 },
+      willFree: { objectCount: 0 },
+      residue: { objectCount: 0 },
       damagedStreams: 0,
     },
-    damaged: [],
+    streams: [],
   });
   expect(await (await get('streams?sort=size')).json()).toMatchObject({
-    streams: [{ name: 'api-gateway', usage: { objects: 9_000 } }],
+    streams: [{ name: 'api-gateway', usage: { stored: { objectCount: 9_000 } } }],
     examined: 1,
   });
   expect((await get('stream?name=web')).status).toBe(403);
   expect((await get('stream?tenant=acme&name=a%20b')).status).toBe(400);
   const web = cluster.scans.report()!.streams.find(({ name }) => name === 'web')!;
   const byIncarnation = await get(`stream?tenant=acme&name=api-gateway&incarnation=${web.incarnation}`);
-  expect(await byIncarnation.json()).toMatchObject({ stream: null, usage: null });
+  const { stream, usage } = (await byIncarnation.json()) as StreamDetails;
+  expect([stream, usage.streams]).toEqual([undefined, []]);
 });
 
 it('sends a viewer with limits no text of another stream, a session or a pause of all purges', async () => {

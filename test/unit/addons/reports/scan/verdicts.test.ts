@@ -116,7 +116,7 @@ async function scanViews(world: ScanWorld, leader: Leader, incarnation: number) 
     details: web && streamUsageText(web, scans, 0, {}),
     summary: totalsText(scans, totals!, [], 0),
     metrics: await metrics.render(),
-    page: { ...(await page.overview()), ...(await page.details(incarnation)) },
+    page: await page.details(incarnation),
     hasAlarm: alarmKinds(leader).includes('STREAMS_DAMAGED'),
   };
 }
@@ -210,7 +210,7 @@ async function expectSameVerdicts(seed: number): Promise<void> {
   if (fault === 'listing' && !hasEarlierScan) {
     // No scan has a size for the stream, so only the scan as a whole can say what is missing.
     expect(views.web, about).toBeUndefined();
-    expect([views.summary, views.page.scan.problem], about).toEqual([
+    expect([views.summary, views.page.problem], about).toEqual([
       expect.stringMatching(/^NOT COMPLETE .*web\//m),
       expect.stringContaining('web/'),
     ]);
@@ -225,7 +225,7 @@ async function expectSameVerdicts(seed: number): Promise<void> {
       `${isDeleted ? 'DELETED, ' : ''}${scanVerdict} (held)`,
     );
   expect(views.details, about).toContain(views.web?.leftOut);
-  expect(views.page.usage?.leftOut, about).toBe(views.web?.leftOut);
+  expect(views.page.streams[0]?.leftOut, about).toBe(views.web?.leftOut);
   const counts = (wanted: string): number => Number(scanVerdict === wanted && !isDeleted);
   expect(views.page.totals, about).toMatchObject({
     damagedStreams: counts('DAMAGE'),

@@ -20,7 +20,7 @@ async function viewsOf(world: ScanWorld, { scanner }: Leader, asked = ALL_USAGE)
     totals: totals!,
     streams,
     text: totalsText(scans, totals!, [], 0),
-    page: (await new UsageReader(ask).overview()).totals!,
+    page: await new UsageReader(ask).overview(),
     metrics: await metrics.render(),
   };
 }
@@ -40,7 +40,7 @@ it('counts each stream once, in its present state, less what its purge has delet
       streamCount,
     });
     expect(streams.reduce((sum, { stored }) => sum + stored.objectCount, 0)).toBe(live + deleted);
-    expect(page.stored.objects).toBe(live + deleted);
+    expect(page.totals).toEqual(totals);
     expect(metrics).toMatch(new RegExp(`^sexton_bucket_objects{part="live".*} ${live}$`, 'm'));
     expect(metrics).toMatch(new RegExp(`^sexton_purge_waiting_bytes\\S* ${100 * deleted}$`, 'm'));
   };
