@@ -3,14 +3,17 @@ import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { Argument } from 'commander';
 import type { Role } from '../../service/access/roles.js';
+import type { ShownPrincipal } from '../../service/access/token-entries.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { quoted } from '../../shared/text.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
+import { OUTPUT } from '../client-command.js';
 import { commandGroup, localCommand } from '../command.js';
 import { VALIDATE_ONLY } from '../flags/common.js';
 import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
+import { type ListFormat, printPages } from '../terminal/print.js';
 
 const CREATE_HELP = `
 The client reads the token from a file (--token-file). Each node needs the entry in its access file (--access-file of 'sexton
@@ -23,6 +26,14 @@ Examples:
   sexton token create --name alice --role admin
   sexton token create --name alice --role admin --token-to alice.token --entry-to access.json
   sexton token create --name alice --rotate --token-to alice-2.token --entry-to access.json`;
+
+const LIST_HELP = `
+It shows the file, which the nodes may not have yet. A principal without a token, a certificate or a JWT has no access.
+The id of a token is no secret; 'sexton token revoke' takes it.
+
+Examples:
+  sexton token list --access-file access.json
+  sexton token list --access-file access.json -o json`;
 
 const REVOKE_HELP = `
 The id of a token is its middle part (sexton_ID_...), and the first part of its entry in the access file. A node refuses the token
@@ -58,6 +69,15 @@ const createCommand = localCommand({
   run: create,
 });
 
+const listCommand = localCommand({
+  name: 'list',
+  description: 'show who has access, from an access file; needs no node',
+  effect: 'reads',
+  flags: [flag('--access-file <path>', 'the access file to show', { isRequired: true }), OUTPUT],
+  help: LIST_HELP,
+  run: (io, { accessFile, output }) => list(io, accessFile, output),
+});
+
 const revokeCommand = localCommand({
   name: 'revoke',
   description: 'withdraw a token from an access file; needs no node',
@@ -67,10 +87,11 @@ const revokeCommand = localCommand({
   run: (io, { accessFile, validateOnly }, which: string) => revoke(io, which, accessFile, validateOnly),
 });
 
-export const tokenCommands = commandGroup('token', 'create and revoke bearer tokens for access control', [
-  createCommand,
-  revokeCommand,
-]);
+export const tokenCommands = commandGroup(
+  'token',
+  'create, list and revoke bearer tokens for access control',
+  [createCommand, listCommand, revokeCommand],
+);
 
 async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   const { tokenTo, entryTo } = flags;
@@ -119,6 +140,33 @@ async function rotated({ name, role, entryTo }: CreateFlags, hash: string): Prom
   const lead =
     'The old token stays valid. When the nodes have the access file and the client has the new token, run:\n';
   return { text, output: commands.length === 0 ? '' : lead + commands.join('') };
+}
+
+const PRINCIPALS: ListFormat<ShownPrincipal> = {
+  columns: [{ title: 'NAME' }, { title: 'ROLE' }, { title: 'LIMITED TO' }, { title: 'RECOGNISED BY' }],
+  row: (principal) => [principal.name, principal.role, limitsText(principal), credentialsText(principal)],
+};
+
+function limitsText({ tenants = [], namePrefixes = [] }: ShownPrincipal): string {
+  const limits = [
+    ...tenants.map((tenant) => `tenant ${quoted(tenant)}`),
+    ...namePrefixes.map((prefix) => `${prefix}*`),
+  ];
+  return limits.length === 0 ? '-' : limits.join(', ');
+}
+
+function credentialsText({ tokenIds, certificates, subjects }: ShownPrincipal): string {
+  const credentials = [
+    ...tokenIds.map((id) => `token ${id}`),
+    ...certificates.map((name) => `certificate ${name}`),
+    ...subjects.map(({ issuer, subject }) => `JWT ${subject} from ${issuer}`),
+  ];
+  return credentials.length === 0 ? 'nothing: no access' : credentials.join(', ');
+}
+
+async function list(io: CliIo, path: string, output: 'table' | 'json'): Promise<void> {
+  const { listPrincipals } = await import('../../service/access/token-entries.js');
+  await printPages(io, output, [listPrincipals(read('--access-file', path))], PRINCIPALS);
 }
 
 async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean): Promise<void> {

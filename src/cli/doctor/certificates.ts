@@ -7,7 +7,7 @@ import { type NextCommand, quoted } from '../error-advice.js';
 import { DAY_MS } from '../../shared/time-units.js';
 import { hostOf } from '../../shared/host-port.js';
 import { FOR_SOCKETS, nameLookups } from '../../shared/name-lookups.js';
-import { type Finding, error, warning } from './finding.js';
+import { type Finding, error, ok, warning } from './finding.js';
 
 export const CONNECT_MS_MAX = 3_000;
 const LOOKUP_MS_MAX = 10_000;
@@ -83,10 +83,45 @@ function authorityExpiryOf(own: DetailedPeerCertificate): number | undefined {
   return ends.length === 0 ? undefined : Math.min(...ends);
 }
 
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toISOString().slice(0, 10);
+}
+
+/** Returns the problems of a certificate, or else the good news with its date. */
+export function orValidUntil(
+  problems: readonly Finding[],
+  owner: string,
+  expiresMs: number,
+): readonly Finding[] {
+  return problems.length > 0
+    ? problems
+    : [ok(`the certificate of ${owner} is valid until ${dateOf(expiresMs)}`)];
+}
+
+/** The findings about all nodes. Their authority is usually the same, and gets one line. */
+export function judgeCertificates(looks: ReadonlyMap<string, CertificateLook>, nowMs: number): Finding[] {
+  const findings: Finding[] = [];
+  const authorityEndsMs = new Set<number>();
+  for (const [endpoint, look] of looks) {
+    const problems = judgeCertificate(endpoint, look, nowMs);
+    if (look.kind !== 'shown') {
+      findings.push(...problems);
+      continue;
+    }
+    findings.push(...orValidUntil(problems, endpoint, look.expiresMs));
+    const { authorityExpiresMs: endMs, distrust } = look;
+    if (endMs !== undefined && distrust === undefined && endMs - nowMs > EXPIRES_SOON_MS)
+      authorityEndsMs.add(endMs);
+  }
+  for (const endMs of authorityEndsMs)
+    findings.push(ok(`the certificate authority is valid until ${dateOf(endMs)}`));
+  return findings;
+}
+
 /** `owner`: whose certificate it is, for messages. `show`: the command that shows it. */
 export function judgeExpiry(owner: string, expiresMs: number, nowMs: number, show: NextCommand): Finding[] {
   const leftMs = expiresMs - nowMs;
-  const date = new Date(expiresMs).toISOString().slice(0, 10);
+  const date = dateOf(expiresMs);
   const advice = 'replace its files; a running node reads them again';
   if (leftMs <= 0) return [error(`the certificate of ${owner} expired on ${date}`, advice, show)];
   if (leftMs > EXPIRES_SOON_MS) return [];

@@ -16,7 +16,7 @@ import { judgeBackups } from './backups.js';
 import { examineBucket, judgeBucket } from './bucket.js';
 import { hasNoCluster, judgeDeployment } from './deployment.js';
 import type { TlsPaths } from './examine.js';
-import { type Finding, notice, ok, type Severity, warning, worstFirst } from './finding.js';
+import { type Finding, notice, type Severity, warning, worstFirst } from './finding.js';
 import { judgePausedPurges } from './paused-purges.js';
 import { examinePolicy } from './policy.js';
 import { examineSessions } from './sessions.js';
@@ -124,8 +124,6 @@ async function examine(
       Date.now(),
     ),
   );
-  if (tls.usesTls && certificates.length === 0 && look.nodes.every(({ lacksTls }) => lacksTls !== true))
-    findings.push(ok('the certificates are valid'));
   if (!(look.leader instanceof Error)) {
     findings.push(await examinePolicy(client), ...judgePausedPurges(look.leader));
     if (look.leader.openSessions > 0) findings.push(...(await examineSessions(client, io.interrupt)));

@@ -9,7 +9,13 @@ import { hostOf } from '../../shared/host-port.js';
 import { nameLookups } from '../../shared/name-lookups.js';
 import type { NextCommand } from '../error-advice.js';
 import type { ReportStep } from '../terminal/steps.js';
-import { CONNECT_MS_MAX, judgeCertificate, judgeExpiry, lookAtCertificate } from './certificates.js';
+import {
+  CONNECT_MS_MAX,
+  judgeCertificates,
+  judgeExpiry,
+  lookAtCertificate,
+  orValidUntil,
+} from './certificates.js';
 import type { DeploymentLook, NodeLook } from './deployment.js';
 import type { Finding } from './finding.js';
 
@@ -99,14 +105,15 @@ export async function examineCertificates(
     caFile === undefined
       ? undefined
       : Buffer.from(readUserFile({ field: '--tls-ca-file', path: caFile }, parseCertificates).pem);
-  const found = await Promise.all(
+  const looks = await Promise.all(
     nodes
       .filter(({ lacksTls }) => lacksTls !== true)
-      .map(async ({ endpoint }) => judgeCertificate(endpoint, await lookAtCertificate(endpoint, ca), nowMs)),
+      .map(async ({ endpoint }) => [endpoint, await lookAtCertificate(endpoint, ca)] as const),
   );
-  if (certFile === undefined) return found.flat();
+  const found = judgeCertificates(new Map(looks), nowMs);
+  if (certFile === undefined) return found;
   const { certificates } = readUserFile({ field: '--tls-cert-file', path: certFile }, parseCertificates);
   const endMs = Math.min(...certificates.map(({ validTo }) => Date.parse(validTo)));
   const show: NextCommand = `openssl x509 -noout -dates -in ${quoted(certFile)}`;
-  return [...found.flat(), ...judgeExpiry(certFile, endMs, nowMs, show)];
+  return [...found, ...orValidUntil(judgeExpiry(certFile, endMs, nowMs, show), certFile, endMs)];
 }

@@ -39,7 +39,7 @@ export interface ListFormat<Item> {
 export async function printPages<Item>(
   io: CliIo,
   output: 'table' | 'json',
-  pages: AsyncIterable<readonly Item[]>,
+  pages: AsyncIterable<readonly Item[]> | Iterable<readonly Item[]>,
   { columns, row }: ListFormat<Item>,
 ): Promise<void> {
   const table = new TableWriter(columns, tableLook(io));

@@ -1,4 +1,4 @@
-/** Adds tokens to the text of an access file, and removes them. Everything else in the file keeps its value. */
+/** Lists, adds and removes the tokens in the text of an access file. Everything else in the file keeps its value. */
 import { invalidArgument } from '../../shared/errors.js';
 import { parseAccessRules } from './access-rules.js';
 import { parseTokenHash, tokenId } from './tokens.js';
@@ -9,8 +9,24 @@ export interface PrincipalEntry {
   readonly role: string;
   readonly tokens?: readonly string[] | undefined;
   readonly certificates?: readonly string[];
-  readonly subjects?: readonly object[];
+  readonly subjects?: readonly Subject[];
+  readonly tenants?: readonly string[];
+  readonly namePrefixes?: readonly string[];
+  readonly extraPrefixes?: readonly string[];
+  readonly requestsPerSecond?: number;
 }
+
+interface Subject {
+  readonly issuer: string;
+  readonly subject: string;
+}
+
+/** A principal as it may be shown: with the ids of its tokens, and without their hashes. */
+export type ShownPrincipal = Omit<PrincipalEntry, 'tokens'> & {
+  readonly tokenIds: readonly string[];
+  readonly certificates: readonly string[];
+  readonly subjects: readonly Subject[];
+};
 
 export interface Edit {
   /** The new text of the file. */
@@ -54,6 +70,15 @@ export function removeTokens(text: string, which: string): Edit & { readonly ids
   if (ids.length === 0) throw invalidArgument('token', `'${before.name}' has no token`);
   const kept = (before.tokens ?? []).filter((hash) => !ids.includes(idOf(hash)));
   return { ...withTokens(text, principals, before, kept), ids };
+}
+
+export function listPrincipals(text: string): readonly ShownPrincipal[] {
+  return principalsOf(text).map(({ tokens = [], certificates = [], subjects = [], ...nameAndRights }) => ({
+    ...nameAndRights,
+    tokenIds: tokens.map(idOf),
+    certificates,
+    subjects,
+  }));
 }
 
 export function idsOf({ tokens = [] }: PrincipalEntry): readonly string[] {

@@ -1,4 +1,4 @@
-/** `sexton token create --rotate` and `sexton token revoke`. */
+/** `sexton token create --rotate`, `sexton token list` and `sexton token revoke`. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,6 +32,35 @@ const owner = (token: string) =>
   parseAccessRules(readFileSync(access, 'utf8')).tokens.get(tokenId(token)!)?.principal;
 const rotate = (...flags: string[]) => run(['token', 'create', '--rotate', '--entry-to', access, ...flags]);
 const revoke = (which: string) => run(['token', 'revoke', which, '--access-file', access]);
+
+it('lists who has access, with the ids of tokens and without their hashes', async () => {
+  const subjects = [{ issuer: 'https://id.example', subject: 'carol' }];
+  const carol = { name: 'carol', role: 'ingest', tenants: ['acme'], namePrefixes: ['web-'], subjects };
+  const issuers = [{ issuer: 'https://id.example', audience: 'sexton', jwksFile: 'keys.json' }];
+  writeFileSync(access, JSON.stringify({ principals: [...principals, carol], issuers }));
+  await revoke('bob');
+  const list = async (...flags: string[]) =>
+    (await run(['token', 'list', '--access-file', access, ...flags])).stdout.trim().split('\n');
+
+  expect((await list()).map((line) => line.split(/ {2,}/))).toEqual([
+    ['NAME', 'ROLE', 'LIMITED TO', 'RECOGNISED BY'],
+    ['alice', 'reader', '-', `token ${tokenId(alice.token)}, certificate alice.example`],
+    ['bob', 'admin', '-', 'nothing: no access'],
+    ['carol', 'ingest', "tenant 'acme', web-*", 'JWT carol from https://id.example'],
+  ]);
+  expect((await list('-o', 'json')).map((line): unknown => JSON.parse(line))).toEqual([
+    {
+      name: 'alice',
+      role: 'reader',
+      requestsPerSecond: 5,
+      tokenIds: [tokenId(alice.token)],
+      certificates: ['alice.example'],
+      subjects: [],
+    },
+    { name: 'bob', role: 'admin', tokenIds: [], certificates: [], subjects: [] },
+    { ...carol, tokenIds: [], certificates: [] },
+  ]);
+});
 
 it('adds a token with the same role and limits, and prints the command that revokes the old one', async () => {
   const { stdout } = await rotate('--name', 'alice');

@@ -4,7 +4,12 @@ import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
-import { judgeCertificate, judgeExpiry, lookAtCertificate } from '../../../../src/cli/doctor/certificates.js';
+import {
+  judgeCertificate,
+  judgeCertificates,
+  judgeExpiry,
+  lookAtCertificate,
+} from '../../../../src/cli/doctor/certificates.js';
 import {
   type DeploymentLook,
   hasNoCluster,
@@ -399,6 +404,33 @@ describe('a certificate', () => {
     ]);
     expect(wrong(judgeExpiry('node', 5 * 86_400_000, 0, 'openssl x509'))).toEqual([
       'warning: the certificate of node expires on 1970-01-06, in 5 days',
+    ]);
+  });
+
+  it('is shown with its date, and so is the one authority of all nodes', () => {
+    const shown = (expires: string, authorityExpires = '2036-01-01', distrust?: string) =>
+      ({
+        kind: 'shown',
+        expiresMs: Date.parse(expires),
+        authorityExpiresMs: Date.parse(authorityExpires),
+        distrust,
+        wrongName: undefined,
+      }) as const;
+    const judged = (looks: Record<string, ReturnType<typeof shown>>): string[] =>
+      judgeCertificates(new Map(Object.entries(looks)), Date.parse('2026-01-01')).map(
+        ({ severity, message }) => `${severity}: ${message}`,
+      );
+    expect(judged({ a: shown('2027-01-01'), b: shown('2027-02-01'), c: shown('2026-01-06') })).toEqual([
+      'ok: the certificate of a is valid until 2027-01-01',
+      'ok: the certificate of b is valid until 2027-02-01',
+      'warning: the certificate of c expires on 2026-01-06, in 5 days',
+      'ok: the certificate authority is valid until 2036-01-01',
+    ]);
+    expect(
+      judged({ a: shown('2027-01-01', '2026-01-06'), b: shown('2027-01-01', '2036-01-01', 'FORGED') }),
+    ).toEqual([
+      'warning: the certificate of a certificate authority of a expires on 2026-01-06, in 5 days',
+      'error: the certificate of b is not trusted: FORGED',
     ]);
   });
 
