@@ -7,6 +7,7 @@ import { writeDuringPurgeBench } from './benches/disturbed-writes.js';
 import { FLEET_BENCHES } from './benches/fleet.js';
 import { gatewayBench, gatewayWithDeletesBench } from './benches/gateway.js';
 import { growthBench } from './benches/growth.js';
+import { historyBench } from './benches/history.js';
 import { idleBench } from './benches/idle.js';
 import { largePurgeBench } from './benches/large-purge.js';
 import { LEADER_LOSS_BENCHES } from './benches/leader-loss.js';
@@ -24,6 +25,7 @@ export const BENCHES: readonly Bench[] = [
   ...LEADER_LOSS_BENCHES,
   ...DISTANCE_BENCHES,
   growthBench,
+  historyBench,
   ageingBench,
   idleBench,
   writeDuringPurgeBench,

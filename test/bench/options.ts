@@ -38,7 +38,7 @@ Options:
   --etcd PATH       the etcd program to compare with (default: 'etcd' on PATH)
   --against COMMIT  the commit that 'regression' compares with (default: the last release);
                     'write-N', 'read-N', 'fleet-*', 'leader-*', 'ageing', 'gateway*', 'purge-distant', 'purge-large', 'sessions*',
-                    'hold-N', 'write-with-backups' and 'backup-traffic' measure it too
+                    'history', 'hold-N', 'write-with-backups' and 'backup-traffic' measure it too
   --nodes N         the ingest nodes of 'sessions*' (1 to 100,000; default: see --list, times --scale)
   --form FORM       their form: watch or simple (default watch)
   --help            show this text`;
