@@ -7,6 +7,7 @@ import { onlyGiven, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
 import { asListed, changeEach, confirmMany, previewOf, selectStreams } from '../streams/many-streams.js';
 import { printChange } from '../streams/other-incarnations.js';
+import { DELETED_TABLE } from '../streams/render.js';
 import {
   DELETED_BY,
   ETAG,
@@ -20,6 +21,7 @@ import { counted } from '../terminal/format.js';
 
 const HELP = `
 With access control, the admin who approves must not be the one who deleted. An approval never shortens a grace period.
+With --yes, --deleted-by means only the principal, because a deleter can note any user.
 
 Examples:
   sexton purge approve web
@@ -60,10 +62,16 @@ async function approveMany(io: CliIo, flags: ApproveFlags, client: SextonClient)
     namePrefix,
     ...onlyGiven({ deletedBy, tenant }),
   };
-  const { streams } = await selectStreams(client, filter, 'refuse');
+  const { streams: found } = await selectStreams(client, filter, 'refuse');
+  // A note must not get a delete into somebody else's approval unseen.
+  const streams = yes && deletedBy ? found.filter((stream) => stream.deletedBy === deletedBy) : found;
+  if (streams.length < found.length)
+    io.stderr(
+      `left out ${counted(found.length - streams.length, 'stream')} where only the note of the delete names this user: to approve those, run this on a terminal without --yes\n`,
+    );
   if (!yes && !validateOnly && streams.length > 0) {
     const question = `Approve the purge of ${counted(streams.length, 'stream')}?`;
-    const refused = await confirmMany(io, previewOf(io, streams), question);
+    const refused = await confirmMany(io, previewOf(io, streams, DELETED_TABLE), question);
     if (refused !== undefined) return refused;
   }
   return changeEach(io, flags, streams, 'approved', (stream) =>

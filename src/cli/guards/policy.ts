@@ -12,6 +12,7 @@ import type { CliIo } from '../io.js';
 import { by, count, counted, time } from '../terminal/format.js';
 import { printAnswer, warningOfNotes } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
+import { policyHistoryCommand } from './history.js';
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
 
@@ -85,7 +86,7 @@ const removeCommand = clientCommand({
 export const policyCommands = commandGroup(
   'policy',
   "show and set the cluster's grace periods and its budget of purges",
-  [getCommand, setCommand, removeCommand],
+  [getCommand, setCommand, removeCommand, policyHistoryCommand],
 );
 
 async function show(io: CliIo, flags: ClientFlags, client: SextonClient): Promise<void> {

@@ -8,9 +8,8 @@ import { timeFlag } from '../flags/common.js';
 import { flag, type FlagValues, onlyGiven } from '../flags/flag.js';
 import { wholeNumber } from '../flags/parsers.js';
 import { receiptNote } from '../guards/statistics-note.js';
-import type { CliIo } from '../io.js';
 import { NAME_PREFIX, parseStreamName, TENANT } from '../streams/selection.js';
-import { CSV_START, type CsvCell, csvLine } from '../terminal/csv.js';
+import { type CsvColumns, printCsvPages } from '../terminal/csv.js';
 import { bytes, count, qualifiedName, time } from '../terminal/format.js';
 import { pagesUpTo, printPages } from '../terminal/print.js';
 import { type Column, renderFields } from '../terminal/table.js';
@@ -29,7 +28,10 @@ const HISTORY_FLAGS = [
   ...CLIENT_FLAGS_WITH_CSV,
   TENANT,
   NAME_PREFIX,
-  flag('--principal <name>', 'only purges that this principal ordered, approved or started early'),
+  flag(
+    '--principal <name>',
+    'only purges that this principal or noted user ordered, approved or started early',
+  ),
   timeFlag('--since', 'only purges that finished since then'),
   timeFlag('--until', 'only purges that finished before then'),
   flag('--limit <number>', 'show at most this many; default: all', { parse: wholeNumber(1, 1_000_000) }),
@@ -46,7 +48,7 @@ export const historyCommand = localCommand({
     const { output } = flags;
     return withClient(io, { ...flags, output: output === 'csv' ? 'table' : output }, async (client) => {
       const receipts = pages(name, flags, client);
-      if (output === 'csv') return printCsv(io, receipts);
+      if (output === 'csv') return printCsvPages(io, RECEIPT_CSV, receipts);
       const codes = new Set<string>();
       let newestWithStatistics: PurgeReceipt | undefined;
       const row = (receipt: PurgeReceipt): string[] => {
@@ -82,15 +84,6 @@ function pages(name: string | undefined, flags: HistoryFlags, client: SextonClie
     (page) => client.guards.listReceiptsPage({ ...filter, ...page }),
     ({ receipts }) => receipts,
   );
-}
-
-async function printCsv(io: CliIo, receipts: AsyncIterable<readonly PurgeReceipt[]>): Promise<void> {
-  let text = CSV_START + csvLine(Object.keys(RECEIPT_CSV));
-  for await (const page of receipts) {
-    for (const receipt of page) text += csvLine(Object.values(RECEIPT_CSV).map((cell) => cell(receipt)));
-    await io.stdoutBytes(Buffer.from(text));
-    text = '';
-  }
 }
 
 const RECEIPT_COLUMNS: readonly Column[] = [
@@ -132,7 +125,7 @@ const date = (timeMs: number | undefined): Date | undefined =>
   timeMs === undefined ? undefined : new Date(timeMs);
 
 /** The cells of the CSV output, by column title. Add new columns at the end. */
-const RECEIPT_CSV: Readonly<Record<string, (receipt: PurgeReceipt) => CsvCell>> = {
+const RECEIPT_CSV: CsvColumns<PurgeReceipt> = {
   tenant: ({ tenant }) => tenant,
   name: ({ name }) => name,
   incarnation: ({ incarnation }) => incarnation,

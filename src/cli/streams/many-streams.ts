@@ -8,7 +8,7 @@ import type { OutputFormat } from '../client-command.js';
 import { adviceLine } from '../error-advice.js';
 import { type CliIo, tableColumns } from '../io.js';
 import { count, counted, qualifiedName } from '../terminal/format.js';
-import { jsonLine } from '../terminal/print.js';
+import { jsonLine, type ListFormat } from '../terminal/print.js';
 import { renderTable } from '../terminal/table.js';
 import { STREAM_COLUMNS, streamRow } from './render.js';
 
@@ -53,8 +53,12 @@ export async function selectStreams(
   return { streams, hasMore: false };
 }
 
-export function previewOf(io: CliIo, streams: readonly Stream[]): string {
-  const table = renderTable(STREAM_COLUMNS, streams.slice(0, STREAMS_SHOWN).map(streamRow), {
+export function previewOf(
+  io: CliIo,
+  streams: readonly Stream[],
+  { columns, row }: ListFormat<Stream> = { columns: STREAM_COLUMNS, row: streamRow },
+): string {
+  const table = renderTable(columns, streams.slice(0, STREAMS_SHOWN).map(row), {
     columns: tableColumns(io),
   });
   const more = streams.length - STREAMS_SHOWN;

@@ -13,6 +13,7 @@ import {
   bytes,
   count,
   counted,
+  deleterOf,
   deleteText,
   phaseText,
   pauseText,
@@ -65,7 +66,7 @@ export const PAUSED_TABLE = streamTable({
 
 export const DELETED_TABLE = streamTable({
   DELETED: ({ deleteTimeMs }) => time(deleteTimeMs),
-  'DELETED BY': ({ deletedBy }) => deletedBy || '-',
+  'DELETED BY': (stream) => deleterOf(stream) || '-',
   'PURGE AFTER': purgeAfterText,
   PREFIX: ({ prefix }) => prefix,
 });

@@ -22,8 +22,8 @@ export const NAME_PREFIX = flag('--name-prefix <text>', 'only names that start w
   default: '',
 });
 export const DELETED_BY = flag(
-  '--deleted-by <principal>',
-  "streams that this principal deleted; '' = deleted without access control",
+  '--deleted-by <name>',
+  "streams that this principal deleted, or this user of Parseable; '' = deleted without access control",
 );
 
 /** `text`: `tenant/name` or `name`. */

@@ -11,6 +11,7 @@ import { clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { LABEL, REQUEST_ID, VALIDATE_ONLY, warnOfJoinedLabels, writeOptions } from '../flags/common.js';
 import { flag, listFlag, onlyGiven, switchFlag } from '../flags/flag.js';
+import { streamHistoryCommand } from '../guards/history.js';
 import { holdCommand, releaseCommand } from '../guards/hold.js';
 import type { CliIo } from '../io.js';
 import { withLivePhase } from '../purges/named-purges.js';
@@ -134,7 +135,7 @@ const watchCommand = clientCommand({
 
 export const streamCommands = commandGroup(
   'stream',
-  'create, list, watch, delete, undelete and hold streams',
+  'create, list, watch, delete, undelete and hold streams, and show their history',
   [
     createCommand,
     getCommand,
@@ -143,6 +144,7 @@ export const streamCommands = commandGroup(
     undeleteCommand,
     holdCommand,
     releaseCommand,
+    streamHistoryCommand,
     watchCommand,
   ],
 );

@@ -1,5 +1,6 @@
 /** CSV as RFC 4180 defines it, in which a spreadsheet takes text for text. */
 import { printable } from '../../shared/text.js';
+import type { CliIo } from '../io.js';
 
 export type CsvCell = string | number | boolean | Date | undefined;
 
@@ -20,6 +21,20 @@ export type CsvColumns<Row> = Readonly<Record<string, (row: Row) => CsvCell>>;
 export function csvFile<Row>(columns: CsvColumns<Row>, rows: readonly Row[]): Buffer {
   const lines = rows.map((row) => csvLine(Object.values(columns).map((cell) => cell(row))));
   return Buffer.from(CSV_START + csvLine(Object.keys(columns)) + lines.join(''));
+}
+
+/** Each page is printed before the next one is requested. Nothing is printed if the first one fails. */
+export async function printCsvPages<Row>(
+  io: CliIo,
+  columns: CsvColumns<Row>,
+  pages: AsyncIterable<readonly Row[]>,
+): Promise<void> {
+  let text = CSV_START + csvLine(Object.keys(columns));
+  for await (const page of pages) {
+    for (const row of page) text += csvLine(Object.values(columns).map((cell) => cell(row)));
+    await io.stdoutBytes(Buffer.from(text));
+    text = '';
+  }
 }
 
 export function csvLine(cells: readonly CsvCell[]): string {

@@ -29,6 +29,9 @@ import {
 import { visibleLeaderStatus, withVisibleAlarms } from './cluster/visible-status.js';
 import { REQUEST_BYTES_MAX } from './request-sizes.js';
 
+/** The encoder would drop a note for which the answer has no field. */
+type TrueWithNote<Response> = Response extends { readonly note: string } ? true : never;
+
 export interface MethodRow<Request = unknown, Response = unknown> {
   /** `read` also says that the method changes nothing: its successes are not in the access log, and its outcome is never unknown. */
   readonly permission: Permission;
@@ -39,7 +42,7 @@ export interface MethodRow<Request = unknown, Response = unknown> {
   /** Only the leader can answer this unary method. On other nodes its handler returns undefined, and the call is forwarded. */
   readonly needsLeader?: true;
   /** The method protects data. With scheduled backups, the leader runs it, and records the change before it answers (P10). */
-  readonly isRecorded?: true;
+  readonly isRecorded?: unknown extends Response ? true : TrueWithNote<Response>;
   /** The answer is about this node alone, so a caller that expects another cluster gets it too. */
   readonly ofAnyCluster?: true;
   /**

@@ -1,6 +1,7 @@
-/** Who has sent a request that Parseable has permitted, in words for people. The text decides nothing. */
+/** Who has sent a request that Parseable has permitted, in words for people. It gives no rights: see `shared/vocabulary/deleter.ts`. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
+import { userLogin } from '../../../shared/vocabulary/deleter.js';
 import { FIREHOSE_HEADER } from './route.js';
 
 const BASIC = 'Basic ';
@@ -28,7 +29,7 @@ function loginOf(headers: IncomingHttpHeaders): string {
   if (headers[FIREHOSE_HEADER] !== undefined) return 'a Firehose client';
   if (headers['x-api-key'] !== undefined || /^bearer /i.test(authorization)) return 'an API key';
   const user = basicUserOf(authorization);
-  if (user !== undefined) return `user ${user}`;
+  if (user !== undefined) return userLogin(user);
   return authorization === '' ? 'a console session' : 'an unknown login';
 }
 

@@ -39,6 +39,7 @@ import type { SetPolicyRequest__Output } from '../../../generated/sexton/v1/SetP
 import type { Consistency } from '../../node/api/calls.js';
 import type { ReceiptPage, ReceiptQuery } from '../../node/api/purges-api.js';
 import { unlessEmpty } from '../../../shared/absent.js';
+import { isDeletedBy } from '../../../shared/vocabulary/deleter.js';
 import {
   consistencyOf,
   GRACE_PERIOD,
@@ -200,7 +201,8 @@ export function fromListReceipts(request: ListReceiptsRequest__Output): ListRece
       (name === '' || receipt.name === name) &&
       receipt.name.startsWith(namePrefix) &&
       (principal === '' ||
-        [receipt.deletedBy, receipt.approval?.by, receipt.graceEnd?.by].includes(principal)),
+        isDeletedBy(receipt, principal) ||
+        [receipt.approval?.by, receipt.graceEnd?.by].includes(principal)),
     consistency,
     nextToken: ({ next, revision }) =>
       next === undefined ? '' : encodePageToken({ revision, stage: 0, after: encodeNumber(next) }, bound),
