@@ -9,16 +9,16 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 210
+    timeout-minutes: 250
     strategy:
       fail-fast: false
       matrix:
         command:
-          # All jobs but shippers, whose programs the runner lacks.
-          - >-
-            .ci/soak --minutes 180 regression fleet runbooks slips upgrade properties costly-tests chaos
-            seeds gateway scenes disks relay buckets watchers sim-check
-          - .ci/release mutants page upgrade
+          - .ci/release --explore 180 seeds sim-check
+          - .ci/release --explore 180 runbooks slips older properties chaos
+          - .ci/release regression fleet upgrade old-sdk hostile
+          - npm run test:page
+          - SEXTON_TEST_SEED=$GITHUB_RUN_NUMBER xargs -a .ci/costly-tests npm run test:slow --
     steps:
       - uses: actions/checkout@v5
         with:
@@ -29,13 +29,14 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci --no-audit --no-fund
-      # Namespaces need root. The output of the soak ends with the command that repeats each failure.
+      # Namespaces need root.
       - run: sudo env "PATH=$PATH" ${{ matrix.command }}
+      # Commit the line of a failure from these records, and `.ci/release` repeats it with its seed.
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ strategy.job-index }}
+          name: results-${{ strategy.job-index }}
           include-hidden-files: true
           path: |
-            .tmp/soak
+            .ci/records.json
             .tmp/release

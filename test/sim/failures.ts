@@ -7,20 +7,18 @@ import type { Simulator } from './runner.js';
 /** Each thread compiles the code anew, which costs as much as twenty worlds. The other cores run other tests meanwhile. */
 const THREADS = Math.ceil(availableParallelism() / 2);
 
-/** Returns the report of the first world that fails, or undefined. `switchedOn` names a mutant. */
+/** Returns the report of the first world that fails, or undefined. */
 export async function failuresIn(
   simulator: Simulator,
   seeds: Iterable<number>,
   world?: WorldKind,
-  switchedOn?: string,
 ): Promise<string | undefined> {
   const failures: string[] = [];
   await simulator.run(seeds, {
     world,
-    switchedOn,
     threads: THREADS,
     ended: (answer) => {
-      if (answer.violation !== undefined) failures.push(failureText(answer, world, switchedOn));
+      if (answer.violation !== undefined) failures.push(failureText(answer, world, undefined));
       return answer.violation === undefined;
     },
   });

@@ -9,12 +9,13 @@ import { mutate } from './mutants/mutant.js';
 import { NEEDS, seedsFor } from './mutants/needs.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const ALL = [...MUTANTS, ...CHECK_MUTANTS, ...SCAN_MUTANTS];
 
 describe('mutants', () => {
   it('are at least twelve, with unique names', () => {
     expect(MUTANTS.length).toBeGreaterThanOrEqual(12);
-    const names = new Set(MUTANTS.map(({ name }) => name));
-    expect(names.size).toBe(MUTANTS.length);
+    const names = new Set(ALL.map(({ name }) => name));
+    expect(names.size).toBe(ALL.length);
     expect(Object.keys(NEEDS).filter((name) => !names.has(name))).toEqual([]);
   });
 
@@ -22,7 +23,7 @@ describe('mutants', () => {
     for (const name of Object.keys(NEEDS)) expect([...seedsFor(name, 1, 1)]).toHaveLength(1);
   });
 
-  it.each([...MUTANTS, ...CHECK_MUTANTS, ...SCAN_MUTANTS])('$name fits the source', ({ edits }) => {
+  it.each(ALL)('$name fits the source', ({ edits }) => {
     for (const edit of edits) {
       const source = readFileSync(ROOT + edit.file, 'utf8');
       expect(mutate(source, edit)).not.toBe(source);

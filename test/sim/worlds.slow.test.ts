@@ -1,4 +1,4 @@
-/** A few worlds of each kind, and the determinism of their traces. A release and the soak run many more of each kind. */
+/** A few worlds of each kind, and the determinism of their traces. A release and the nightly workflow run many more of each kind. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cases, FIRST_CASE_SEED } from '../support/suite/random-cases.js';
 import { failuresIn } from './failures.js';

@@ -1,12 +1,7 @@
-/** The check against the simulated writer, and the proof that these worlds can expose a wrong check. */
+/** The check against the simulated writer. `npm run test:mutants` shows that these worlds can expose a wrong check. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { caseSeeds } from '../../support/suite/random-cases.js';
-import { HUNTS_ALL_MUTANTS } from '../mutants/chosen.js';
-import { hunt, HUNT_TIMEOUT } from '../mutants/hunt.js';
-import { seedsFrom } from '../runner.js';
-import { CHECK_MUTANTS, openWorlds, type Worlds } from './mutants.js';
-
-const WORLDS_MAX = 20_000;
+import { openWorlds, type Worlds } from './mutants.js';
 
 /** Worlds with a situation that few seeds have. */
 const RARE = [
@@ -30,18 +25,4 @@ describe('the check of a stream that is being written', () => {
     const seeds = [...caseSeeds(200), ...ONCE_WRONG, ...RARE];
     for (const seed of seeds) expect(await violationsIn(seed), `seed ${seed}`).toBeUndefined();
   });
-
-  it.each(HUNTS_ALL_MUTANTS ? CHECK_MUTANTS : [])(
-    'is wrong with the mutant $name',
-    HUNT_TIMEOUT,
-    async (mutant) => {
-      const hit = await hunt({
-        name: mutant.name,
-        seeds: () => seedsFrom(1, WORLDS_MAX),
-        withMutant: (seed) => violationsIn(seed, mutant),
-        withoutMutant: violationsIn,
-      });
-      expect(hit).toBeDefined();
-    },
-  );
 });

@@ -1,48 +1,50 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import {
-  temporaryDirectory,
-  type TemporaryDirectory,
-} from '../../unit/service/storage/temporary-directory.js';
-import { hunt, type Hunt } from './hunt.js';
+import { expect, it } from 'vitest';
+import { hunt, replay, type Play, type Quarry } from './hunt.js';
 
-let lastHits: TemporaryDirectory;
-beforeEach(async () => {
-  lastHits = await temporaryDirectory();
-});
-afterEach(() => lastHits.remove());
+const NONE = new Set<number>();
 
+/** Fails at the given seeds, after so many events. Other worlds pass after 20,000. */
 const failsAt =
-  (...seeds: number[]) =>
-  (seed: number) =>
-    Promise.resolve(seeds.includes(seed) ? 'lost data' : undefined);
+  (events: Record<number, number>): Play =>
+  (seed) =>
+    Promise.resolve({ failure: seed in events ? 'lost data' : undefined, events: events[seed] ?? 20_000 });
 
-async function foundAt(changes: Partial<Hunt>): Promise<number | undefined> {
-  const usual: Hunt = {
-    name: 'bug',
-    seeds: () => [1, 2, 3],
-    withMutant: failsAt(3),
-    withoutMutant: failsAt(),
-  };
-  return (await hunt({ ...usual, ...changes }, lastHits.path))?.seed;
-}
+const quarry = (changes: Partial<Quarry> = {}): Quarry => ({
+  name: 'bug',
+  world: 'cluster',
+  seeds: () => Array.from({ length: 100 }, (_, at) => at + 1),
+  withMutant: failsAt({ 3: 100 }),
+  withoutMutant: failsAt({}),
+  ...changes,
+});
 
-it('refuses a hit whose world also fails without the mutant, even one that has counted before', async () => {
-  expect(await foundAt({})).toBe(3);
-  await expect(foundAt({ withoutMutant: failsAt(3) })).rejects.toThrow('seed 3 also fails without bug');
+it('replays only the given seed', async () => {
+  expect(await replay(quarry(), 3, NONE)).toEqual({ seed: 3, events: 20_100 });
+  expect(await replay(quarry(), 2, NONE)).toBeUndefined();
+});
+
+it('refuses a hit whose world also fails without the mutant', async () => {
+  const broken = quarry({ withoutMutant: failsAt({ 3: 100 }) });
+  await expect(replay(broken, 3, NONE)).rejects.toThrow('seed 3 also fails without bug');
+  await expect(hunt(broken, NONE)).rejects.toThrow('seed 3 also fails without bug');
 });
 
 it('refuses a hit by an edit that cannot run', async () => {
-  const withMutant = () => Promise.resolve('ReferenceError: term is not defined');
-  await expect(foundAt({ withMutant })).rejects.toThrow('no longer fits');
+  const withMutant = () => Promise.resolve({ failure: 'ReferenceError: term is not defined', events: 1 });
+  await expect(replay(quarry({ withMutant }), 1, NONE)).rejects.toThrow('no longer fits');
 });
 
-it('tries the last hit first, and then searches from the beginning', async () => {
-  await foundAt({});
-  expect(await foundAt({ withMutant: failsAt(1, 3) })).toBe(3);
-  expect(await foundAt({ withMutant: failsAt(1) })).toBe(1);
+it('finds nothing if no seed shows the bug', async () => {
+  expect(await hunt(quarry({ withMutant: failsAt({}) }), NONE)).toBeUndefined();
 });
 
-it('ignores a last hit that a fresh search would not reach', async () => {
-  await foundAt({});
-  expect(await foundAt({ seeds: () => [1, 2, 4] })).toBeUndefined();
+it('prefers a world that another mutant needs anyway', async () => {
+  const withMutant = failsAt({ 1: 100, 90: 200 });
+  expect(await hunt(quarry({ withMutant }), new Set([90]))).toEqual({ seed: 90, events: 200 });
+});
+
+it('searches a little beyond a costly hit, and keeps the cheapest', async () => {
+  const withMutant = failsAt({ 1: 50_000, 2: 5_000, 3: 9_000, 90: 1 });
+  expect(await hunt(quarry({ withMutant }), NONE)).toMatchObject({ seed: 2 });
+  expect(await hunt(quarry({ withMutant }), NONE, { seed: 70, events: 15_000 })).toMatchObject({ seed: 70 });
 });

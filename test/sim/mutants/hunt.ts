@@ -1,15 +1,19 @@
 /** The search for a world that fails with a known bug, and passes without it. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { packagePath } from '../../../src/shared/package-path.js';
-import { ignoreMissing } from '../../../src/shared/volume.js';
 
-/** Runs one world. Returns its failure, or undefined if it has passed. */
-type Play = (seed: number) => Promise<string | undefined>;
+export interface Outcome {
+  /** Undefined: the world has passed. */
+  readonly failure: string | undefined;
+  /** The measure of its cost, which is the same on every machine. */
+  readonly events: number;
+}
 
-export interface Hunt {
+export type Play = (seed: number) => Promise<Outcome>;
+
+/** A mutant, and the worlds that can show it. */
+export interface Quarry {
   readonly name: string;
-  /** In ascending order. */
+  /** Mutants of one kind of world and one seed share the run without a mutant. */
+  readonly world: string;
   readonly seeds: () => Iterable<number>;
   readonly withMutant: Play;
   readonly withoutMutant: Play;
@@ -17,42 +21,59 @@ export interface Hunt {
 
 export interface Hit {
   readonly seed: number;
-  readonly failure: string;
+  /** What its replay adds to those of the other mutants. */
+  readonly events: number;
 }
 
-/** A hunt without a last hit can take minutes. It ends by its number of worlds. */
-export const HUNT_TIMEOUT = { timeout: 3_600_000 };
+/** About a second of processor time. A hit that costs more is worth a further search. */
+const CHEAP_EVENTS = 12_000;
+/** That search may cost as much as this many replays of the best hit. */
+const EFFORT = 6;
 
-/** Has a file for each mutant, with the seed of its last hit. That seed is tried first, which only saves time. */
-const LAST_HITS = packagePath('.tmp/mutants');
-
-/** Returns undefined if no seed shows the bug. Throws if a world fails for another reason. */
-export async function hunt(
-  { name, seeds, withMutant, withoutMutant }: Hunt,
-  lastHits = LAST_HITS,
+/**
+ * Returns undefined if the seed does not show the bug. Throws if the world fails for another reason. `shared` has the seeds of
+ * the other mutants of this kind of world.
+ */
+export async function replay(
+  quarry: Quarry,
+  seed: number,
+  shared: ReadonlySet<number>,
 ): Promise<Hit | undefined> {
-  const file = join(lastHits, name);
-  const lastSeed = Number(await readFile(file, 'utf8').catch(ignoreMissing)) || 0;
-  for (const seed of beginningWith(lastSeed, seeds)) {
-    const failure = await withMutant(seed);
-    if (failure === undefined) continue;
-    // Nothing checks the types of an edit, so it can still use a name that the source has dropped.
-    if (/ReferenceError|is not defined|is not a function/.test(failure))
-      throw new Error(`the edit of ${name} no longer fits the code around it:\n${failure}`);
-    const ownFailure = await withoutMutant(seed);
-    if (ownFailure !== undefined) throw new Error(`seed ${seed} also fails without ${name}:\n${ownFailure}`);
-    await mkdir(lastHits, { recursive: true });
-    await writeFile(file, `${seed}\n`);
-    return { seed, failure };
-  }
-  return undefined;
+  const outcome = await quarry.withMutant(seed);
+  return outcome.failure === undefined ? undefined : confirm(quarry, seed, outcome, shared);
 }
 
-/** `first` counts only if it is one of the seeds, so that a fresh checkout finds the same mutants. */
-function* beginningWith(first: number, seeds: Hunt['seeds']): Generator<number> {
-  for (const seed of seeds()) {
-    if (seed === first) yield seed;
-    if (seed >= first) break;
+/** Returns the cheapest hit that it finds, or `known` if none is cheaper. It tries the shared seeds first. */
+export async function hunt(
+  quarry: Quarry,
+  shared: ReadonlySet<number>,
+  known?: Hit,
+): Promise<Hit | undefined> {
+  const seeds = [...quarry.seeds()].filter((seed) => seed !== known?.seed);
+  let best = known;
+  let spentEvents = 0;
+  for (const seed of seeds.toSorted((a, b) => Number(shared.has(b)) - Number(shared.has(a)))) {
+    if (best !== undefined && (best.events <= CHEAP_EVENTS || spentEvents > EFFORT * best.events)) break;
+    const outcome = await quarry.withMutant(seed);
+    if (best !== undefined) spentEvents += outcome.events;
+    if (outcome.failure === undefined || outcome.events >= (best?.events ?? Infinity)) continue;
+    const hit = await confirm(quarry, seed, outcome, shared);
+    if (hit.events < (best?.events ?? Infinity)) best = hit;
   }
-  for (const seed of seeds()) if (seed !== first) yield seed;
+  return best;
+}
+
+async function confirm(
+  { name, withoutMutant }: Quarry,
+  seed: number,
+  { failure = '', events }: Outcome,
+  shared: ReadonlySet<number>,
+): Promise<Hit> {
+  // Nothing checks the types of an edit, so it can still use a name that the source has dropped.
+  if (/ReferenceError|is not defined|is not a function/.test(failure))
+    throw new Error(`the edit of ${name} no longer fits the code around it:\n${failure}`);
+  const control = await withoutMutant(seed);
+  if (control.failure !== undefined)
+    throw new Error(`seed ${seed} also fails without ${name}:\n${control.failure}`);
+  return { seed, events: events + (shared.has(seed) ? 0 : control.events) };
 }

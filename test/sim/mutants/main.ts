@@ -1,0 +1,94 @@
+/**
+ * Proves that the simulations can find bugs: every known bug must fail a world that passes without it. `seeds.json` names that world.
+ *
+ *   npm run test:mutants [-- NAME…]       replays the seeds
+ *   npm run hunt [-- NAME…]               also searches a new seed after each miss, and writes it to that file
+ *   npm run hunt -- --cheaper [NAME…]     also tries to replace the costly seeds
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { errorText } from '../../../src/shared/error-text.js';
+import { hunt, replay, type Quarry } from './hunt.js';
+import { clusterQuarries, reportQuarries } from './quarries.js';
+
+const SEEDS_FILE = join(import.meta.dirname, 'seeds.json');
+
+const { values: flags, positionals: names } = parseArgs({
+  options: { hunt: { type: 'boolean' }, cheaper: { type: 'boolean' }, threads: { type: 'string' } },
+  allowPositionals: true,
+});
+const threads = Number(flags.threads ?? availableParallelism());
+if (!Number.isInteger(threads) || threads < 1) throw new Error('--threads must be a whole number from 1');
+
+await using resources = new AsyncDisposableStack();
+const clusters = await clusterQuarries(resources);
+const reports = await reportQuarries();
+const all = [...clusters, ...reports];
+const unknown = names.filter((name) => !all.some((quarry) => quarry.name === name));
+if (unknown.length > 0) throw new Error(`there is no mutant ${unknown.join(', ')}`);
+
+const seeds = JSON.parse(readFileSync(SEEDS_FILE, 'utf8')) as Record<string, number>;
+const missed: string[] = [];
+let foundCount = 0;
+let brokenCount = 0;
+
+/** Writes after each hit, so that an interrupted hunt loses nothing. Drops the names of former mutants. */
+function save(): void {
+  const entries = all
+    .map(({ name }) => name)
+    .toSorted()
+    .map((name) => [name, seeds[name]]);
+  writeFileSync(SEEDS_FILE, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`);
+}
+
+async function isFound(quarry: Quarry): Promise<boolean> {
+  const { name, world } = quarry;
+  const others = all.filter((other) => other !== quarry && other.world === world);
+  const shared = new Set(others.flatMap((other) => seeds[other.name] ?? []));
+  const seed = seeds[name];
+  const known = seed === undefined ? undefined : await replay(quarry, seed, shared);
+  if (!flags.hunt || (known !== undefined && !flags.cheaper)) return known !== undefined;
+  if (known === undefined) console.log(`${name}: missed, searching`);
+  const hit = await hunt(quarry, shared, known);
+  if (hit === undefined || hit === known) return hit !== undefined;
+  console.log(`${name}: found with the seed ${hit.seed}`);
+  seeds[name] = hit.seed;
+  save();
+  return true;
+}
+
+async function work(queue: Iterable<Quarry>): Promise<void> {
+  for (const quarry of queue) {
+    if (names.length > 0 && !names.includes(quarry.name)) continue;
+    try {
+      if (await isFound(quarry)) foundCount += 1;
+      else missed.push(quarry.name);
+    } catch (error) {
+      brokenCount += 1;
+      console.error(`${quarry.name}: ${errorText(error)}`);
+    }
+  }
+}
+
+// All loops take from one iterator. The first begins with the worlds that run in this thread.
+const queue = clusters.values();
+await Promise.all([
+  work(reports).then(() => work(queue)),
+  ...Array.from({ length: threads - 1 }, () => work(queue)),
+]);
+
+const { user, system } = process.cpuUsage();
+console.log(
+  `${foundCount} mutants found, ${missed.length} missed, ${brokenCount} broken, in ${Math.round((user + system) / 1e6)} s of processor time`,
+);
+if (missed.length > 0) {
+  const words = missed.map((name) => (name.includes(' ') ? `'${name}'` : name)).join(' ');
+  console.error(
+    flags.hunt
+      ? `No world shows ${words}. See "Mutants" in docs/internals/simulator.md.`
+      : `A change can move the seed that shows a mutant. Find new ones, and commit them: npm run hunt -- ${words}`,
+  );
+}
+process.exitCode = missed.length + brokenCount === 0 ? 0 : 1;
