@@ -36,16 +36,19 @@ export function scannedFindings(
 export class ReportView {
   readonly report: ScanReport | undefined;
   readonly #streams = new Map<string, Followed>();
+  /** The folders of the report's findings that have no new owner yet. */
+  readonly #unowned: Set<string>;
   #isOutdated = false;
   #deps: Pick<ScanDeps, 'watchesRetentions'> = {};
   #unsubscribe = (): void => undefined;
 
   constructor(report?: ScanReport) {
     this.report = report;
+    this.#unowned = new Set(report?.prefixFindings.map(({ prefix }) => prefix));
   }
 
   /**
-   * A new stream owns the folder of a finding, and only another scan can correct the findings and the totals. Or a stream of
+   * A new stream owns data of a finding, and only another scan can correct the findings and the totals. Or a stream of
    * Parseable has been held, whose loss only a scan that has seen it can show.
    */
   get isOutdated(): boolean {
@@ -58,22 +61,18 @@ export class ReportView {
    */
   async follow(deps: ScanDeps, onOutdated: () => void): Promise<void> {
     const { cluster } = deps;
-    const { prefixFindings = [], startMs = Infinity } = this.report ?? {};
-    const unowned = new Set(prefixFindings.map(({ prefix }) => prefix));
-    const sawOwner = (record: StreamRecord | undefined): void => {
-      if (record === undefined || record.createTimeMs < startMs || !unowned.delete(record.prefix)) return;
+    const outdate = (): void => {
       this.#isOutdated = true;
       onOutdated();
     };
     this.#unsubscribe = cluster.onStreamChanged((record) => {
-      sawOwner(record);
-      if (record !== undefined && this.#isHeldUnseen(record)) {
-        this.#isOutdated = true;
-        onOutdated();
-      }
+      if (record !== undefined && (this.#takeFindings(record) || this.#isHeldUnseen(record))) outdate();
       this.#update(record);
     });
-    for (const prefix of unowned) sawOwner(cluster.ownerOf(prefix));
+    for (const prefix of this.#unowned) {
+      const owner = cluster.ownerOf(prefix);
+      if (owner !== undefined && this.#takeFindings(owner)) outdate();
+    }
     this.#deps = deps;
     await forEachInTurns(deps, this.report?.streams ?? [], (entry) => {
       const { verdict } = judgeEntry(entry);
@@ -90,13 +89,14 @@ export class ReportView {
   }
 
   /**
-   * Looks for holds that were placed before {@link follow}: during the scan, or under another leader. Rejects with the errors of the
+   * Looks for holds and adoptions from before {@link follow}: during the scan, or under another leader. Rejects with the errors of the
    * catalog, and the signal's reason.
    */
-  async findEarlierHolds({ catalog, clock, signal }: ScanDeps): Promise<void> {
-    // A hold with a time in the future would start one scan after the other.
+  async findEarlierChanges({ catalog, clock, signal }: ScanDeps): Promise<void> {
+    // A time in the future would start one scan after the other.
     const isDue = (record: CheckedStream): boolean =>
-      this.#isHeldUnseen(record) && (record.hold?.timeMs ?? 0) <= clock.wallMs();
+      (this.#isHeldUnseen(record) && (record.hold?.timeMs ?? 0) <= clock.wallMs()) ||
+      (record.createTimeMs <= clock.wallMs() && this.#takeFindings(record));
     for await (const page of allTargets(catalog, signal)) this.#isOutdated ||= page.some(isDue);
   }
 
@@ -143,6 +143,20 @@ export class ReportView {
     followed.isKept = isKept(record, followed.entry.findings);
     followed.isHeld = record.hold !== undefined;
     followed.purged = purgedOf(record);
+  }
+
+  /**
+   * Whether the stream is new, and owns data of findings that had no owner. An adoption may take a part of a reported folder, or several
+   * folders. A create inside such a folder takes nothing, and must not cost a scan.
+   */
+  #takeFindings({ prefix, origin, createTimeMs }: CheckedStream): boolean {
+    if (createTimeMs < (this.report?.startMs ?? Infinity)) return false;
+    if (origin !== 'ADOPTED') return this.#unowned.delete(prefix);
+    const taken = [...this.#unowned].filter(
+      (folder) => folder.startsWith(prefix) || prefix.startsWith(folder),
+    );
+    for (const folder of taken) this.#unowned.delete(folder);
+    return taken.length > 0;
   }
 
   #isHeldUnseen(record: CheckedStream): boolean {

@@ -56,7 +56,7 @@ export class Scanner implements Scans {
   #loading: Promise<void> | undefined;
   #state = NO_STATE;
   #view = new ReportView();
-  /** The view for which the catalog was searched for earlier holds. */
+  /** The view for which the catalog was searched for earlier holds and adoptions. */
   #searchedView: ReportView | undefined;
   #isLoading = true;
   /** The number that was promised to a caller of {@link scanNow}. */
@@ -154,7 +154,7 @@ export class Scanner implements Scans {
         continue;
       }
       if (this.#searchedView !== this.#view) {
-        await this.#findEarlierHolds();
+        await this.#findEarlierChanges();
         continue;
       }
       await this.#wakeUp.wait(this.#archive.isLoaded ? waitMs : Math.min(waitMs, RELOAD_MS), signal);
@@ -162,17 +162,17 @@ export class Scanner implements Scans {
     }
   }
 
-  async #findEarlierHolds(): Promise<void> {
+  async #findEarlierChanges(): Promise<void> {
     const { settings, logger, signal } = this.#deps;
     const view = (this.#searchedView = this.#view);
     if (settings.everyMs === undefined) return;
     try {
-      await view.findEarlierHolds(this.#deps);
+      await view.findEarlierChanges(this.#deps);
     } catch (error) {
       if (signal.aborted || error instanceof FatalError) throw error;
       logger.warn(
         { cause: errorText(error) },
-        'cannot list the held streams; new ones wait for the next scan',
+        'cannot list the streams; new holds and adoptions wait for the next scan',
       );
     }
     if (view.isOutdated) this.#plan();

@@ -391,6 +391,32 @@ describe('after an adoption', () => {
     });
   });
 
+  it.each([
+    { kind: 'adoptStream', failsOver: false, scans: 2 },
+    { kind: 'adoptStream', failsOver: true, scans: 2 },
+    { kind: 'createStream', failsOver: false, scans: 1 },
+    { kind: 'createStream', failsOver: true, scans: 1 },
+  ] as const)(
+    'inside a reported folder, but not after a create there, a scan begins: %j',
+    async ({ kind, failsOver, scans }) => {
+      const world = new ScanWorld();
+      world.node.raiseFeatureLevel();
+      world.bucket.put('app/77/0.log', 100);
+      const leader = world.elect();
+      await world.scan(leader);
+      expect(leader.scanner.report()?.prefixFindings).toMatchObject([{ kind: 'FOREIGN', prefix: 'app/' }]);
+      const stream = { tenant: '', name: 'app', labels: [] };
+      world.apply(
+        kind === 'adoptStream'
+          ? { kind, ...stream, prefix: 'app/77/', state: 'ACTIVE', gracePeriodMs: 0 }
+          : { kind, ...stream, prefix: 'app/78/' },
+      );
+      const now = failsOver ? await world.failOver(leader) : leader;
+      await world.clock.advance(HOUR_MS);
+      expect(now.scanner.report()?.number).toBe(scans);
+    },
+  );
+
   it('of a folder without a finding, no scan begins', async () => {
     const { world, leader, adopt } = await withResidue();
     adopt('new');
