@@ -6,23 +6,20 @@ import type { StreamRecord } from '../../service/catalog/types.js';
 import type { CallContext } from '../../service/node/api/calls.js';
 import type { StreamsApi } from '../../service/node/api/streams-api.js';
 import { HOUR_MS } from '../../shared/time-units.js';
-import type { HistoryHour } from './status-document.js';
+import type { HistoryHour, PurgeHistory } from './status-document.js';
 
 const HOURS = 24;
 const PAGE_SIZE = 500;
 /** Each page reads at most 20,000 keys. */
 const PAGES_MAX = 4;
 
-export interface PurgeHistory {
-  readonly hours: readonly HistoryHour[];
-  readonly isPartial: boolean;
-}
+export type PurgesByHour = Omit<PurgeHistory, 'rates'>;
 
 export async function readPurgeHistory(
   streams: StreamsApi,
   nowMs: number,
   context: CallContext,
-): Promise<PurgeHistory> {
+): Promise<PurgesByHour> {
   const found: StreamRecord[] = [];
   let after: Uint8Array | undefined;
   for (let pages = 0; pages < PAGES_MAX; pages++) {

@@ -9,11 +9,13 @@
  */
 import type {
   Alarm,
+  History,
   LeaderStatus,
   Member,
   MemberLink,
   MemberProgress,
   NodeStatus,
+  Policy,
   Purge,
   PurgeReceipt,
   ScanState,
@@ -38,7 +40,7 @@ export interface StatusDocument {
   readonly alarms: readonly AlarmRow[];
   readonly alarmsOmitted: number;
   readonly members: readonly MemberRow[];
-  readonly history: History;
+  readonly history: PurgeHistory;
   /** As this node has applied them. Undefined: not read yet. */
   readonly guards: GuardsPart | undefined;
   /** When `guards` was read. 0 = not yet. */
@@ -74,9 +76,7 @@ export interface GuardsPart {
   /** Of the catalog on this node. What the page asks for afterwards is at least this new. */
   readonly revision: number;
   /** Undefined: no policy is set. */
-  readonly policy:
-    | { readonly minGracePeriodMs: number; readonly purgesPerHourMax: number | undefined }
-    | undefined;
+  readonly policy: Pick<Policy, 'minGracePeriodMs' | 'purgesPerHourMax'> | undefined;
   readonly heldStreams: number;
   readonly held: readonly Stream[];
   readonly areAllPurgesPaused: boolean;
@@ -94,10 +94,13 @@ export interface ReceiptRow extends PurgeReceipt {
   readonly mayRemainTexts: readonly string[];
 }
 
+/** Members that report the same fault share one row. Its message names them all. */
 export interface AlarmRow extends Alarm {
   readonly severity: AlarmSeverity;
   readonly title: string;
   readonly advice: string;
+  /** The command to begin with. */
+  readonly next: string;
 }
 
 export interface MemberRow extends Member {
@@ -114,7 +117,7 @@ export interface MemberRow extends Member {
   readonly link: MemberLink | undefined;
 }
 
-export interface History {
+export interface PurgeHistory {
   /** Objects deleted per second while somebody looked, oldest first. */
   readonly rates: readonly { readonly timeMs: number; readonly objectsPerSecond: number }[];
   /** The last 24 hours, oldest first, from the purged streams that the catalog still remembers. */
@@ -169,6 +172,8 @@ export interface StreamDetails {
   /** The list has reached its limit. */
   readonly hasMoreIncarnations: boolean;
   readonly usage: Usage;
+  /** Who has decided what about this incarnation. Undefined: it has expired, or the cluster keeps no histories yet. */
+  readonly history: History | undefined;
   /** Of all incarnations of the name, newest first. */
   readonly receipts: readonly ReceiptRow[];
   /** Only the newest receipts of the cluster were searched. */

@@ -99,6 +99,7 @@ const SCRIPTS = [
   'guards.js',
   'purges.js',
   'streams.js',
+  'decisions.js',
   'stream-view.js',
   'store.js',
   'main.js',

@@ -7,7 +7,7 @@ import { SextonError } from '../../shared/errors.js';
 import { waitAtMost } from '../../shared/time-limit.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { GuardReader } from './guards.js';
-import { type PurgeHistory, readPurgeHistory } from './purges.js';
+import { type PurgesByHour, readPurgeHistory } from './purges.js';
 import type { GuardsPart } from './status-document.js';
 import { type LeaderAnswer, StatusSources, type StatusSourcesDeps } from './status-sources.js';
 import type { Reading, Readings } from './to-document.js';
@@ -27,7 +27,7 @@ export class StatusRound {
   readonly #closed = new AbortController();
   readonly #own: Latest<NodeStatus>;
   readonly #leader: Latest<LeaderAnswer>;
-  readonly #history: Latest<PurgeHistory>;
+  readonly #history: Latest<PurgesByHour>;
   readonly #guards: Latest<GuardsPart>;
   /** The numbers of purged streams and of swept objects that the history contains. */
   #endedBefore: string | undefined;

@@ -2,6 +2,8 @@
  * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
  * that this node has applied. Sizes and the progress of a purge come from the leader.
  */
+import type { History } from '../../generated/plain-types.js';
+import * as plain from '../../generated/to-plain.js';
 import { decodeStreamListKey, listingKey } from '../../service/catalog/keys.js';
 import { nameViolations, tenantViolations } from '../../service/catalog/names.js';
 import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
@@ -16,6 +18,7 @@ import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { requireStream, type StreamName } from '../../service/server/security/principal-limits.js';
 import { Violations } from '../../service/server/convert/violations.js';
 import type { Caller } from '../../service/server/grpc/call-scope.js';
+import { toHistory } from '../../service/server/guards/history.js';
 import type { PurgeRow, StreamDetails, StreamFacts, StreamList, StreamRow } from './status-document.js';
 import type { StatusSources } from './status-sources.js';
 import { toPlainStream, toPurgeRow, toReceiptRow } from './to-document.js';
@@ -201,8 +204,14 @@ export async function streamDetails(
     usage.details(record?.incarnation ?? 0),
     receiptsOf(node.purges, { tenant, name }, caller),
   ]);
+  // A history outlives the record of its stream, as the receipt does.
+  const shown = record?.incarnation ?? incarnation ?? receipts.receipts[0]?.incarnation;
   return {
     purge,
+    history:
+      shown === undefined
+        ? undefined
+        : await historyOf(node.purges, { tenant, name, incarnation: shown }, caller),
     stream: record && toFacts(record, current?.state === 'ACTIVE'),
     otherIncarnations: withData.filter((each) => each.incarnation !== record?.incarnation).map(toPlainStream),
     hasMoreIncarnations: next !== undefined,
@@ -234,6 +243,16 @@ function toFacts(record: StreamRecord, isNameActive: boolean): StreamFacts {
     approveCommand: record.awaitsApproval === true ? approveCommand(record) : '',
     graceLeftUnderHoldMs: hold && graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
   };
+}
+
+async function historyOf(
+  purges: PurgesApi,
+  stream: StreamSelector,
+  caller: Caller,
+): Promise<History | undefined> {
+  const answer = purges.listHistory({ stream, pageSize: 1 }, 'local', caller);
+  const history = (await answer.catch(ignoreReasons('FEATURE_NOT_ENABLED')))?.histories[0];
+  return history && plain.toHistory(toHistory(history));
 }
 
 async function receiptsOf(

@@ -12,16 +12,18 @@ import { visibleLeaderStatus, withVisibleAlarms } from '../../service/server/clu
 import { toReceipt } from '../../service/server/guards/messages.js';
 import type { StreamName } from '../../service/server/security/principal-limits.js';
 import { toStream } from '../../service/server/streams/messages.js';
-import { alarmAdvice, describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
+import { assertDefined } from '../../shared/assert.js';
+import { describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
 import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
 import { holderOf } from '../../shared/vocabulary/session-holders.js';
+import type { PurgesByHour } from './purges.js';
 import type {
   AlarmRow,
   GuardsPart,
-  History,
   LeaderPart,
   MemberRow,
+  PurgeHistory,
   PurgeRow,
   ReceiptRow,
   SessionRow,
@@ -30,6 +32,7 @@ import type {
 import type { LeaderAnswer } from './status-sources.js';
 
 const ALARMS_MAX = 100;
+const MEMBER_LIST = new Intl.ListFormat('en-GB');
 
 /** The last answer of one source, and since when later ones are missing. */
 export interface Reading<Value> {
@@ -52,13 +55,13 @@ export interface Readings {
   /** By address. */
   readonly others: ReadonlyMap<string, Reading<GetNodeStatusResponse__Output>>;
   readonly guards: Reading<GuardsPart>;
-  readonly history: Omit<History, 'rates'>;
+  readonly history: PurgesByHour;
 }
 
 /** `limits` is undefined for a viewer who may see all streams. */
 export function toDocument(
   readings: Readings,
-  rates: History['rates'],
+  rates: PurgeHistory['rates'],
   limits: StreamLimits | undefined,
 ): StatusDocument {
   const { timeMs, clusterId, memberId, leader, own, others, guards, history } = readings;
@@ -143,15 +146,26 @@ export function toAlarms(
   const others = ofMembers.filter(
     ({ kind, memberId }) => !ofLeader.some((each) => each.kind === kind && each.memberId === memberId),
   );
-  const found = new Map<string, AlarmRow>();
-  for (const alarm of [...ofLeader, ...others].map(plain.toAlarm)) {
-    const { kind, memberId, message } = alarm;
-    const { severity, title } = describeAlarm(kind);
-    const key = JSON.stringify([kind, memberId, message]);
-    if (!found.has(key)) found.set(key, { ...alarm, severity, title, advice: alarmAdvice(kind, memberId) });
-  }
-  const alarms = worstFirst([...found.values()]);
+  const faults = Map.groupBy([...ofLeader, ...others].map(plain.toAlarm), (alarm) =>
+    JSON.stringify([alarm.kind, causeOf(alarm)]),
+  );
+  const alarms = worstFirst([...faults.values()].map(toAlarmRow));
   return { alarms: alarms.slice(0, ALARMS_MAX), alarmsOmitted: Math.max(0, alarms.length - ALARMS_MAX) };
+}
+
+/** The message of a member's own alarm begins with that member. */
+function causeOf({ memberId, message }: Alarm): string {
+  return message.replace(new RegExp(`^member ${memberId}: `), '');
+}
+
+/** `alarms`: those of one kind and cause. */
+function toAlarmRow(alarms: readonly Alarm[]): AlarmRow {
+  const first = assertDefined(alarms[0], 'a group is never empty');
+  const { severity, title, advice, next } = describeAlarm(first.kind);
+  const ids = [...new Set(alarms.map(({ memberId }) => memberId))].toSorted((a, b) => a - b);
+  const members = `${ids.length === 1 ? 'member' : 'members'} ${MEMBER_LIST.format(ids.map(String))}`;
+  const message = ids.length === 1 ? first.message : `${members}: ${causeOf(first)}`;
+  return { ...first, message, severity, title, advice: advice?.(members) ?? '', next };
 }
 
 /** Of the configuration that this node knows. */

@@ -8,6 +8,7 @@ import {
   RAISE_LEVEL,
   release,
   setPolicy,
+  undelete,
 } from '../../unit/service/catalog/support/memory-catalog.js';
 import { CHROMIUM, launchChromium } from './chromium.js';
 import { blocked } from './states.js';
@@ -62,6 +63,56 @@ describe.runIf(CHROMIUM !== undefined)('a deleted stream', () => {
     expect(names).toEqual(['archive', 'next', 'old-0', 'old-1', 'old-2', 'old-3', 'old-4']);
     await tab.page.locator('#approvals').getByRole('link', { name: 'old-0', exact: true }).click();
     await tab.shows('.command', `sexton purge approve old-0 --incarnation ${first}`);
+    await tab.isReadableOnEachScreen();
+  });
+
+  it('has a countdown that continues while the node is down', async () => {
+    const cluster = await start();
+    cluster.create('web');
+    cluster.delete('web', 9 * 60_000);
+    const tab = await Tab.open(browser, `${cluster.url}#stream=web`);
+    await tab.shows('#purge', 'The grace period ends');
+    await cluster.stopPage();
+    await tab.shows('.link', 'old, last heard');
+    const before = await tab.text('#purge .facts');
+    await expect.poll(() => tab.text('#purge .facts')).not.toBe(before);
+  });
+
+  it('has a history of who decided what, and for whom, as text', async () => {
+    const cluster = await start();
+    cluster.create('web');
+    const tab = await Tab.open(browser, `${cluster.url}#stream=web`);
+    await tab.shows('#decisions', 'No delete, hold or other decision');
+    cluster.apply(markDeleted('web', { gracePeriodMs: HOUR_MS, by: 'parseable', note: 'user <b>ann</b>' }));
+    cluster.apply(undelete('web', { by: 'bob' }));
+    cluster.apply(hold('web', { by: 'alice', reason: '<i>Case 17</i>' }));
+    cluster.apply(release('web', { by: 'carol' }));
+    await tab.shows('#decisions', 'Released');
+    const rows = await tab.page.locator('#decisions tbody tr').allTextContents();
+    expect(rows.map((row) => row.replace(/\d{4}-[\d: -]+ UTC$/, ''))).toEqual([
+      'Releasedcarol<i>Case 17</i>',
+      'Heldalice<i>Case 17</i>',
+      'Undeletedbob-',
+      'Deletedparseable for user <b>ann</b>-',
+    ]);
+    await tab.isReadableOnEachScreen();
+    for (let at = 0; at < 50; at++)
+      for (const command of [hold('web'), release('web')]) cluster.apply(command);
+    await tab.shows('#decisions', 'has dropped 4 decisions');
+  });
+
+  it('has the noted user wherever its deleter appears', async () => {
+    const cluster = await start();
+    const deletion = { gracePeriodMs: HOUR_MS, by: 'parseable' };
+    for (const name of ['web', 'shop']) cluster.create(name);
+    const { stream } = cluster.apply(markDeleted('web', { ...deletion, note: 'user ann at 192.0.2.7' }));
+    cluster.leader.cluster.nextPurge = { stream, streamCount: 1 };
+    cluster.apply(setPolicy({ purgesPerHourMax: 0 }));
+    cluster.apply(markDeleted('shop', { ...deletion, note: 'user bob' }));
+    const tab = await Tab.open(browser, cluster.url);
+    await tab.shows('.figures', 'It was deleted by parseable for user ann at 192.0.2.7.');
+    await tab.shows('.purge', /^web.*deleted by parseable for user ann/);
+    await tab.shows('#approvals tr', /^shopparseable for user bob/);
     await tab.isReadableOnEachScreen();
   });
 

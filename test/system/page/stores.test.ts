@@ -48,6 +48,17 @@ describe.runIf(CHROMIUM !== undefined)('the page of a real member', () => {
     await tab.isReadableOnEachScreen();
   });
 
+  it('counts the files of a part of such a folder soon after its adoption', async () => {
+    const deployment = await Deployment.create();
+    const tab = await Tab.open(browser, await deployment.serve());
+    await fill(deployment, 'app/77', 5, new Date('2024-01-01'));
+    await deployment.sexton('usage --scan');
+    await tab.shows('#storage', 'Not counted: 1 folder');
+    await deployment.sexton('adopt app --prefix app/77/ --yes');
+    await tab.shows('#storage', 'Live streams5.0 KiB, 5 objects');
+    expect(await tab.text('main')).not.toContain('Not counted');
+  });
+
   it('calls a purge blocked, with its cause, and names the one that is really next', async () => {
     const deployment = await Deployment.create();
     const tab = await Tab.open(browser, await deployment.serve());
@@ -97,12 +108,12 @@ describe.runIf(CHROMIUM !== undefined)('the page of a real member', () => {
     for (let at = 0; at < 5; at++) await bucket.put(`web/${at}.log`, KIB);
     for (let at = 0; at < 30; at++) await bucket.put(`large/${at % 20}.log`, KIB);
     await deployment.sexton('usage --scan');
-    const all = /Live streams35 KiB, 35 objectsTo be purgednothingOld versions10 KiB, 10 objects/;
+    const all = /Live streams35 KiB, 35 objectsDeleted streamsnothingOld versions10 KiB, 10 objects/;
     await tab.shows('#storage', all);
     await tab.shows('#store', 'kept by the bucket');
 
     await deployment.sexton('stream delete large --grace-period 1h --yes');
-    await tab.shows('#storage', /Live streams5.0 KiB, 5 objects.*To be purged30 KiB, 30 objects/);
+    await tab.shows('#storage', /Live streams5.0 KiB, 5 objects.*Deleted streams30 KiB, 30 objects/);
     await tab.shows('.figures', /^Stored35 KiB/);
     expect(await deployment.sexton('usage')).toMatch(
       /live streams +5 objects.*\ndeleted streams +30 objects/,
@@ -119,7 +130,7 @@ describe.runIf(CHROMIUM !== undefined)('the page of a real member', () => {
 
     await deployment.sexton('stream delete large --grace-period 0s --yes --wait');
     await tab.shows('#receipts', /largealice30 objects/);
-    await tab.shows('#storage', /Live streams5.0 KiB, 5 objectsTo be purgednothingGrowth/);
+    await tab.shows('#storage', /Live streams5.0 KiB, 5 objectsDeleted streamsnothingGrowth/);
     await tab.shows('.figures', /^Stored5.0 KiB/);
     expect(await deployment.sexton('usage')).toMatch(/live streams +5 objects, 5.0 KiB\nresidue/);
   });

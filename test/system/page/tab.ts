@@ -10,6 +10,19 @@ const SMALL_PHONE = { width: 320, height: 640 };
 const OVERFULL_CELLS = `[...document.querySelectorAll('td')]
   .filter((cell) => cell.scrollWidth > cell.clientWidth + 1)
   .map((cell) => cell.innerText)`;
+/** The flags that a line break divides. */
+const BROKEN_FLAGS = `{
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const flags = [];
+  while (texts.nextNode())
+    for (const { 0: flag, index } of texts.currentNode.data.matchAll(/--[a-z-]+/g)) {
+      const range = new Range();
+      range.setStart(texts.currentNode, index);
+      range.setEnd(texts.currentNode, index + flag.length);
+      if (range.getClientRects().length > 1) flags.push(flag);
+    }
+  flags;
+}`;
 
 export class Tab {
   readonly page: Page;
@@ -75,6 +88,7 @@ export class Tab {
       await this.isReadable();
       expect(await this.page.evaluate('document.documentElement.scrollWidth')).toBe(size.width);
       expect(await this.page.evaluate(OVERFULL_CELLS)).toEqual([]);
+      expect(await this.page.evaluate(BROKEN_FLAGS)).toEqual([]);
     }
   }
 

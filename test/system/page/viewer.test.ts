@@ -2,9 +2,10 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { PageCluster } from '../../support/page-cluster.js';
-import { hold } from '../../unit/service/catalog/support/memory-catalog.js';
+import { create, hold, markDeleted, setPolicy } from '../../unit/service/catalog/support/memory-catalog.js';
 import { securedCluster } from '../../unit/service/server/secured-cluster.js';
 import { CHROMIUM, launchChromium } from './chromium.js';
+import { blocked } from './states.js';
 import { Tab } from './tab.js';
 
 describe.runIf(CHROMIUM !== undefined)('a viewer with a token', () => {
@@ -14,10 +15,10 @@ describe.runIf(CHROMIUM !== undefined)('a viewer with a token', () => {
   });
   afterAll(() => browser.close());
 
-  /** The viewer may see `web` and `payments`. */
+  /** The viewer may see `web`, `payments` and `archive`. */
   async function open(fragment = '') {
     const { security, bearer, change } = await securedCluster({
-      eve: { role: 'reader', namePrefixes: ['web', 'pay'] },
+      eve: { role: 'reader', namePrefixes: ['web', 'pay', 'archive'] },
     });
     const cluster = await PageCluster.start(security.authenticator);
     onTestFinished(() => cluster.close());
@@ -25,7 +26,7 @@ describe.runIf(CHROMIUM !== undefined)('a viewer with a token', () => {
     for (const name of ['web', 'payments', 'search']) cluster.create(name);
     cluster.apply(hold('payments', { reason: 'fraud case' }));
     const token = String(bearer('eve').get('authorization')[0]).replace('Bearer ', '');
-    return { tab: await Tab.open(browser, cluster.url + fragment), token, change };
+    return { tab: await Tab.open(browser, cluster.url + fragment), token, change, cluster };
   }
 
   it.each([
@@ -61,6 +62,39 @@ describe.runIf(CHROMIUM !== undefined)('a viewer with a token', () => {
     await tab.shows('[role=alert]', 'This token is not valid');
     await tab.signIn(token);
     await tab.shows('#streams tbody', 'payments');
+  });
+
+  it('reads that the node is down instead of an earlier refusal, and is signed in when it is back', async () => {
+    const { tab, token, cluster } = await open();
+    await tab.signIn('wrong');
+    await tab.shows('[role=alert]', /./);
+    await cluster.stopPage();
+    await tab.signIn(token);
+    await tab.shows('.link', 'the node cannot be reached');
+    await tab.isReadableOnEachScreen();
+    await cluster.startPage();
+    await tab.shows('#streams tbody', 'payments');
+  });
+
+  it('is not told that its blocked purge is next while a later one of its own may be missing', async () => {
+    const { tab, token, cluster } = await open();
+    blocked(cluster);
+    await tab.signIn(token);
+    await tab.shows('.figures', /Destroyed nextarchive It is the next of your streams.*blocked/);
+    const { stream } = cluster.apply(markDeleted('search', { gracePeriodMs: 3_600_000 }));
+    cluster.leader.cluster.nextPurge = { stream, streamCount: 3 };
+    cluster.apply(markDeleted('web', { gracePeriodMs: 7_200_000 }));
+    await tab.shows('.figures', /Destroyed nextweb It is the next of your streams/);
+
+    cluster.apply(setPolicy({ purgesPerHourMax: 0 }));
+    for (let at = 0; at < 70; at++) {
+      cluster.apply(create(`old-${at}`, { tenant: 'other' }));
+      cluster.apply(markDeleted(`old-${at}`, { tenant: 'other', gracePeriodMs: 60_000 }));
+    }
+    await tab.shows('#purges', /archiveBlocked.*Later purges are only in the list of streams/);
+    expect(await tab.text('.figures')).toMatch(/Destroyed next\s+Not known/i);
+    await tab.shows('#streams tr', /^webDeleted.*purge in/);
+    await tab.isReadableOnEachScreen();
   });
 
   it("sees no counts of the whole cluster on the list's buttons", async () => {

@@ -1,6 +1,6 @@
 /** The alarms as banners: a sentence that says what is wrong, and then the node's own details. */
 import { count, duration, exactTime, sentence } from './format.js';
-import { h, prose } from './elements.js';
+import { command, h, prose } from './elements.js';
 
 /** @import { AlarmRow, StatusDocument } from '../status-document.js' */
 
@@ -14,6 +14,9 @@ const ABOUT_MEMBERS = new Set([
   'DISK_NEARLY_FULL',
 ]);
 
+/** These commands show nothing that the page lacks. */
+const ON_THIS_PAGE = new Set(['sexton status', 'sexton member list']);
+
 /** The worst ones come first. @param {StatusDocument} status @returns {readonly AlarmRow[]} */
 export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
   if (leaderProblem === '') return alarms;
@@ -24,6 +27,7 @@ export function alarmsOf({ alarms, leaderProblem, leaderProblemTimeMs }) {
       title: 'This node gets no answer from a leader.',
       advice:
         'start the nodes that do not answer; if all answer, check the connections between them and their load',
+      next: 'sexton status',
       memberId: 0,
       message: leaderProblem,
       raiseTimeMs: leaderProblemTimeMs,
@@ -80,14 +84,16 @@ export function stopText(stopMessage) {
 
 /** @param {AlarmRow} alarm @param {number} nowMs */
 function banner(alarm, nowMs) {
-  const { kind, severity, title, advice, memberId, message, raiseTimeMs } = alarm;
+  const { kind, title, advice, next, memberId, message, raiseTimeMs } = alarm;
+  const isNextNew = !ON_THIS_PAGE.has(next) && !`${message} ${advice}`.includes(next);
   return h(
     'li',
     { key: `${kind} ${memberId} ${message}`, class: severityOf([alarm]) },
     h('strong', {}, title),
     ' ',
     prose(detailsOf(alarm)),
-    severity === 'critical' && advice !== '' && [' ', prose(advice)],
+    advice !== '' && [' ', prose(advice)],
+    isNextNew && [' Begin with ', command(next), '.'],
     raiseTimeMs !== undefined &&
       h('time', { title: exactTime(raiseTimeMs) }, ` Noticed ${duration(nowMs - raiseTimeMs)} ago.`),
     ABOUT_MEMBERS.has(kind) && [' ', h('a', { href: '#members' }, 'See the members.')],
@@ -105,6 +111,10 @@ function detailsOf({ kind, message }) {
     case 'RESIDUE_FOUND':
       return message.replaceAll(/(?<=: )[A-Z_]+(?=[,)])/g, (finding) => sentence(finding).toLowerCase());
     default:
-      return stopText(message.replace(/^nothing is purged: /, '').replace(/^(member \d+): /, 'On $1: '));
+      return stopText(
+        message
+          .replace(/^nothing is purged: /, '')
+          .replace(/^(member \d+|members [\d, ]+ and \d+): /, 'On $1: '),
+      );
   }
 }

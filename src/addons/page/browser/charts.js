@@ -2,7 +2,7 @@
 import { bytes, clockTime, count, counted } from './format.js';
 import { h, section } from './elements.js';
 
-/** @import { History, StatusDocument } from '../status-document.js' */
+/** @import { PurgeHistory, StatusDocument } from '../status-document.js' */
 
 const WIDTH = 360;
 const HEIGHT = 56;
@@ -55,7 +55,7 @@ function chart(title, value, label, marks) {
   );
 }
 
-/** @param {History} history @param {number} nowMs */
+/** @param {PurgeHistory} history @param {number} nowMs */
 function rateChart({ rates }, nowMs) {
   const top = Math.max(1, ...rates.map(({ objectsPerSecond }) => objectsPerSecond));
   const last = rates.at(-1);
@@ -94,7 +94,7 @@ function rateChart({ rates }, nowMs) {
   );
 }
 
-/** @param {History} history @param {string} title @param {'objectsPurged' | 'lateObjects'} field @param {string} look */
+/** @param {PurgeHistory} history @param {string} title @param {'objectsPurged' | 'lateObjects'} field @param {string} look */
 function hourChart({ hours }, title, field, look) {
   const top = Math.max(1, ...hours.map((hour) => hour[field]));
   const total = hours.reduce((sum, hour) => sum + hour[field], 0);

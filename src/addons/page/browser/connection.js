@@ -20,6 +20,9 @@ export function failureText(error) {
     : 'the node cannot be reached';
 }
 
+/** The token is missing or not accepted. Another attempt with it would fail too. */
+class RefusedError extends Error {}
+
 export class Connection {
   /** Why the node refuses this viewer; '' = it does not. */
   refusal = '';
@@ -73,8 +76,8 @@ export class Connection {
     const open = new AbortController();
     this.#open = open;
     this.#read(open).then(
-      () => this.#lost(open, 'the node has closed the connection'),
-      (error) => this.#lost(open, failureText(error)),
+      () => this.#lost(open, new Error('the node has closed the connection')),
+      (error) => this.#lost(open, error),
     );
   }
 
@@ -87,9 +90,9 @@ export class Connection {
   /** @param {AbortController} open */
   async #read(open) {
     if (!TOKEN_CHARACTERS.test(sessionStorage.getItem(TOKEN_KEY) ?? '')) {
-      this.refusal =
-        'This token is not valid: it has curly quotes, a space or another character that no token has.';
-      return;
+      throw new RefusedError(
+        'This token is not valid: it has curly quotes, a space or another character that no token has.',
+      );
     }
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     let silence;
@@ -100,11 +103,10 @@ export class Connection {
     expect();
     try {
       const response = await this.ask('status/events', open.signal);
-      const isRefused = response.status === 401 || response.status === 403;
-      const text = response.ok ? '' : (await response.text()).trim();
-      if (open !== this.#open) return;
-      this.refusal = isRefused ? text : '';
-      if (!response.ok) throw new Error(text);
+      if (!response.ok) {
+        const text = (await response.text()).trim();
+        throw response.status === 401 || response.status === 403 ? new RefusedError(text) : new Error(text);
+      }
       if (response.body === null) throw new Error('the answer is empty');
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       let rest = '';
@@ -116,6 +118,7 @@ export class Connection {
         rest = events.pop() ?? '';
         const last = events.at(-1);
         if (last === undefined || open !== this.#open) continue;
+        this.refusal = '';
         this.problem = '';
         this.#retryMs = RETRY_MS.least;
         this.#received(JSON.parse(last.replace(/^data: /, '')));
@@ -125,11 +128,12 @@ export class Connection {
     }
   }
 
-  /** @param {AbortController} open @param {string} problem */
-  #lost(open, problem) {
+  /** @param {AbortController} open @param {unknown} error */
+  #lost(open, error) {
     if (open !== this.#open) return;
     this.#open = undefined;
-    this.problem = this.refusal === '' ? problem : '';
+    this.refusal = error instanceof RefusedError ? error.message : '';
+    this.problem = this.refusal === '' ? failureText(error) : '';
     this.#changed();
     if (this.refusal !== '') return;
     this.#timer = setTimeout(() => this.open(), this.#retryMs);

@@ -55,6 +55,12 @@ export function update(parent, ...children) {
   }
 }
 
+/** Brings a part of the page to the top of the window, and lets the keyboard continue there. @param {string} id */
+export function goTo(id) {
+  document.getElementById(id)?.focus({ preventScroll: true });
+  document.getElementById(id)?.scrollIntoView();
+}
+
 /** Nodes of one kind can stand for each other. @param {string} tag @param {Props} [props] */
 function kindOf(tag, props) {
   return `${tag} ${String(props?.['key'])}`;
@@ -175,11 +181,17 @@ export function prose(message) {
   return withCommands(text.endsWith('.') ? text : `${text}.`);
 }
 
-/** Shows the commands that a message quotes as code. @param {string} text */
+/** Shows the commands that a message quotes as code, and its flags too. @param {string} text */
 export function withCommands(text) {
   return text
-    .split(/(`sexton [^`]+`|'sexton [^'`]+')/)
-    .map((part, at) => (at % 2 === 0 ? part : h('code', {}, part.slice(1, -1))));
+    .split(/(`sexton [^`]+`|'sexton [^'`]+'|(?<= )--[a-z][a-z-]*)/)
+    .map((part, at) => (at % 2 === 0 ? part : command(part.startsWith('--') ? part : part.slice(1, -1))));
+}
+
+/** A line breaks between the words of a command, and not at a hyphen of a flag or a name. @param {string} text */
+export function command(text, look = '') {
+  const words = text.split(' ').map((word, at) => [at > 0 && ' ', h('span', {}, word)]);
+  return h('code', { class: look }, words);
 }
 
 /** `3 h ago`, with the exact time as its tip. @param {number | undefined} thenMs @param {number} nowMs */

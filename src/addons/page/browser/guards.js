@@ -24,7 +24,7 @@ export function approvalSection({ guards, timeMs }) {
         ['Stream', 'Deleted by', { title: 'Deleted', class: 'number' }],
         unapproved.map((row) => ({
           key: row.incarnation,
-          cells: [streamLink(row), row.deletedBy || '-', timeAgo(row.deleteTimeMs, timeMs)],
+          cells: [streamLink(row), deleterText(row) || '-', timeAgo(row.deleteTimeMs, timeMs)],
         })),
       ),
     notShown(awaitingApproval - unapproved.length),
@@ -145,7 +145,7 @@ export function receiptTable(receipts, nowMs) {
 /** @param {GuardsPart['policy']} policy */
 export function policyText(policy) {
   if (policy === undefined) return 'No policy: a delete may choose any grace period, and there is no budget.';
-  const { minGracePeriodMs, purgesPerHourMax } = policy;
+  const { minGracePeriodMs = 0, purgesPerHourMax } = policy;
   const budget =
     purgesPerHourMax === undefined
       ? 'no budget'
@@ -153,15 +153,25 @@ export function policyText(policy) {
   return `Policy: a grace period of at least ${duration(minGracePeriodMs)}, ${budget}.`;
 }
 
+/** The principal, and for whom it has acted. Beside Parseable, only the note names a person. '' = unknown. @param {string} principal @param {string} note */
+export function actorText(principal, note) {
+  if (note === '') return principal;
+  return [principal !== '' && `${principal} for `, h('bdi', {}, note)];
+}
+
+/** @param {Stream} stream */
+export function deleterText({ deletedBy, purge }) {
+  return actorText(deletedBy, purge?.deleteNote ?? '');
+}
+
 /** @param {ReceiptRow} row */
 function orderText({ deletedBy, deleteNote, approval, graceEnd }) {
   const parts = [
-    deletedBy,
-    deleteNote && `for ${deleteNote}`,
+    actorText(deletedBy, deleteNote),
     approval && (approval.approvedBy === '' ? 'approved' : `approved by ${approval.approvedBy}`),
     graceEnd && `grace period ended by ${graceEnd.endedBy || 'hand'}`,
-  ];
-  return parts.filter(Boolean).join(', ') || '-';
+  ].filter(Boolean);
+  return parts.length === 0 ? '-' : parts.map((part, at) => [at > 0 && ', ', part]);
 }
 
 /** @param {ReceiptRow} row */

@@ -3,7 +3,7 @@ import { streamInAddress } from './address.js';
 import { alarmList, alarmsOf } from './alarms.js';
 import { historySection } from './charts.js';
 import { Connection } from './connection.js';
-import { h, update } from './elements.js';
+import { goTo, h, update } from './elements.js';
 import { count, duration, qualified, STALE_MS } from './format.js';
 import { approvalSection, holdSection, pauseSection, receiptSection } from './guards.js';
 import { memberSection } from './members.js';
@@ -107,7 +107,7 @@ function drawParts() {
   document.title = titleOfPage(isLive);
   root.classList.toggle('stale', status !== undefined && !isLive);
   if (connection.refusal !== '') update(root, plainHeader(), tokenForm());
-  else update(root, pageHeader(status, { text: linkText(isLive, ageMs), isLive }), content(isLive));
+  else update(root, pageHeader(status, { text: linkText(isLive, ageMs), isLive }), content(isLive, ageMs));
 }
 
 /** What an operator asks comes first, and how the cluster works comes last. @param {StatusDocument} shown @param {boolean} isLive */
@@ -142,21 +142,29 @@ function frontPage(shown, isLive) {
   ];
 }
 
-/** @param {boolean} isLive */
-function content(isLive) {
+/** @param {boolean} isLive @param {number} ageMs */
+function content(isLive, ageMs) {
   const forget =
     connection.hasToken && h('button', { type: 'button', onclick: forgetToken }, 'Forget the token');
-  // The token itself may be why no status arrives.
-  if (status === undefined)
-    return connection.problem !== '' && forget && h('footer', { key: 'footer' }, forget);
+  if (status === undefined) {
+    const isRetrying = connection.problem !== '';
+    const note = isRetrying && h('p', { class: 'age' }, 'The status appears as soon as the node answers.');
+    return [
+      h('main', { key: 'main', id: 'main', tabindex: '-1' }, note),
+      // The token itself may be why no status arrives.
+      isRetrying && forget && h('footer', { key: 'footer' }, forget),
+    ];
+  }
+  // Deadlines come closer also while the node is silent.
+  const shown = isLive ? status : { ...status, timeMs: status.timeMs + ageMs };
   const look = chosen === undefined ? (status.leaderProblem === '' ? '' : 'leaderless') : 'one-stream';
   return [
     h(
       'main',
       { key: 'main', id: 'main', tabindex: '-1', class: look },
       chosen === undefined
-        ? frontPage(status, isLive)
-        : [streamView(chosen, data.details, status, data.streams.address), catalogAgeNote(status)],
+        ? frontPage(shown, isLive)
+        : [streamView(chosen, data.details, shown), catalogAgeNote(shown)],
     ),
     h(
       'footer',
@@ -245,8 +253,7 @@ document.addEventListener('click', (event) => {
     history.pushState(null, '', data.streams.address);
     navigated();
   }
-  document.getElementById(id)?.focus({ preventScroll: true });
-  document.getElementById(id)?.scrollIntoView();
+  goTo(id);
 });
 
 setInterval(() => {

@@ -2,7 +2,7 @@
 import { stopText } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
 import { h, prose, section, streamLink, timeAgo, withCommands } from './elements.js';
-import { policyText } from './guards.js';
+import { deleterText, policyText } from './guards.js';
 
 /** @import { Pause, PurgeEstimate, PurgeStatus } from '../../../generated/plain-types.js' */
 /** @import { PurgeRow, StatusDocument } from '../status-document.js' */
@@ -46,7 +46,13 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
       ),
     purgeList(shown, timeMs),
     (hidden > 0 || hasMore) &&
-      h('p', { class: 'hint' }, hasMore ? 'and more' : `and ${count(hidden)} more that wait`),
+      h(
+        'p',
+        { class: 'hint' },
+        hasMore
+          ? ['Later purges are only in the ', h('a', { href: '#streams' }, 'list of streams'), '.']
+          : `and ${count(hidden)} more that wait`,
+      ),
     guards !== undefined && h('p', { class: 'hint' }, policyText(guards.policy)),
   );
 }
@@ -77,6 +83,7 @@ function purgeItem(row, purge, nowMs) {
     row.willFree !== undefined &&
     row.willFree.objectCount > 0 &&
     `will free about ${bytes(row.willFree.byteCount)}, ${counted(row.willFree.objectCount, 'object')}`;
+  const deleter = deleterText(stream);
   const rate = objectsPerSecond > 0 && `${count(objectsPerSecond)} objects/s`;
   return h(
     'li',
@@ -105,14 +112,14 @@ function purgeItem(row, purge, nowMs) {
       'p',
       { class: 'how' },
       [
-        stream.deletedBy !== '' && `deleted by ${stream.deletedBy}`,
+        deleter && ['deleted by ', deleter],
         done,
         willFree,
         rate,
         phase === 'RUNNING' && estimate && leftText(estimate),
       ]
         .filter(Boolean)
-        .join(' · '),
+        .map((part, at) => [at > 0 && ' · ', part]),
       h('span', { class: 'why' }, reasonOf(row, purge, nowMs)),
     ),
   );

@@ -25,7 +25,7 @@ export function storageSection(usage, isLimited, nowMs) {
       sizeChart(title, totals.history),
       facts([
         ['Live streams', sizeText(totals.live)],
-        ['To be purged', sizeText(totals.willFree)],
+        ['Deleted streams', sizeText(totals.deleted)],
         oldVersions.objectCount > 0 && ['Old versions', `${sizeText(oldVersions)}, included above`],
         ['Growth', trendText(totals)],
         totals.unknown.objectCount > 0 && ['Not adopted', sizeText(totals.unknown)],

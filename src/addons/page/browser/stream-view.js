@@ -1,7 +1,8 @@
-/** The view of one stream: its size over time, what the last scan found in it, its purge, its record, and the receipts of its name. */
+/** The view of one stream: its size over time, what the last scan found in it, its purge, its history, its record, and the receipts of its name. */
 import { alarmNote } from './alarms.js';
+import { decisionSection } from './decisions.js';
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { facts, h, prose, section, streamLink, table, timeAgo } from './elements.js';
+import { command, facts, h, prose, section, streamLink, table, timeAgo } from './elements.js';
 import { obstacleOf, receiptTable } from './guards.js';
 import { ownPause, pauseText, purgeList } from './purges.js';
 import { sizeChart } from './size-chart.js';
@@ -16,9 +17,8 @@ import { stateCell, whenCell } from './streams.js';
  * @param {{ tenant: string, name: string }} named
  * @param {Resource<StreamDetails>} resource
  * @param {StatusDocument} status
- * @param {string} frontAddress
  */
-export function streamView(named, resource, status, frontAddress) {
+export function streamView(named, resource, status) {
   const value = resource.isOfOtherPath ? undefined : resource.value;
   const state = value?.stream?.state;
   const pause = ownPause(value?.stream?.purge);
@@ -27,7 +27,7 @@ export function streamView(named, resource, status, frontAddress) {
     h(
       'div',
       { key: 'title', class: 'stream-title' },
-      h('a', { href: frontAddress }, '← All streams'),
+      h('a', { href: '#streams' }, '← All streams'),
       h('h2', {}, qualified(named)),
       value?.stream && stateCell(value.stream, status),
     ),
@@ -43,6 +43,7 @@ export function streamView(named, resource, status, frontAddress) {
         'div',
         { key: 'wide', class: 'wide' },
         ownPurgeSection(value, status),
+        decisionSection(value.history),
         incarnationSection(value, status),
         value.stream !== undefined &&
           state !== 'PURGED' && [sizeSection(value.usage, nowMs), findingSection(value)],
@@ -86,12 +87,9 @@ function ownPurgeSection(details, status) {
           'To undelete',
           stream.undeleteCommand === ''
             ? 'The name has been created again. This stream can return only after the new one is deleted.'
-            : h('code', { class: 'command' }, stream.undeleteCommand),
+            : command(stream.undeleteCommand, 'command'),
         ],
-        stream.approveCommand !== '' && [
-          'To approve',
-          h('code', { class: 'command' }, stream.approveCommand),
-        ],
+        stream.approveCommand !== '' && ['To approve', command(stream.approveCommand, 'command')],
       ]),
   );
 }
@@ -208,7 +206,7 @@ function findingCard(finding) {
     facts([
       ['Effect', finding.effect],
       ['Cause', finding.cause],
-      ['Remedy', finding.remedy.split('`').map((part, at) => (at % 2 === 0 ? part : h('code', {}, part)))],
+      ['Remedy', finding.remedy.split('`').map((part, at) => (at % 2 === 0 ? part : command(part)))],
       dayCount > 0 && [
         'Days',
         days.join(', ') + (dayCount > days.length ? ` and ${count(dayCount - days.length)} more` : ''),

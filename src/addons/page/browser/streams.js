@@ -1,7 +1,7 @@
 /** The list of streams: by state, by a part of the name, one page at a time. It is read again after a change of the catalog or a scan. */
 import { keepListInHistory, listAddress, listInAddress, listInHistory, SORTS, STATES } from './address.js';
 import { bytes, count, counted, duration, exactTime, growth, sentence } from './format.js';
-import { h, section, streamLink, table, timeAgo } from './elements.js';
+import { goTo, h, section, streamLink, table, timeAgo } from './elements.js';
 import { obstacleOf } from './guards.js';
 import { Resource } from './resource.js';
 
@@ -26,8 +26,6 @@ export class StreamBrowser {
   #typed = this.#choice.search;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #typing;
-  /** The last choice was that of a page. */
-  #isTurning = false;
   /** @type {Resource<StreamList>} */
   #list;
   #changed;
@@ -148,8 +146,7 @@ export class StreamBrowser {
   /** @param {StreamList} list */
   #pager({ next, streams }) {
     const { after } = this.#choice;
-    // On the way back to the first page, `next` is still that of the last one.
-    if (next === '' && after.length === 0 && !this.#isTurning) return null;
+    if (next === '' && after.length === 0) return null;
     // A button with the attribute `disabled` would lose the focus.
     const button = (/** @type {string} */ title, /** @type {string[] | false} */ pages) =>
       h(
@@ -184,11 +181,11 @@ export class StreamBrowser {
   #choose(change) {
     const before = this.address;
     this.#choice = { ...this.#choice, after: [], ...change };
-    this.#isTurning = change.after !== undefined;
     // The browser's Back button undoes a click, but not each pause in the typing.
     if (change.search !== undefined || this.address === before) history.replaceState(null, '', this.address);
     else history.pushState(null, '', this.address);
     this.#changed();
+    if (change.after !== undefined) goTo('streams');
   }
 }
 

@@ -2,6 +2,7 @@
 import { alarmsOf, severityOf } from './alarms.js';
 import { bytes, clockTime, count, counted, duration, exactTime, qualified, STALE_MS } from './format.js';
 import { h, streamLink, timeAgo } from './elements.js';
+import { deleterText } from './guards.js';
 import { isUnreachable } from './members.js';
 import { isOld, isScanning, scanAgeMs, sumOf, uncountedNote } from './storage.js';
 
@@ -160,13 +161,16 @@ function nextFigure({ leader, guards, leaderProblem, isLimited, timeMs }, isLive
   const pending = rows
     .map(({ stream }) => stream)
     .filter(({ purge }) => purge?.phase !== 'PAUSED' && !purge?.awaitsApproval);
-  const own = pending.find(({ purge }) => purge?.phase !== 'BLOCKED') ?? pending[0];
+  // A blocked purge is next only if there is no other, and a later one may be missing here.
+  const own = pending.find(({ purge }) => purge?.phase !== 'BLOCKED') ?? (hasMore ? undefined : pending[0]);
   if (own !== undefined) {
     const { value, sentences } = purgeFigure(own, leader, timeMs);
     return { value, sentences: ['It is the next of your streams.', ...sentences] };
   }
   return hasMore
-    ? notKnown('None of your streams is among the first purges. The list of streams has the later ones.')
+    ? notKnown(
+        'This page has only the first purges of the cluster. The list of streams has the deadlines of yours.',
+      )
     : {
         value: 'None of your streams',
         sentences: [rows.length > 0 && 'Those that are deleted are held, paused or wait for approval.'],
@@ -208,8 +212,8 @@ function graceLeftMs({ state, purgeAfterMs = 0 }, nowMs) {
 
 /** When, how much, and on whose order. @param {Stream} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
 function purgeFigure(stream, { pending, purges: { stopMessage } }, nowMs) {
-  const { deletedBy, incarnation } = stream;
-  const row = pending.find((each) => each.stream.incarnation === incarnation);
+  const deleter = deleterText(stream);
+  const row = pending.find((each) => each.stream.incarnation === stream.incarnation);
   const leftMs = graceLeftMs(stream, nowMs);
   const when =
     leftMs > 0
@@ -227,7 +231,7 @@ function purgeFigure(stream, { pending, purges: { stopMessage } }, nowMs) {
       row?.willFree &&
         row.willFree.byteCount > 0 &&
         `Its purge frees about ${bytes(row.willFree.byteCount)}.`,
-      deletedBy !== '' && `It was deleted by ${deletedBy}.`,
+      deleter && ['It was deleted by ', deleter, '.'],
       stopMessage !== '' && 'At present no purge runs.',
     ],
   };

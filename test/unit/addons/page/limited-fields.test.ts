@@ -22,7 +22,7 @@ const VISIBLE = [
    snapshotBytesApproximate promotable promotionObstacle digestEqualIndex clock alarmsReported`,
   'from to state lastHeardMs clock',
   'offsetMs errorMs',
-  'kind memberId message raiseTimeMs severity title advice',
+  'kind memberId message raiseTimeMs severity title advice next',
   // The leader's view, and totals of the cluster
   `clusterId leader term commitIndex appliedIndex revision leaderSinceMs members streamCounts purges
    objectStore appliedDigest digestIndex openSessions membershipChangePending links featureLevel

@@ -5,7 +5,7 @@ import { toAlarm } from '../../../../src/generated/to-plain.js';
 import { toAlarms, toSessionRow } from '../../../../src/addons/page/to-document.js';
 
 const alarm = (
-  kind: 'DISK_NEARLY_FULL' | 'INGEST_NODE_DOWN' | 'INSECURE' | 'PURGE_BLOCKED',
+  kind: 'DISK_NEARLY_FULL' | 'INGEST_NODE_DOWN' | 'INSECURE' | 'PURGE_BLOCKED' | 'WEBHOOK_FAILED',
   memberId = 0,
 ): Alarm__Output => ({
   kind: `ALARM_KIND_${kind}`,
@@ -33,8 +33,24 @@ it('shows the alarms of the leader and of the members once each, the worst first
   expect(alarmsOmitted).toBe(0);
 });
 
+it('has one row for the members that report the same cause', () => {
+  const failed = (memberId: number, cause: string) => ({
+    ...alarm('WEBHOOK_FAILED', memberId),
+    message: `member ${memberId}: ${cause}`,
+  });
+  expect(
+    toAlarms([failed(3, 'status 404')], [failed(1, 'status 404'), failed(2, 'timeout')]).alarms,
+  ).toMatchObject([
+    { message: 'members 1 and 3: status 404', advice: expect.stringContaining('from members 1 and 3 to') },
+    { message: 'member 2: timeout', advice: expect.stringContaining('from member 2 to') },
+  ]);
+});
+
 it('has a limit, and counts what it omits', () => {
-  const members = Array.from({ length: 130 }, (_, at) => alarm('INSECURE', at + 1));
+  const members = Array.from({ length: 130 }, (_, at) => ({
+    ...alarm('INSECURE', at + 1),
+    message: `cause ${at}`,
+  }));
   const { alarms, alarmsOmitted } = toAlarms([], [...members, alarm('DISK_NEARLY_FULL', 3)]);
   expect([alarms.length, alarmsOmitted]).toEqual([100, 31]);
   expect(alarms[0]?.kind).toBe('DISK_NEARLY_FULL');
