@@ -21,6 +21,7 @@ import {
   nextForFile,
 } from './error-advice.js';
 import { EXIT_STATUS_HELP, exitStatusOf } from './exit-status.js';
+import { CLUSTER } from './flags/cluster-directory.js';
 import { durationFlag, flag, type Flag, type FlagValues, onlyGiven } from './flags/flag.js';
 import type { CliIo } from './io.js';
 import { jsonLine } from './terminal/print.js';
@@ -34,7 +35,8 @@ export const OUTPUT = flag('-o, --output <format>', 'output format', {
   default: 'table',
 });
 
-export const CLIENT_FLAGS = [
+/** For a service, which must never act with the admin's token of a cluster directory. */
+export const CONNECTION_FLAGS = [
   flag('--endpoints <list>', 'host:port of one or more nodes, separated by commas', {
     parse: validEndpoints,
     default: DEFAULT_ENDPOINTS,
@@ -54,6 +56,8 @@ export const CLIENT_FLAGS = [
   flag('--token-file <path>', 'file with a bearer token: either a token that Sexton created, or a JWT'),
 ];
 
+export const CLIENT_FLAGS = [...CONNECTION_FLAGS, CLUSTER];
+
 const OUTPUT_WITH_CSV = flag(OUTPUT.flags, OUTPUT.description, {
   choices: ['table', 'json', 'csv'] as const,
   default: 'table',
@@ -65,7 +69,7 @@ export const CLIENT_FLAGS_WITH_CSV = CLIENT_FLAGS.map((row) =>
 );
 
 /** The values of the common flags, and of those in `Table`. */
-export type ClientFlags<Table extends readonly Flag[] = []> = FlagValues<typeof CLIENT_FLAGS> &
+export type ClientFlags<Table extends readonly Flag[] = []> = FlagValues<typeof CONNECTION_FLAGS> &
   FlagValues<Table>;
 
 interface ClientCommand<Table extends readonly Flag[], Arg> extends CommandSyntax<Table> {

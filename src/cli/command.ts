@@ -18,6 +18,8 @@ export interface CommandSyntax<Table extends readonly Flag[]> {
   readonly effect?: Effect;
   /** It also runs when its group is named without a command. */
   readonly isDefault?: true;
+  /** Only Sexton itself runs it. */
+  readonly isHidden?: true;
   readonly flags?: Table;
   /** Follows the flags in --help. */
   readonly help?: string;
@@ -38,12 +40,15 @@ export function localCommand<Table extends readonly Flag[] = [], Arg = undefined
   argument,
   effect = 'changes',
   isDefault,
+  isHidden,
   flags,
   help,
   run,
 }: LocalCommand<Table, Arg>): AddCommand {
   return (parent, io, exit) => {
-    const command = parent.command(name, { isDefault: isDefault === true }).description(description);
+    const command = parent
+      .command(name, { isDefault: isDefault === true, hidden: isHidden === true })
+      .description(description);
     if (argument !== undefined) command.addArgument(argument);
     const given = (flags ?? []).map((row) => {
       const option = optionOf(row);

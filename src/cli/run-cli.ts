@@ -18,11 +18,13 @@ import { completionCommand } from './completion/completion.js';
 import { conformanceCommands } from './conformance/conformance.js';
 import { doctorCommand } from './doctor/doctor.js';
 import { flagsLine, namesBareCommand, seeHelp } from './error-advice.js';
+import { applyClusterDirectory } from './flags/cluster-directory.js';
 import { loadEnvFiles } from './flags/env-files.js';
 import { applyEnvironment, variablesOf } from './flags/environment.js';
 import { applyOwnToken } from './flags/own-token.js';
 import { unknownVariables, variablesWithLineEnds } from './flags/variable-warnings.js';
 import { policyCommands } from './guards/policy.js';
+import { clusterCommands } from './hosts/cluster.js';
 import { inspectCommand } from './inspect/inspect.js';
 import type { CliIo } from './io.js';
 import { parseableCommands } from './parseable/parseable.js';
@@ -39,6 +41,7 @@ const COMMANDS = [
   serveCommand,
   devCommand,
   demoCommand,
+  clusterCommands,
   statusCommand,
   doctorCommand,
   permissionsCommand,
@@ -86,7 +89,9 @@ export async function runCli(args: readonly string[], outer: CliIo): Promise<num
     for (const warning of [...unknownVariables(program, io.env), ...variablesWithLineEnds(io.env)])
       io.stderr(`warning: ${warning}\n`);
     applyEnvironment(command, io.env);
-    applyOwnToken(command, io.env);
+    // Unless a directory is named, a `parseable run` on this machine comes first.
+    if (command.getOptionValue('cluster') === undefined) applyOwnToken(command, io.env);
+    applyClusterDirectory(command, io.env);
   });
   try {
     await program.parseAsync([...args], { from: 'user' });

@@ -15,7 +15,7 @@ import { refuseStaleMount } from './stale-mount.js';
 import { HUNG_AFTER_MS } from './thread-share.js';
 import { aboutFile, readUserFile, readUserFileAsync, type UserFile } from './user-file.js';
 
-const READ_EVERY_MS = 10_000;
+export const READ_EVERY_MS = 10_000;
 
 export type ReadFile = (file: UserFile) => Promise<Buffer>;
 

@@ -1,15 +1,22 @@
 /** `sexton token`: bearer tokens for the access file of `sexton serve`. */
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { Argument } from 'commander';
+import {
+  ACCESS_FILE,
+  clusterDirectoryPath,
+  isClusterDirectory,
+} from '../../addons/cluster/directory/location.js';
 import type { Role } from '../../service/access/roles.js';
 import type { ShownPrincipal } from '../../service/access/token-entries.js';
 import { errorText } from '../../shared/error-text.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { quoted } from '../../shared/text.js';
+import { quoted, shellWord } from '../../shared/text.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
 import { OUTPUT } from '../client-command.js';
 import { commandGroup, localCommand } from '../command.js';
+import { CLUSTER, defaultAccessFile } from '../flags/cluster-directory.js';
 import { VALIDATE_ONLY } from '../flags/common.js';
 import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -17,7 +24,8 @@ import { type ListFormat, printPages } from '../terminal/print.js';
 
 const CREATE_HELP = `
 The client reads the token from a file (--token-file). Each node needs the entry in its access file (--access-file of 'sexton
-serve'), which has no secrets. Without --token-to and --entry-to both are shown, and stored nowhere.
+serve'), which has no secrets. After 'sexton cluster init', the entry goes into the cluster directory, and 'sexton cluster apply'
+sends it. Otherwise, without --token-to and --entry-to both are shown, and stored nowhere.
 
 To replace a token without an interruption: create the new one with --rotate, give every node the access file, give the client
 the new token, and then revoke the old one.
@@ -32,7 +40,7 @@ It shows the file, which the nodes may not have yet. A principal without a token
 The id of a token is no secret; 'sexton token revoke' takes it.
 
 Examples:
-  sexton token list --access-file access.json
+  sexton token list
   sexton token list --access-file access.json -o json`;
 
 const REVOKE_HELP = `
@@ -48,6 +56,8 @@ const DISTRIBUTE_ADVICE =
   'Give every node the changed file. It takes effect within 10 seconds after the node can read it.\n' +
   'A Kubernetes Secret needs a minute or two more. A container that mounts only the file does not see a copy that replaces it.\n';
 
+const BY_DEFAULT = 'default: that of the cluster directory';
+
 const ROLES = ['reader', 'ingest', 'operator', 'admin'] satisfies Role[];
 
 const CREATE_FLAGS = [
@@ -58,6 +68,7 @@ const CREATE_FLAGS = [
   flag('--rotate', 'give a principal in --entry-to one more token; its old ones stay valid'),
   flag('--token-to <file>', 'write the token to a new file, and do not show it'),
   flag('--entry-to <file>', 'add the entry to this access file; create the file if it is missing'),
+  CLUSTER,
 ];
 type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
@@ -66,25 +77,26 @@ const createCommand = localCommand({
   description: 'create a token; needs no node',
   flags: CREATE_FLAGS,
   help: CREATE_HELP,
-  run: create,
+  run: (io, flags) =>
+    create(io, { ...flags, entryTo: flags.entryTo ?? defaultAccessFile(flags.cluster, io.env) }),
 });
 
 const listCommand = localCommand({
   name: 'list',
   description: 'show who has access, from an access file; needs no node',
   effect: 'reads',
-  flags: [flag('--access-file <path>', 'the access file to show', { isRequired: true }), OUTPUT],
+  flags: [flag('--access-file <path>', `the access file to show; ${BY_DEFAULT}`), CLUSTER, OUTPUT],
   help: LIST_HELP,
-  run: (io, { accessFile, output }) => list(io, accessFile, output),
+  run: (io, flags) => list(io, accessFileOf(io, flags), flags.output),
 });
 
 const revokeCommand = localCommand({
   name: 'revoke',
   description: 'withdraw a token from an access file; needs no node',
   argument: new Argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens'),
-  flags: [flag('--access-file <path>', 'the access file to change', { isRequired: true }), VALIDATE_ONLY],
+  flags: [flag('--access-file <path>', `the access file to change; ${BY_DEFAULT}`), CLUSTER, VALIDATE_ONLY],
   help: REVOKE_HELP,
-  run: (io, { accessFile, validateOnly }, which: string) => revoke(io, which, accessFile, validateOnly),
+  run: (io, flags, which: string) => revoke(io, which, accessFileOf(io, flags), flags.validateOnly),
 });
 
 export const tokenCommands = commandGroup(
@@ -109,7 +121,7 @@ async function create(io: CliIo, flags: CreateFlags): Promise<void> {
   if (tokenTo === undefined) io.stdout(`Token, shown only now:\n  ${token}\n`);
   io.stdout(output);
   // Not on stdout, from which a script may read the token.
-  if (entryTo !== undefined) io.stderr(`Changed ${entryTo}. ${DISTRIBUTE_ADVICE}`);
+  if (entryTo !== undefined) io.stderr(`Changed ${entryTo}. ${distributeAdvice(io, entryTo)}`);
 }
 
 interface Change {
@@ -182,7 +194,24 @@ async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean)
     io.stdout(
       `${before.name} can still use a certificate or a JWT; remove these from the file to end that.\n`,
     );
-  io.stdout(DISTRIBUTE_ADVICE);
+  io.stdout(distributeAdvice(io, path));
+}
+
+function accessFileOf(
+  io: CliIo,
+  flags: { readonly accessFile: string | undefined; readonly cluster: string | undefined },
+): string {
+  const path = flags.accessFile ?? defaultAccessFile(flags.cluster, io.env);
+  if (path === undefined) throw invalidArgument('--access-file', 'is required without a cluster directory');
+  return path;
+}
+
+function distributeAdvice({ env }: CliIo, path: string): string {
+  const directory = dirname(resolve(path));
+  if (!isClusterDirectory(directory) || resolve(path) !== resolve(directory, ACCESS_FILE))
+    return DISTRIBUTE_ADVICE;
+  const isUsual = directory === clusterDirectoryPath(env['SEXTON_CLUSTER'] || undefined, env);
+  return `The members know nothing of this change until you run:\n  sexton cluster apply${isUsual ? '' : ` --cluster ${shellWord(directory)}`}\n`;
 }
 
 function read(field: string, path: string): string {

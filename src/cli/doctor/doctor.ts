@@ -71,7 +71,7 @@ export const doctorCommand = clientCommand({
   run: doctor,
 });
 
-async function doctor(
+export async function doctor(
   io: CliIo,
   flags: DoctorFlags,
   client: SextonClient,

@@ -19,7 +19,7 @@ const ABOUT_STREAMS = /^(stream .*|purge .*|adopt|check)$/;
 
 /** These flags say how to reach the cluster and how to print. `policy set` does not read a node's default grace period. */
 const NOT_NAMED =
-  /^--(endpoints|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
+  /^--(endpoints|cluster|output|timeout|tls.*|token-file|ca-file|credentials-file|default-grace-period)$/;
 
 /** Call it after the variables are applied. Ends the command with an error, or prints notes. */
 export function validateTargetVariables(command: Command, effect: Effect, io: CliIo): void {

@@ -4,7 +4,7 @@ import { systemClock } from '../../shared/clock.js';
 import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
-import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-command.js';
+import { clientHelp, clientOptions, CONNECTION_FLAGS, reportError } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { gracePeriodFlag } from '../flags/common.js';
 import { durationFlag, flag, type FlagValues, numberFlag, switchFlag } from '../flags/flag.js';
@@ -32,7 +32,7 @@ Examples:
   sexton parseable gateway --listen 0.0.0.0:8080 --ingest ingest-1:8000,ingest-2:8000 --query query-1:8000`;
 
 export const GATEWAY_FLAGS = [
-  ...CLIENT_FLAGS,
+  ...CONNECTION_FLAGS,
   flag('--listen <address>', 'host:port to listen on', { default: '127.0.0.1:8080' }),
   nodesFlag('--ingest <urls>', 'ingest nodes, separated by commas; may be repeated'),
   flag('--query <url>', 'the query node, for everything except events', { default: '' }),

@@ -2,7 +2,7 @@
 import { unlessEmpty } from '../../shared/absent.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../shared/time-units.js';
-import { CLIENT_FLAGS, clientHelp, clientOptions, reportError } from '../client-command.js';
+import { clientHelp, clientOptions, CONNECTION_FLAGS, reportError } from '../client-command.js';
 import { localCommand } from '../command.js';
 import { durationFlag, flag, type FlagValues, switchFlag } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -42,7 +42,7 @@ Examples:
   sexton parseable sync --discover https://query-1:8000 --ca-file /etc/ssl/logs-ca.pem -o json`;
 
 export const SYNC_FLAGS = [
-  ...CLIENT_FLAGS,
+  ...CONNECTION_FLAGS,
   nodesFlag('--ingest-node <urls>', 'ingest nodes, separated by commas; may be repeated'),
   nodesFlag('--query-node <urls>', 'query nodes'),
   nodesFlag('--standalone-node <urls>', 'Parseable deployments that run as a single process each'),

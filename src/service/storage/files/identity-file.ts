@@ -34,7 +34,7 @@ export interface IdentityRecord extends Identity {
 }
 
 /** The JSON in the file. Names are part of the format. */
-interface StoredIdentity {
+export interface StoredIdentity {
   readonly format: number;
   readonly state: 'creating' | 'ready';
   readonly cluster_id: string;
@@ -125,7 +125,7 @@ export async function directoryIdIn(files: DurableFiles): Promise<string | undef
 }
 
 /** Undefined: the checksum does not match. */
-function parseIdentity(bytes: Uint8Array): StoredIdentity | undefined {
+export function parseIdentity(bytes: Uint8Array): StoredIdentity | undefined {
   const text = Buffer.from(bytes).toString('latin1');
   const lineEnd = text.indexOf('\n');
   const json = Buffer.from(bytes.subarray(0, Math.max(lineEnd, 0))).toString('utf8');
