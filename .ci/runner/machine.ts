@@ -45,11 +45,10 @@ export async function execute(
   const startMs = performance.now();
   const timeout = ['timeout', '--kill-after=20', `${STEP_S_MAX}`, 'bash', '-c', TIMED, command, log];
   const child = spawn('nice', ['-n', lane === 'background' ? '19' : '0', ...timeout], {
-    detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
     env: { ...ENV, AWS_EC2_METADATA_DISABLED: 'true', SEXTON_TEST_SEED: seed?.toString() },
   });
-  // timeout passes the signal on to the whole group.
+  // timeout has made a process group, and passes the signal on to all of it.
   const end = (): boolean => child.kill();
   stop.addEventListener('abort', end);
   const [[status], times] = await Promise.all([once(child, 'exit') as Promise<[number]>, text(child.stderr)]);
