@@ -35,8 +35,8 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
     "A limited principal pauses and resumes other tenants' purges.",
     {
       file: 'src/service/server/methods.ts',
-      find: 'if (target) requireStream(principal, target);',
-      replace: 'if (target) return;',
+      find: 'target ? requireStream(principal, target) :',
+      replace: 'target ? undefined :',
     },
   ),
   mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', {
