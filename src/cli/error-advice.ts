@@ -3,15 +3,12 @@ import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import type { ObjectStoreError, VendorCommand } from '../service/objectstore/object-store.js';
 import { DecodeError, NewerVersionError } from '../shared/binary.js';
-import { errorText } from '../shared/error-text.js';
 import type { Reason, SextonError } from '../shared/errors.js';
 import { EXIT_STATUS } from '../shared/fatal.js';
 import { SERVICE_DIRECTORY } from '../addons/parseable/run/own-tokens.js';
-import { neededRole, refusedStream } from './refusal-texts.js';
-import { quoted, shellWord, streamWord } from '../shared/text.js';
+import { quoted, shellWord } from '../shared/text.js';
 import { exitStatusOf } from './exit-status.js';
 import type { CliIo } from './io.js';
-import { parseStreamName } from './streams/selection.js';
 
 export { quoted };
 
@@ -138,18 +135,23 @@ const NEXT_COMMAND: Readonly<Record<Reason, string | undefined>> = {
   INTERNAL: DOCTOR,
 };
 
-/** The next command after `error`, ready for this caller. */
-export function nextCommandFor(io: CliIo, error: SextonError): string | undefined {
-  const next = nextForCase(io, error) ?? NEXT_COMMAND[error.reason];
+/** The next command after `error`, ready for this caller. `named`: the stream of the failed call, if the command has several. */
+export function nextCommandFor(io: CliIo, error: SextonError, named?: string): string | undefined {
+  const next = nextForCase(io, error, named) ?? NEXT_COMMAND[error.reason];
   return next && forCaller(io, next);
 }
 
 /** Undefined: the usual command of the reason fits. */
-function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: SextonError): string | undefined {
+function nextForCase(
+  { command }: CliIo,
+  { reason, metadata }: SextonError,
+  named?: string,
+): string | undefined {
   const isPolicy = command?.parent?.name() === 'policy';
   if (isPolicy && (reason === 'ETAG_MISMATCH' || reason === 'OUTCOME_UNKNOWN')) return 'sexton policy get';
-  const refused = refusedStream(rawMessage);
-  const stream = refused && streamWord(parseStreamName(refused));
+  // A refusal with a state is about the stream that the call has named.
+  const argument = command?.args.length === 1 ? command.args[0] : undefined;
+  const stream = 'state' in metadata ? (named ?? argument) : undefined;
   if (
     stream !== undefined &&
     (reason === 'STREAM_EXISTS' || reason === 'STREAM_HELD' || reason === 'ETAG_MISMATCH')
@@ -171,7 +173,7 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
   const { prefix } = metadata;
   if (prefix !== undefined && NEXT_COMMAND[reason] === 'sexton audit')
     return `sexton audit --prefix ${shellWord(prefix)}`;
-  const role = neededRole(rawMessage);
+  const role = metadata['needed_role'];
   if (reason === 'PERMISSION_DENIED' && role !== undefined)
     return `sexton token create --name NAME --role ${role}`;
   return undefined;
@@ -180,7 +182,7 @@ function nextForCase({ command }: CliIo, { reason, rawMessage, metadata }: Sexto
 /** What to change before the same command is repeated. Undefined: the remedy is another command. */
 function repeatAdvice(
   { command }: CliIo,
-  { reason, rawMessage, metadata, retryAfterMs }: SextonError,
+  { reason, metadata, retryAfterMs }: SextonError,
 ): string | undefined {
   const requestId = metadata['request_id'];
   if (requestId !== undefined && hasFlag(command, '--request-id'))
@@ -198,15 +200,14 @@ function repeatAdvice(
       : advice;
   }
   if (reason !== 'PERMISSION_DENIED') return undefined;
-  const role = neededRole(rawMessage);
+  const role = metadata['needed_role'];
   return `Repeat the command as a principal ${role === undefined ? 'that may do this' : `with the role ${role}`}: ${credentials}.`;
 }
 
-/** The last line of an error for people; undefined: there is no next command, or the message names one that works as it is. */
-export function adviceLine(io: CliIo, error: SextonError): string | undefined {
+/** The last line of an error for people; undefined: there is no next command. */
+export function adviceLine(io: CliIo, error: SextonError, named?: string): string | undefined {
   if (error.reason === 'INVALID_ARGUMENT') return localAdviceLine(io, error, nextForFile(error));
-  if (error.rawMessage.includes("'sexton ")) return repeatAdvice(io, error);
-  const command = nextCommandFor(io, error);
+  const command = nextCommandFor(io, error, named);
   return repeatAdvice(io, error) ?? (command && `Next: ${command}`);
 }
 
@@ -215,14 +216,14 @@ export function localAdviceLine(io: CliIo, error: unknown, command: string | und
   if (command !== undefined) return `Next: ${forCaller(io, command)}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;
-  return /(?:'|\n\s*)sexton |, and repeat /.test(errorText(error)) ? undefined : seeHelp(io);
+  return seeHelp(io);
 }
 
-/** The next command after an error of the file system, or one that quotes such an error. */
+/** The next command after an error of the file system, or one that has such an error as its cause. */
 export function nextForFile(error: unknown): string | undefined {
-  const hasPath = error instanceof Error && 'path' in error;
-  const path = hasPath ? error.path : /\bE[A-Z]+: [^']*, \w+ '([^']+)'/.exec(errorText(error))?.[1];
-  return typeof path === 'string' ? `ls -la ${quoted(dirname(path))}` : undefined;
+  if (!(error instanceof Error)) return undefined;
+  const hasPath = 'path' in error && typeof error.path === 'string';
+  return hasPath ? `ls -la ${quoted(dirname(String(error.path)))}` : nextForFile(error.cause);
 }
 
 /** The next command if the backup at `location` cannot be read or written. */

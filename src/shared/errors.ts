@@ -160,9 +160,10 @@ export class SextonError extends Error {
 }
 
 /** INVALID_ARGUMENT for one field. */
-export function invalidArgument(field: string, description: string): SextonError {
+export function invalidArgument(field: string, description: string, cause?: unknown): SextonError {
   return new SextonError('INVALID_ARGUMENT', `${field}: ${description}`, {
     violations: [{ field, description }],
+    ...(cause !== undefined && { cause }),
   });
 }
 

@@ -102,11 +102,13 @@ function unreadable({ ifMissing }: UserFile, error: unknown): FileProblem {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'EISDIR') return new FileProblem('is a directory; name a file in it');
   if (code === 'ENOENT' && ifMissing !== undefined) return new FileProblem(`does not exist. ${ifMissing}`);
-  return new FileProblem(`cannot be read: ${errorText(error)}; correct the path or its permissions`);
+  return new FileProblem(`cannot be read: ${errorText(error)}; correct the path or its permissions`, {
+    cause: error,
+  });
 }
 
 function named({ field, path }: UserFile, error: unknown): unknown {
-  return error instanceof FileProblem ? invalidArgument(field, `${path} ${error.message}`) : error;
+  return error instanceof FileProblem ? invalidArgument(field, `${path} ${error.message}`, error) : error;
 }
 
 /**

@@ -6,7 +6,7 @@ import type {
 } from '../../addons/reports/inspect/inspection.js';
 import { printable, quoted } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
-import { isOtherDirectory, STRAY_NOTE } from '../../shared/vocabulary/verdict.js';
+import { isOtherDirectory } from '../../shared/vocabulary/verdict.js';
 import { findingText } from '../check/render.js';
 import { formatDuration } from '../duration.js';
 import type { CsvCell } from '../terminal/csv.js';
@@ -112,7 +112,7 @@ function verdictText({ verdict, prefixes, totals, incompleteReasons }: Inspectio
   const unclear = rows(({ kind }) => kind === 'UNCLEAR');
   const unchecked = rows(({ kind, checked }) => kind === 'LIVE' && !checked);
   const partly = rows(({ checked, leftOut }) => checked && leftOut !== '');
-  const strays = rows(({ note }) => note.endsWith(STRAY_NOTE));
+  const strays = rows(({ stray }) => stray === true);
   const elsewhere = rows(({ findings }) => findings.some(isOtherDirectory));
   const parts = [
     strays > 0 && `Parseable cannot start until you move out ${counted(strays, 'folder')} without metadata`,

@@ -3,7 +3,7 @@ import type { ListStreamsInput, SextonClient, Stream } from '../../client/index.
 import { invalidArgument, type Reason, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { forEachParallel } from '../../shared/parallel.js';
-import { printable } from '../../shared/text.js';
+import { printable, streamWord } from '../../shared/text.js';
 import type { OutputFormat } from '../client-command.js';
 import { adviceLine } from '../error-advice.js';
 import { type CliIo, tableColumns } from '../io.js';
@@ -98,7 +98,7 @@ export async function changeEach(
   );
   const verb = validateOnly ? `would be ${done}` : done;
   let changed = 0;
-  const firstRefusals = new Map<Reason, SextonError>();
+  const adviceByReason = new Map<Reason, string | undefined>();
   const changeOne = async (stream: Stream): Promise<void> => {
     const name = printable(`${qualifiedName(stream)}, incarnation ${stream.incarnation}`);
     try {
@@ -107,7 +107,8 @@ export async function changeEach(
       io.stdout(output === 'json' ? jsonLine(after) : `${name}: ${verb}\n`);
     } catch (error) {
       if (!(error instanceof SextonError) || !OF_ONE_STREAM.has(error.reason)) throw error;
-      if (!firstRefusals.has(error.reason)) firstRefusals.set(error.reason, error);
+      if (!adviceByReason.has(error.reason))
+        adviceByReason.set(error.reason, adviceLine(io, error, streamWord(stream)));
       io.stderr(`${name}: not ${done}: ${printable(error.message)}\n`);
     }
     await io.drained();
@@ -119,7 +120,7 @@ export async function changeEach(
   } finally {
     io.stderr(`${count(changed)} of ${counted(streams.length, 'stream')} ${verb}\n`);
   }
-  const advice = new Set([...firstRefusals.values()].flatMap((error) => adviceLine(io, error) ?? []));
+  const advice = new Set([...adviceByReason.values()].filter((line) => line !== undefined));
   if (output === 'table') for (const line of advice) io.stderr(`${printable(line)}\n`);
   return changed === streams.length ? EXIT_STATUS.OK : EXIT_STATUS.REFUSED;
 }

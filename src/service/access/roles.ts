@@ -75,7 +75,7 @@ export function requirePermission(
   if (permission !== undefined && hasPermission(principal, permission)) return;
   const able = ROLES.filter((role) => permission !== undefined && PERMISSIONS[role].includes(permission));
   const needed = able.length === 0 ? '' : `, which needs the role ${able.join(' or ')}`;
-  throw denied(principal, `has the role ${principal.role} and may not use ${what}${needed}`);
+  throw denied(principal, `has the role ${principal.role} and may not use ${what}${needed}`, able[0]);
 }
 
 /** The name under which a principal must have opened the sessions that it uses. Undefined: it may use all. */
@@ -84,6 +84,7 @@ export function sessionOwner(principal: Principal): string | undefined {
 }
 
 /** `reason` continues a sentence that begins with the principal's name. */
-export function denied({ name = 'anyone', role }: Principal, reason: string): SextonError {
-  return new SextonError('PERMISSION_DENIED', `${name} ${reason}`, { metadata: { principal: name, role } });
+export function denied({ name = 'anyone', role }: Principal, reason: string, neededRole?: Role): SextonError {
+  const metadata = { principal: name, role, ...(neededRole && { needed_role: neededRole }) };
+  return new SextonError('PERMISSION_DENIED', `${name} ${reason}`, { metadata });
 }

@@ -44,20 +44,14 @@ export function judge(
   return { verdict, leftOut: joinNotes(Object.values(why)) ?? '' };
 }
 
-/**
- * The end of the note of a schema or a snapshot that cannot be parsed. A starting node parses those of every stream. Stored reports
- * have this fact in no other field, so the words are permanent.
- */
-export const STOPS_NODES_NOTE = ', which can keep Parseable from starting';
-
 interface FindingFacts {
   readonly kind: string;
-  readonly files: readonly { readonly note?: string | undefined }[];
+  readonly files: readonly { readonly key: string; readonly stopsNodes?: true }[];
 }
 
 /** It keeps Parseable's nodes from starting, until the objects of the stream are gone. */
 export function harmsOtherStreams({ kind, files }: FindingFacts): boolean {
-  if (kind === 'CORRUPT_METADATA') return files.some(({ note = '' }) => note.endsWith(STOPS_NODES_NOTE));
+  if (kind === 'CORRUPT_METADATA') return files.some(({ stopsNodes }) => stopsNodes);
   return kind === 'CONFLICTING_SCHEMAS';
 }
 
@@ -75,9 +69,6 @@ export function isKept(
     state === 'ACTIVE' || (state !== 'PURGED' && (hold !== undefined || findings.some(harmsOtherStreams)))
   );
 }
-
-/** The end of the note of a top-level folder without metadata, in the directory of a `local-store`. */
-export const STRAY_NOTE = 'Parseable cannot start or list its streams while this folder is here';
 
 /** The notice that the paths of a stream on a local disk name another directory than the one that Sexton reads. */
 export function isOtherDirectory({

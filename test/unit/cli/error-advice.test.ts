@@ -44,8 +44,6 @@ it.each(REASONS.filter((reason) => !WITHOUT_COMMAND.includes(reason)))(
 it('an invalid argument points to --help, and an interrupt to nothing', () => {
   expect(failed('INVALID_ARGUMENT')).toBe('Next: sexton --help');
   expect(failed('CANCELLED')).toBe('error: [CANCELLED] it failed');
-  const message = "see 'sexton purge list'";
-  expect(failed('PURGE_PENDING', message)).toBe(`error: [PURGE_PENDING] ${message}`);
 });
 
 /** The last line and the JSON field, if the command in `line` fails with `error`. */
@@ -63,12 +61,16 @@ async function adviceAfter(line: string, error: SextonError, env = {}): Promise<
 const unknown = new SextonError('OUTCOME_UNKNOWN', 'unclear', { metadata: { request_id: 'r1' } });
 
 it.each([
-  ['stream delete web', new SextonError('STREAM_HELD', "stream 'acme/web' is held"), 'stream get acme/web'],
+  [
+    'stream delete acme/web',
+    new SextonError('STREAM_HELD', '', { metadata: { state: 'ACTIVE' } }),
+    'stream get acme/web',
+  ],
   ['policy remove', new SextonError('ETAG_MISMATCH', 'the policy has changed'), 'policy get'],
   ['policy remove', unknown, 'policy get'],
   [
     'stream undelete web',
-    new SextonError('PURGE_STARTED', "stream 'web' is being purged"),
+    new SextonError('PURGE_STARTED', "stream 'web' is being purged", { metadata: { state: 'PURGING' } }),
     'stream hold web --reason recovery',
   ],
   [
@@ -96,7 +98,7 @@ it.each([
   [unknown, /repeat the command with --request-id r1$/],
   [new SextonError('UNAUTHENTICATED', 'send a token'), /^Repeat .* --token-file FILE/],
   [
-    new SextonError('PERMISSION_DENIED', 'bob may not, which needs the role admin'),
+    new SextonError('PERMISSION_DENIED', 'bob may not', { metadata: { needed_role: 'admin' } }),
     /with the role admin: --token-file/,
   ],
   [
@@ -135,11 +137,10 @@ it.each([
   expect(JSON.parse(stderr)).toMatchObject({ error: { nextCommand } });
 });
 
-it('other local errors point to --help, unless they are bugs or already name a command', async () => {
+it('other local errors point to --help, unless they are bugs', async () => {
   expect(lastLine(new FatalError('WRONG_DATA_DIRECTORY', 'it is empty'))).toContain('--help');
   expect((await run(['purge', 'pause'])).stderr).toMatch(/--help.*\n$/);
   expect(lastLine(new FatalError('BUG', 'it failed'))).toContain('sexton --version');
-  expect(lastLine(new Error("see 'sexton status'"))).toBe("error: see 'sexton status'");
 });
 
 it.each([
@@ -173,7 +174,9 @@ it('a command for many streams ends with one next command for each kind of refus
   const streams = ['a', 'b', 'c'].map((name, incarnation) => ({ tenant: '', name, incarnation }) as Stream);
   await changeEach(io, { output: 'table', validateOnly: false }, streams, 'deleted', ({ name }) =>
     Promise.reject(
-      new SextonError(name === 'c' ? 'PURGE_STARTED' : 'STREAM_HELD', `stream '${name}' is not free`),
+      new SextonError(name === 'c' ? 'PURGE_STARTED' : 'STREAM_HELD', 'not free', {
+        metadata: { state: 'ACTIVE' },
+      }),
     ),
   );
   expect(stderr).toMatch(/0 of 3 streams deleted\nNext: sexton stream get a\nNext: sexton purge list\n$/);

@@ -123,6 +123,6 @@ export async function using<T>(work: () => Promise<T>): Promise<T> {
     return await work();
   } catch (error) {
     const advice = volumeAdvice(error) ?? 'it must be a directory that this user can read and write';
-    throw invalidArgument('--data-dir', `cannot be used: ${errorText(error)}; ${advice}`);
+    throw invalidArgument('--data-dir', `cannot be used: ${errorText(error)}; ${advice}`, error);
   }
 }

@@ -27,6 +27,6 @@ export async function requireWritable(settings: RunSettings): Promise<void> {
 
 function refuse(flag: string, what: string): (error: unknown) => never {
   return (error) => {
-    throw invalidArgument(flag, `${what}: ${errorText(error)}`);
+    throw invalidArgument(flag, `${what}: ${errorText(error)}`, error);
   };
 }

@@ -16,6 +16,12 @@ export interface FindingFile {
   readonly rows?: number;
   /** For example "entered 3 times". It may contain a key. */
   readonly note?: string;
+  /** A schema or a snapshot that cannot be parsed. A starting node parses those of every stream. */
+  readonly stopsNodes?: true;
+}
+
+export function stoppingNodes(file: FindingFile): FindingFile {
+  return { ...file, note: `${file.note}, which can keep Parseable from starting`, stopsNodes: true };
 }
 
 /** A stream has at most one finding of each kind. */

@@ -2,7 +2,7 @@
 import { ListingFailed, type Listed, type Lister } from '../../../service/audit/lister.js';
 import type { KeyOwner } from '../../../service/bucket-layout/bucket-layout.js';
 import { UnreadableFile, type LiveFormat } from '../../../service/bucket-layout/live-format.js';
-import { STOPS_NODES_NOTE } from '../../../shared/vocabulary/verdict.js';
+import { stoppingNodes } from './findings.js';
 import type { Share } from './budget.js';
 import type { CheckLimits } from './options.js';
 import { joinParts, type ParseAnswer, type ParsedFiles } from './parse-file.js';
@@ -58,9 +58,10 @@ export async function readMetadata<Kind extends keyof ParsedFiles>(
       if (isFinal) {
         const finding = read.fault === 'corrupt' ? 'CORRUPT_METADATA' : 'OVERSIZED_METADATA';
         const stopsNodes = read.fault === 'corrupt' && kind !== 'manifest';
+        const file = { key, sizeBytes, note: read.message };
         report.add({
           kind: finding,
-          file: { key, sizeBytes, note: read.message + (stopsNodes ? STOPS_NODES_NOTE : '') },
+          file: stopsNodes ? stoppingNodes(file) : file,
           circumstance: kind === 'schema' ? kind : undefined,
         });
         report.incomplete.addLasting(reason);

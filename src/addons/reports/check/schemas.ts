@@ -1,6 +1,6 @@
 /** Judges the schemas of a stream: whether they exist, can be parsed, and agree. */
 import type { Listed } from '../../../service/audit/lister.js';
-import { STOPS_NODES_NOTE } from '../../../shared/vocabulary/verdict.js';
+import { type FindingFile, stoppingNodes } from './findings.js';
 import { type CheckContext, readMetadata, unsettledReason } from './metadata-reader.js';
 
 /** Names and types come from the bucket, and may have any length. */
@@ -78,14 +78,18 @@ export class Schemas {
         hasSnapshot ||= kind === 'snapshot';
       }
     }
-    const fault = (key: string, note: string): void =>
-      report.add({ kind: 'CORRUPT_METADATA', file: { key, sizeBytes: 0, note }, circumstance: 'schema' });
+    const fault = (file: FindingFile): void =>
+      report.add({ kind: 'CORRUPT_METADATA', file, circumstance: 'schema' });
     for (const { key, lastModifiedMs } of now.#empty) {
       // On a local disk a reader can see a file that is half written.
-      if (lastModifiedMs < settledMs) fault(key, `is empty${STOPS_NODES_NOTE}`);
+      if (lastModifiedMs < settledMs) fault(stoppingNodes({ key, sizeBytes: 0, note: 'is empty' }));
       else report.incomplete.add(unsettledReason(`${JSON.stringify(key)} is empty`, 'schema'));
     }
     if (hasSnapshot && now.#empty.length === 0 && !this.#hasUnusable && isLost(now))
-      fault(prefix + format.schema.key, now.#largestBytes < 0 ? 'is missing' : 'has no columns');
+      fault({
+        key: prefix + format.schema.key,
+        sizeBytes: 0,
+        note: now.#largestBytes < 0 ? 'is missing' : 'has no columns',
+      });
   }
 }

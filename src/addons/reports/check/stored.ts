@@ -54,6 +54,7 @@ const FILE = recordOf<FindingFile>({
   sizeBytes: count,
   rows: optional(count),
   note: optional(text),
+  stopsNodes: optional((value) => value === true),
 });
 
 const FINDING = recordOf<Omit<CheckFinding, 'isAcknowledged'>>({

@@ -48,6 +48,8 @@ export interface InspectedPrefix extends Size {
   /** Those that are older than the minimum age. A listing does not have their size. Undefined: the store does not list them. */
   readonly unfinishedUploads: number | undefined;
   readonly findings: readonly InspectedFinding[];
+  /** A top-level folder without metadata in the directory of a `local-store`. It keeps Parseable from starting. */
+  readonly stray?: true;
   /** '' = nothing is unusual. */
   readonly note: string;
 }

@@ -3,9 +3,10 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WRITER_LAYOUT } from '../../../service/bucket-layout/layouts.js';
 import { joinNotes } from '../../../shared/text.js';
-import { STRAY_NOTE } from '../../../shared/vocabulary/verdict.js';
 import type { InspectedPrefix } from './inspection.js';
 import { blankRow } from './rows.js';
+
+const STRAY_NOTE = 'Parseable cannot start or list its streams while this folder is here';
 
 /** Returns their prefixes. It reads the directory itself, because a listing of objects omits empty folders. */
 export async function findStrayFolders(
@@ -47,6 +48,8 @@ export function withStrays(rows: readonly InspectedPrefix[], strays: readonly st
   // A folder with residue and recent data has two rows, and only the first gets the note.
   const unnoted = new Set(strays);
   return [...rows, ...blanks].map((row) =>
-    unnoted.delete(row.prefix) ? { ...row, note: joinNotes([row.note || undefined, STRAY_NOTE]) ?? '' } : row,
+    unnoted.delete(row.prefix)
+      ? { ...row, stray: true, note: joinNotes([row.note || undefined, STRAY_NOTE]) ?? '' }
+      : row,
   );
 }

@@ -8,7 +8,7 @@
 import { isHeldFor } from '../../catalog/guards/holds.js';
 import { derivedId, digestCommand, findRequest, requesterOf } from '../../catalog/idempotency.js';
 import { requestIdViolations } from '../../catalog/names.js';
-import { readMeta } from '../../catalog/queries.js';
+import { readMeta, readStreamByIncarnation } from '../../catalog/queries.js';
 import { describeName, invalidArgumentRefusal, streamNotFound } from '../../catalog/refusals.js';
 import {
   ambiguousName,
@@ -18,6 +18,7 @@ import {
 } from '../../catalog/streams/incarnations.js';
 import type { Command, HoldStream, Incarnation, Refusal, StreamRecord } from '../../catalog/types.js';
 import { ignoreReasons, invalidArgument, SextonError } from '../../../shared/errors.js';
+import { asIncarnation } from '../../../shared/ids.js';
 import type { ProposeOptions, ProposeResult } from '../api/calls.js';
 import { refusalError } from '../driver/refusals.js';
 import type { CatalogReads, Incarnations } from './catalog-reads.js';
@@ -149,7 +150,7 @@ function earlierChoice(
   if (known === undefined) return undefined;
   const { outcome } = known;
   // This refusal names the ACTIVE incarnation. The chosen one may have been purged since, and then cannot be found.
-  if (command.kind === 'undelete' && !outcome.ok && isNameInUse(outcome.refusal, command))
+  if (command.kind === 'undelete' && !outcome.ok && isNameInUse(reads, outcome.refusal, command))
     throw refusalError(outcome.refusal);
   const subject = outcome.ok ? outcome.subject : Number(outcome.refusal.metadata['incarnation'] ?? NONE);
   const possible = [subject, NONE, SEVERAL, ...streams.map(({ incarnation }) => incarnation)];
@@ -161,9 +162,14 @@ function earlierChoice(
   };
 }
 
-/** The catalog stores refusals, and this one has the name only in its text. Those words are therefore permanent. */
-function isNameInUse({ reason, message }: Refusal, command: NamedCommand): boolean {
-  return reason === 'STREAM_EXISTS' && message.includes(describeName(command));
+function isNameInUse(
+  { current }: CatalogReads,
+  { reason, metadata }: Refusal,
+  command: NamedCommand,
+): boolean {
+  if (reason !== 'STREAM_EXISTS') return false;
+  const active = readStreamByIncarnation(current, asIncarnation(Number(metadata['incarnation'])));
+  return active?.tenant === command.tenant && active.name === command.name;
 }
 
 function rememberedOf({ current }: CatalogReads, command: NamedCommand, requestId: string | undefined) {
