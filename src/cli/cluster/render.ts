@@ -8,12 +8,14 @@ import type {
   MemberProgress,
   NodeStatus,
   ObjectStoreStatus,
+  Stream,
 } from '../../client/index.js';
 import { STREAM_STATES } from '../../shared/vocabulary/enum-names.js';
 import { printable } from '../../shared/text.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';
 import { purgeSummaryText, storeLoadText } from '../purges/render.js';
+import { graceWaitOf, waitsOf } from '../purges/waits.js';
 import { by, bytes, count, counted, phaseText, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
@@ -158,32 +160,33 @@ function memberTable(status: LeaderStatus, look: TableLook, isVerbose: boolean):
 }
 
 /** What is destroyed next, when, and on whose order. */
-function nextPurgeText(
-  { nextPurge, streamCounts, purges }: LeaderStatus,
-  nowMs: number,
-  isVerbose: boolean,
-): string {
+function nextPurgeText({ nextPurge, streamCounts }: LeaderStatus, nowMs: number, isVerbose: boolean): string {
   const queued = (streamCounts.DELETED ?? 0) + (streamCounts.PURGING ?? 0);
   if (queued === 0) return 'none';
   if (nextPurge === undefined) return "see 'sexton purge list'";
   const { stream, streamCount } = nextPurge;
   if (stream === undefined) return 'none; every deleted stream is held, paused or waits for approval';
-  const { state, purge, purgeAfterMs = 0, deleteTimeMs, deletedBy } = stream;
-  const leftMs = purgeAfterMs - nowMs;
-  const seesNothingDue =
-    purges.oldestPendingAgeMs === undefined && purges.stopReason === undefined && !purges.clusterPaused;
-  let when = phaseText(stream) + (purge?.phase === 'DRAINING' ? ' (waits for writers)' : '');
-  if (state === 'DELETED' && leftMs > 0)
-    when += `, due in ${formatDuration(leftMs)}${isVerbose ? `, at ${time(purgeAfterMs)}` : ''}`;
-  else if (purge?.phase === 'WAITING' && purge.lastError !== '') when += `: ${purge.lastError}`;
-  else if (purge?.phase === 'WAITING' && leftMs < -MINUTE_MS && seesNothingDue)
-    when += ", due by this computer's clock, but not yet by the cluster's";
+  const { state, deleteTimeMs, deletedBy } = stream;
+  const when = phaseText(stream) + delayText(stream, nowMs, isVerbose);
   // The leader names a stream that can still be saved, even if the purge of another has begun.
   const purging = state === 'DELETED' ? (streamCounts.PURGING ?? 0) : 0;
   const begun = purging > 0 ? ` (${counted(purging, 'purge has', 'purges have')} begun)` : '';
   const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending${begun}` : '';
   const order = `${by(deletedBy)}${isVerbose ? ` at ${time(deleteTimeMs)}` : ''}`;
   return `${qualifiedName(stream)}, ${when}${order && `; deleted${order}`}${more}`;
+}
+
+/** An alarm or the line about all purges has the text of every other wait. */
+function delayText(stream: Stream, nowMs: number, isVerbose: boolean): string {
+  const dueMs = graceWaitOf(stream)?.endTimeMs;
+  if (dueMs !== undefined) {
+    if (dueMs <= nowMs) return `, due at ${time(dueMs)} by the cluster's clock`;
+    return `, due in ${formatDuration(dueMs - nowMs)}${isVerbose ? `, at ${time(dueMs)}` : ''}`;
+  }
+  const wait = waitsOf(stream).find(
+    ({ kind }) => kind === 'CONSENT' || kind === 'DRAIN' || kind === 'CONFIRMATION',
+  );
+  return wait === undefined ? '' : `: ${wait.message}`;
 }
 
 function featureLevelText({ featureLevel, featureLevelMax, featureLevelWaitsFor }: LeaderStatus): string {

@@ -3,11 +3,9 @@ import type { LeaderStatus } from '../../client/index.js';
 import { counted } from '../../shared/text.js';
 import { type Finding, notice } from './finding.js';
 
-export function judgePausedPurges({ purges, alarms }: LeaderStatus): Finding[] {
+export function judgePausedPurges({ purges }: LeaderStatus): Finding[] {
   // A recovery has its own order of steps, in which a resume comes last.
-  const isRecovering = alarms.some(
-    ({ kind }) => kind === 'PURGES_PAUSED_AFTER_RESTORE' || kind === 'RECOVERY_UNFINISHED',
-  );
+  const isRecovering = purges.recoveryPhase !== 'NONE';
   if (purges.paused === 0 || isRecovering) return [];
   return [
     notice(

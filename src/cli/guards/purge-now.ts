@@ -1,12 +1,12 @@
 /** `sexton purge now`: ends the grace period of deleted streams, after a preview. */
 import { setTimeout } from 'node:timers/promises';
 import { Argument } from 'commander';
-import type { PurgePage, Session, SextonClient, Stream } from '../../client/index.js';
+import type { Session, SextonClient, Stream } from '../../client/index.js';
 import { ignoreReasons, SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { lateEventsText } from '../../shared/vocabulary/late-events.js';
 import { holderOf } from '../../shared/vocabulary/session-holders.js';
-import { printable, streamWord } from '../../shared/text.js';
+import { printable } from '../../shared/text.js';
 import { DAY_MS, SECOND_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { formatDuration } from '../duration.js';
@@ -14,9 +14,10 @@ import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
-import { inUseText, refuseWhileInUse } from '../purges/in-use.js';
-import { reason } from '../purges/render.js';
-import { waitForPurge } from '../purges/wait-for-purge.js';
+import { refuseWhileInUse } from '../purges/in-use.js';
+import { purgesOf } from '../purges/named-purges.js';
+import { isFencedForEver, waitForPurge } from '../purges/wait-for-purge.js';
+import { graceWaitOf, waitsOf, waitText } from '../purges/waits.js';
 import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
 import { asListed, confirmMany } from '../streams/many-streams.js';
 import { hasDefaultPrefix, purgedBeforeNote } from '../streams/newer-stream.js';
@@ -24,7 +25,6 @@ import { ETAG, incarnationFlag, selectedStream } from '../streams/selection.js';
 import { counted, deleteText, qualifiedName, time } from '../terminal/format.js';
 import { jsonDocument, jsonLine } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
-import { hasStoredPause } from '../purges/stored-pause.js';
 import { statisticsNote } from './statistics-note.js';
 
 const NAMES_MAX = 100;
@@ -33,9 +33,6 @@ const WAIT_DEFAULT = '1h';
 /** The budget is checked again when the leader takes up the purge. The answer waits this long for that. */
 const BEGIN_WAIT_MS = 1_000;
 const BEGIN_POLL_MS = 100;
-
-/** A fence that never ends has the last time of the year 9999. */
-const NEVER_FROM_MS = Date.UTC(9999, 0);
 
 const CAUTION = `Once a purge has begun, the stream cannot be undeleted.
 First stop programs that write to the bucket without a session: the purge does not wait for their uploads.
@@ -135,14 +132,7 @@ async function purgeNow(io: CliIo, flags: NowFlags, client: SextonClient, names:
     if (after.state === 'PURGED') io.stderr(purgedBeforeNote(after));
     else if (!endsGrace)
       io.stderr(`the grace period of ${printable(qualifiedName(after))} was over already\n`);
-    if (flags.wait !== undefined) {
-      // A script has no line of progress, and nobody would learn that the purge needs a person.
-      const now = await progressOf(io, client, after);
-      refuseWhileInUse(now.stream);
-      for (const text of now.waitsFor)
-        io.stderr(`${printable(`the purge of ${qualifiedName(after)} waits for ${text}`)}\n`);
-      await waitForPurge(io, client, now.stream, { limitMs: flags.wait });
-    }
+    if (flags.wait !== undefined) await waitForPurge(io, client, after, { limitMs: flags.wait });
     const { stream, waitsFor } = await progressOf(io, client, after);
     print({ ...stream, waitsFor }, answerText(stream, waitsFor));
   }
@@ -197,18 +187,21 @@ async function previewText(
 ): Promise<string> {
   if (!endsGrace && !discards)
     return `the grace period of ${printable(qualifiedName(before))} is over already\n`;
-  const [contents, sessions, page] = await Promise.all([
+  const [contents, sessions, live] = await Promise.all([
     contentsOf(client, before),
     sessionsText(client),
-    client.listPurgesPage({ tenant: before.tenant, pageSize: 1 }),
+    asLeaderSees(client, before),
   ]);
   const deadline = time(before.purgeAfterMs);
   const ending =
     after.purgeAfterMs === before.purgeAfterMs
       ? `ends now, even if a wrong clock has passed its deadline of ${deadline} too early`
       : `ends now instead of at ${deadline}`;
-  const guards = guardsBefore(before, page, discards);
-  const waitsFor = guards.length > 0 && sessions.startsWith('nothing') ? guards : [...guards, sessions];
+  // The command itself ends the grace period, and a discard answers for new events.
+  const delays = waitsOf(live).filter(
+    (wait) =>
+      wait !== graceWaitOf(live) && wait.kind !== 'TURN' && !(discards && wait.kind === 'LATE_EVENTS'),
+  );
   return renderFields([
     ['purge now', `${qualifiedName(before)}, incarnation ${before.incarnation}`],
     ['prefix', before.prefix],
@@ -217,7 +210,8 @@ async function previewText(
     ['deleted', deleteText(before)],
     ['grace period', endsGrace ? ending : 'is over already'],
     ...(discards ? [['new writes', discardText(before)] as const] : []),
-    ...waitsFor.map((text) => ['waits for', text] as const),
+    ...delays.map((wait) => ['delay', waitText(wait)] as const),
+    ['drain waits for', sessions],
     ['name is free', nameText(before)],
   ]);
 }
@@ -236,54 +230,35 @@ async function sessionsText(client: SextonClient): Promise<string> {
   return deadlineMs === 0 ? text : `${text}; longest upload deadline ${formatDuration(deadlineMs)}`;
 }
 
+/** `waitsFor`: all but the purge's own work. */
 async function progressOf(
   io: CliIo,
   client: SextonClient,
   target: Stream,
 ): Promise<{ readonly stream: Stream; readonly waitsFor: readonly string[] }> {
   for (let waitedMs = 0; ; waitedMs += BEGIN_POLL_MS) {
-    const page = await client.listPurgesPage({ tenant: target.tenant, pageSize: PAGE_SIZE });
-    // Only the list of purges shows the state that the leader has not committed yet.
-    const live = page.purges.find(({ stream }) => stream.incarnation === target.incarnation);
-    const stream = live?.stream ?? (await reread(client, target));
+    const stream = await asLeaderSees(client, target);
     if (stream.state === 'ACTIVE')
       throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
-    if (stream.state === 'PURGED') return { stream, waitsFor: [] };
-    const guards = guardsBefore(stream, page);
-    const delay = live === undefined ? '' : reason(live).replace(/^waits for /, '');
-    const waitsFor = guards.length > 0 || delay === '' ? guards : [delay];
+    const waitsFor = waitsOf(stream)
+      .filter(({ kind }) => kind !== 'TURN' && kind !== 'REMOVAL')
+      .map(waitText);
     if (waitsFor.length > 0 || stream.state !== 'DELETED' || waitedMs >= BEGIN_WAIT_MS)
       return { stream, waitsFor };
     await setTimeout(BEGIN_POLL_MS, undefined, { signal: io.interrupt });
   }
 }
 
-/** What a person must lift before the purge advances. */
-function guardsBefore(stream: Stream, { summary }: PurgePage, discards = false): string[] {
-  const { hold, purge } = stream;
-  const inUse = discards ? undefined : inUseText(stream);
-  const target = `${streamWord(stream)} --incarnation ${stream.incarnation}`;
-  const pause =
-    summary.pauseReason === 'RESTORED' ? 'the pause of the outdated catalog' : 'the pause of all purges';
-  return [
-    inUse !== undefined && `a decision, because it ${inUse}`,
-    hold !== undefined && `the release of its hold: ${hold.reason}`,
-    purge?.awaitsApproval === true &&
-      `an approval, because it is over the budget: 'sexton purge approve ${target}'`,
-    purge?.pauseTimeMs !== undefined &&
-      `the end of its pause${purge.pause?.reason ? ` (${purge.pause.reason})` : ''}: 'sexton purge resume ${target}'`,
-    hasStoredPause(summary) && `the end of ${pause}: 'sexton purge resume --all'`,
-    !hasStoredPause(summary) &&
-      (summary.clusterPaused || summary.stopReason !== undefined) &&
-      `the leader: ${summary.stopMessage}`,
-  ].filter((text) => text !== false);
+/** A stream that is ACTIVE or PURGED is not in the list of purges. */
+async function asLeaderSees(client: SextonClient, target: Stream): Promise<Stream> {
+  return (await purgesOf(client, [target])).purges[0]?.stream ?? reread(client, target);
 }
 
 function answerText(stream: Stream, waitsFor: readonly string[]): string {
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}`],
     ['state', stream.state],
-    ...(waitsFor.length > 0 ? waitsFor : ['nothing']).map((text) => ['waits for', text] as const),
+    ...(waitsFor.length > 0 ? waitsFor : ['none']).map((text) => ['delay', text] as const),
     ['name is free', nameText(stream)],
   ]);
 }
@@ -293,7 +268,7 @@ function nameText(stream: Stream): string {
   if (hasDefaultPrefix(stream)) return 'now, even without a purge: a new stream gets another prefix';
   if (reusableAfterMs === undefined)
     return "with this prefix, not before the purge has ended. After that, 'sexton stream get NAME' shows when the prefix can be used again";
-  return reusableAfterMs < NEVER_FROM_MS
-    ? `with this prefix, at ${time(reusableAfterMs)}`
-    : 'only with another prefix: this store cannot stop late deletes';
+  return isFencedForEver(stream)
+    ? 'only with another prefix: this store cannot stop late deletes'
+    : `with this prefix, at ${time(reusableAfterMs)}`;
 }

@@ -5,7 +5,7 @@ import { stillInUseText } from '../../shared/vocabulary/late-events.js';
 import { qualifiedName } from '../../shared/text.js';
 
 /** Undefined: no gateway has recorded events, or an operator has decided about them. */
-export function inUseText(stream: Stream): string | undefined {
+function inUseText(stream: Stream): string | undefined {
   const { state, purge } = stream;
   if (state !== 'DELETED' || purge?.lateEvents === undefined || purge.discardNewWrites) return undefined;
   return stillInUseText(stream, purge.lateEvents);

@@ -6,17 +6,18 @@ import type { CliIo } from '../io.js';
 
 const PAGE_PURGES = 1_000;
 
-/** `streams` are of one tenant. The list has no filter by name, so this reads it until it has found them all. */
+/** `streams` have one name. */
 export async function purgesOf(
-  client: SextonClient,
+  client: Pick<SextonClient, 'listPurgesPage'>,
   streams: readonly Stream[],
 ): Promise<{ readonly purges: readonly Purge[]; readonly summary: PurgeSummary }> {
   const wanted = new Set(streams.map(({ incarnation }) => incarnation));
-  const tenant = streams[0]?.tenant ?? '';
+  const named =
+    streams[0] === undefined ? { tenant: '' } : { tenant: streams[0].tenant, name: streams[0].name };
   const purges: Purge[] = [];
   let pageToken = '';
   for (;;) {
-    const page = await client.listPurgesPage({ tenant, pageSize: PAGE_PURGES, pageToken });
+    const page = await client.listPurgesPage({ ...named, pageSize: PAGE_PURGES, pageToken });
     purges.push(...page.purges.filter(({ stream }) => wanted.delete(stream.incarnation)));
     pageToken = page.nextPageToken;
     if (wanted.size === 0 || pageToken === '') return { purges, summary: page.summary };

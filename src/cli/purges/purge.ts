@@ -1,4 +1,5 @@
 /** `sexton purge ...`: lists purges and what delays them, and retries, pauses and resumes them. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import type { PauseAnswer, Purge, PurgePage, SextonClient } from '../../client/index.js';
 import { assertDefined } from '../../shared/assert.js';
@@ -152,7 +153,7 @@ const resumeCommand = clientCommand({
     ...CLIENT_FLAGS,
     ...targetFlags('resume'),
   ],
-  help: '\nExamples:\n  sexton purge resume web\n  sexton purge resume --all',
+  help: '\nA stream that was deleted during a recovery, and that a person has paused too, needs two resumes.\n\nExamples:\n  sexton purge resume web\n  sexton purge resume --all',
   validate: requireTarget,
   run: async (io, flags, client, name) => {
     if (flags.validateOnly) return preview(io, flags, client, name, 'resume');
@@ -162,8 +163,15 @@ const resumeCommand = clientCommand({
     const answer = await client.resumePurges(target, writeOptions(flags));
     await printPause(io, flags, client, answer);
     const { purge } = before.find(({ incarnation }) => incarnation === answer.stream?.incarnation) ?? {};
-    if (purge?.pauseTimeMs !== undefined && answer.stream?.purge?.pauseTimeMs === undefined)
-      io.stderr(`ended the pause of ${printable(pauseText(purge.pause, purge.pauseTimeMs))}\n`);
+    const after = answer.stream?.purge;
+    if (
+      purge?.pauseTimeMs === undefined ||
+      isDeepStrictEqual([purge.pauseTimeMs, purge.pause], [after?.pauseTimeMs, after?.pause])
+    )
+      return EXIT_STATUS.OK;
+    io.stderr(`ended the pause of ${printable(pauseText(purge.pause, purge.pauseTimeMs))}\n`);
+    if (after?.pause !== undefined)
+      io.stderr(`another pause stays, of ${printable(pauseText(after.pause))}\n`);
     return EXIT_STATUS.OK;
   },
 });
@@ -241,7 +249,8 @@ async function printPause(
 }
 
 function warnOfLostReason(io: CliIo, reason: string, { stream, summary }: PauseAnswer): void {
-  const pause = stream === undefined ? summary.clusterPause : stream.purge?.pause;
+  const pause =
+    stream === undefined ? summary.clusterPause : (stream.purge?.laterPause ?? stream.purge?.pause);
   if (pause?.reason === reason) return;
   const cause =
     pause === undefined ? 'the purge was paused already' : `the earlier pause stays, of ${pauseText(pause)}`;
@@ -261,14 +270,18 @@ const PAGE_PURGES = 500;
 type Listed = Pick<PurgePage, 'purges' | 'summary' | 'storeLoad'>;
 
 /** `onPage` gets each page before its purges are yielded. */
-function pages({ limit, phase, tenant }: ListFlags, client: SextonClient, onPage: (page: PurgePage) => void) {
+function pages(
+  { limit, phase, tenant }: ListFlags,
+  client: SextonClient,
+  onPage?: (page: PurgePage) => void,
+) {
   const filter = { phases: phase, ...onlyGiven({ tenant }) };
   return pagesUpTo(
     limit,
     PAGE_PURGES,
     (page) => client.listPurgesPage({ ...filter, ...page }),
     (page) => {
-      onPage(page);
+      onPage?.(page);
       return page.purges;
     },
   );
@@ -283,11 +296,9 @@ async function read(flags: ListFlags, client: SextonClient): Promise<Listed> {
 }
 
 async function list(io: CliIo, flags: ListFlags, client: SextonClient): Promise<void> {
-  let stopMessage = '';
-  const purges = pages(flags, client, ({ summary }) => (stopMessage = summary.stopMessage));
-  await printPages(io, flags.output, purges, {
+  await printPages(io, flags.output, pages(flags, client), {
     columns: PURGE_COLUMNS,
-    row: (purge) => purgeRow(purge, Date.now(), stopMessage),
+    row: (purge) => purgeRow(purge, Date.now()),
   });
 }
 

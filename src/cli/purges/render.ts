@@ -1,10 +1,8 @@
 /** Formats purges for a terminal: a table, and above it a summary of all purges. */
-import type { Pause, Purge, PurgePage, PurgeSummary, StoreLoad } from '../../client/index.js';
-import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
+import type { Pause, Purge, PurgePage, PurgeSummary, PurgeWait, StoreLoad } from '../../client/index.js';
 import { printable } from '../../shared/text.js';
 import { formatDuration } from '../duration.js';
 import {
-  holdText,
   bytes,
   count,
   deleteText,
@@ -17,6 +15,7 @@ import {
 import { MAY_BE_EMPTIED, mayBeEmptied } from './standalone.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 import { hasStoredPause } from './stored-pause.js';
+import { waitsOf, waitText } from './waits.js';
 
 export const PURGE_COLUMNS: readonly Column[] = [
   { title: 'STREAM' },
@@ -45,12 +44,10 @@ export function purgeHeader({ summary, storeLoad }: Pick<PurgePage, 'summary' | 
   return `purges: ${printable(purgeSummaryText(summary))}\n${load}\n`;
 }
 
-/** `stopMessage`: why all purges are stopped, for a purge that would run otherwise. */
-export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[] {
+export function purgeRow(purge: Purge, nowMs: number): string[] {
   const { stream, objectsPerSecond } = purge;
   const { purge: status } = stream;
-  const nextMs =
-    status?.phase === 'WAITING' ? stream.purgeAfterMs : (purge.waitEndTimeMs ?? status?.nextAttemptTimeMs);
+  const nextMs = stream.state === 'PURGED' ? status?.nextAttemptTimeMs : waitsOf(stream)[0]?.endTimeMs;
   return [
     qualifiedName(stream),
     String(stream.incarnation),
@@ -59,28 +56,31 @@ export function purgeRow(purge: Purge, nowMs: number, stopMessage = ''): string[
     objectsPerSecond > 0 ? `${count(Math.round(objectsPerSecond))}/s` : '-',
     left(purge),
     String(status?.attempts ?? 0),
-    nextMs === undefined || nextMs <= nowMs || status?.phase === 'PAUSED'
-      ? '-'
-      : `in ${formatDuration(nextMs - nowMs)}`,
-    (status?.phase === 'HELD' && stopMessage) || reason(purge),
+    nextMs === undefined || nextMs <= nowMs ? '-' : `in ${formatDuration(nextMs - nowMs)}`,
+    reason(purge),
   ];
 }
 
-/** One purge, with its whole reason: a table would cut it. */
-export function purgeDetails(purge: Purge, summary: PurgeSummary, nowMs: number): string {
-  const { stream, waitEndTimeMs: endMs = 0 } = purge;
-  const nextMs = stream.purge?.phase === 'PAUSED' ? undefined : stream.purge?.nextAttemptTimeMs;
+/** One purge, with all that it waits for: a table would cut that. */
+export function purgeDetails(purge: Purge, { clusterPause }: PurgeSummary, nowMs: number): string {
+  const { stream } = purge;
+  const waits = waitsOf(stream).map((wait) =>
+    wait.kind === 'CLUSTER_PAUSE' ? { ...wait, message: wait.message + since(clusterPause) } : wait,
+  );
   return renderFields([
     ['stream', `${qualifiedName(stream)}, incarnation ${stream.incarnation}, ${stateText(stream)}`],
     ['deleted', deleteText(stream)],
     ['phase', phaseText(stream)],
-    ...obstacles(purge, summary, nowMs).map((text) => ['why', text] as const),
-    ...(endMs > nowMs
-      ? [['wait ends', `about ${time(endMs)}, in ${formatDuration(endMs - nowMs)}`] as const]
-      : []),
-    ...(nextMs === undefined ? [] : [['next try', time(nextMs)] as const]),
+    ...waits.flatMap((wait) => [['why', waitText(wait)] as const, ...endField(wait, nowMs)]),
     ['objects', sizeText(purge)],
   ]);
+}
+
+function endField({ kind, endTimeMs }: PurgeWait, nowMs: number): (readonly [string, string])[] {
+  if (endTimeMs === undefined) return [];
+  const rest = endTimeMs > nowMs ? `, in ${formatDuration(endTimeMs - nowMs)}` : '';
+  const label = kind === 'BLOCK' || kind === 'RETRY' ? 'next try' : 'wait ends';
+  return [[label, `${kind === 'DRAIN' ? 'about ' : ''}${time(endTimeMs)}${rest}`]];
 }
 
 /** Without a column title, a count of deleted objects would read as the size of the stream. */
@@ -94,26 +94,6 @@ function sizeText(purge: Purge): string {
   return purge.willFree === undefined
     ? 'none deleted yet, and no scan has counted them'
     : `${objects} (${size})`;
-}
-
-/** Everything that must end before the purge continues. */
-function obstacles(purge: Purge, summary: PurgeSummary, nowMs: number): string[] {
-  const { stopMessage, clusterPause } = summary;
-  const { hold, state, purgeAfterMs = 0, purge: status } = purge.stream;
-  const isInGrace = state === 'DELETED' && hold === undefined && purgeAfterMs > nowMs;
-  const texts = [
-    ...purge.stream.holds.map((each) => `held since ${holdText(each)}`),
-    ownPause(purge),
-    isInGrace && `its grace period ends at ${time(purgeAfterMs)}, in ${formatDuration(purgeAfterMs - nowMs)}`,
-    delayOf(purge),
-    // The leader's message for a pause is only this word.
-    stopMessage !== 'paused' && stopMessage,
-    hasStoredPause(summary) && `all purges are paused${since(clusterPause)}`,
-  ].filter((text): text is string => typeof text === 'string' && text !== '');
-  if (texts.length > 0 || status?.phase !== 'QUEUED') return texts;
-  return [
-    `it is due, and waits for its turn${state === 'DELETED' ? ' or for the end of its last look' : ''}`,
-  ];
 }
 
 /** What the purge has deleted. Before it begins: what it will delete by the last scan, marked with `~`. */
@@ -136,46 +116,13 @@ export function left({ estimate }: Purge): string {
   return `${sign}${count(objectsLeft)}${hasTime ? ` in ${formatDuration(Math.ceil(timeLeftMs / 1_000) * 1_000)}` : ''}`;
 }
 
-/** What delays the purge, as far as it is known. */
-export function reason(purge: Purge): string {
-  const { hold, purge: status } = purge.stream;
-  if (hold !== undefined) return `held: ${hold.reason}`;
-  return ownPause(purge) || (status?.phase === 'PAUSED' ? 'all purges are paused' : delayOf(purge));
-}
-
-function ownPause({ stream: { purge } }: Purge): string {
-  return purge?.pauseTimeMs === undefined ? '' : `paused since ${pauseText(purge.pause, purge.pauseTimeMs)}`;
+/** What delays the purge most. For a finished one: why its sweep has failed. */
+export function reason({ stream }: Purge): string {
+  return waitsOf(stream)[0]?.message ?? stream.purge?.lastError ?? '';
 }
 
 function since(pause: Pause | undefined): string {
   return pause === undefined ? '' : ` since ${pauseText(pause)}`;
-}
-
-function delayOf({
-  stream: { purge },
-  waitingNodeIds,
-  silentNodeIds,
-  unsettledNodeIds,
-  takenUp,
-}: Purge): string {
-  if (purge === undefined) return '';
-  if (purge.awaitsApproval) return "waits for an admin's approval";
-  const awaited = waitingNodeIds.map((id) => {
-    if (silentNodeIds.includes(id)) return `${id} (down or silent)`;
-    return unsettledNodeIds.includes(id) ? `${id} (failed upload)` : id;
-  });
-  const sentTo = takenUp.map(({ nodeId, lastSeenTimeMs }) => `${nodeId} at ${time(lastSeenTimeMs)}`);
-  const waits = [
-    purge.waitingSessions > 0 &&
-      `waits for ${awaited.join(', ')}${purge.emptiedRevision === undefined ? ' to let go of the stream' : ' to confirm; the objects are removed'}`,
-    unsettledNodeIds.length > 0 &&
-      'until its deadline, the store may still apply a failed upload to this stream or to one that was deleted earlier',
-    sentTo.length > 0 && `clients still send, last seen on ${sentTo.join(', ')}`,
-  ].filter((part) => part !== false);
-  if (waits.length > 0) return waits.join('; ');
-  return [blockedLabel(purge.blockedReason ?? '', purge.lastError), purge.lastError]
-    .filter((part) => part !== '')
-    .join(': ');
 }
 
 /** The number of streams in each phase, and the reason if all purges are stopped. */

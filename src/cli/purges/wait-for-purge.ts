@@ -3,12 +3,16 @@ import { setTimeout } from 'node:timers/promises';
 import type { Purge, SextonClient, Stream } from '../../client/index.js';
 import { SextonError } from '../../shared/errors.js';
 import { printable, streamWord } from '../../shared/text.js';
+import { SECOND_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';
 import type { CliIo } from '../io.js';
+import { hasDefaultPrefix } from '../streams/newer-stream.js';
 import { count, qualifiedName, time, phaseName } from '../terminal/format.js';
 import { ProgressLine } from '../terminal/progress-line.js';
 import { refuseWhileInUse } from './in-use.js';
-import { left, reason } from './render.js';
+import { purgesOf } from './named-purges.js';
+import { left } from './render.js';
+import { graceWaitOf, waitsOf, waitText } from './waits.js';
 
 type PurgeReader = Pick<SextonClient, 'getStream' | 'listPurgesPage'>;
 
@@ -28,85 +32,73 @@ export async function waitForPurge(
 ): Promise<Stream> {
   const { tenant, name, incarnation } = deleted;
   const progress = new ProgressLine(io, nowMs);
-  let stream = deleted;
-  let shownCause = 'NONE';
+  let shown = '';
   try {
-    while (stream.state !== 'PURGED') {
+    for (;;) {
+      const { stream, clusterTimeMs = Infinity } = await client.getStream({ tenant, name, incarnation });
+      if (stream.state === 'PURGED') {
+        progress.clear();
+        io.stderr(fenceNote(stream, clusterTimeMs));
+        return stream;
+      }
       if (stream.state === 'ACTIVE')
         throw new SextonError('STREAM_NOT_DELETED', `${qualifiedName(stream)} was undeleted in the meantime`);
       refuseWhileInUse(stream);
-      // The wait continues, because Sexton retries. The line is also for a log, which has no line of progress.
-      // Only the list of purges shows that a stream has failed its last look.
-      const isDue = stream.state === 'DELETED' && (stream.purgeAfterMs ?? Infinity) < Date.now() - intervalMs;
-      const status = (isDue ? (await livePurge(client, stream))?.stream : stream)?.purge;
-      const obstacle = status && obstacleOf(stream, status);
-      if (obstacle !== undefined && obstacle.cause !== shownCause) {
+      const [purge] = (await purgesOf(client, [stream])).purges;
+      const live = purge?.stream;
+      // The wait continues, because a person may act. The line is also for a log, which has no line of progress.
+      const obstacle =
+        live && waitsOf(live).find(({ kind, needsDecision }) => needsDecision || kind === 'BLOCK');
+      // The text of a block changes with every attempt.
+      const cause = `${obstacle?.kind} ${live?.purge?.blockedReason}`;
+      if (obstacle !== undefined && cause !== shown) {
         progress.clear();
-        io.stderr(`the purge of ${qualifiedName(stream)} ${printable(obstacle.text)}\n`);
-        shownCause = obstacle.cause;
+        io.stderr(`${printable(`the purge of ${qualifiedName(stream)} waits: ${waitText(obstacle)}`)}\n`);
+        shown = cause;
       }
       const leftMs = limitMs - progress.elapsedMs;
-      const graceMs =
-        stream.state === 'DELETED' && stream.purgeAfterMs !== undefined
-          ? stream.purgeAfterMs - Date.now()
-          : 0;
-      if (leftMs <= 0 || graceMs > leftMs) throw tooLate(stream, limitMs);
-      if (progress.isDue) progress.show(graceMs > 0 ? graceText(stream) : await purgeText(client, stream));
+      const graceEndMs = live && graceWaitOf(live)?.endTimeMs;
+      if (leftMs <= 0 || (graceEndMs ?? 0) - clusterTimeMs > leftMs)
+        throw tooLate(stream, graceEndMs, limitMs);
+      if (progress.isDue && purge !== undefined)
+        progress.show(graceEndMs === undefined ? progressText(purge) : graceText(graceEndMs));
       await setTimeout(Math.min(intervalMs, leftMs), undefined, { signal: io.interrupt });
-      stream = (await client.getStream({ tenant, name, incarnation })).stream;
     }
-    return stream;
   } finally {
     progress.clear();
   }
 }
 
-/** What only a person can end. `cause` stays the same while the text of a block changes. */
-function obstacleOf(
-  stream: Stream,
-  { phase, blockedReason = 'UNKNOWN', lastError, awaitsApproval }: NonNullable<Stream['purge']>,
-): { readonly cause: string; readonly text: string } | undefined {
-  if (phase === 'BLOCKED') return { cause: blockedReason, text: `is BLOCKED: ${lastError}` };
-  if (phase === 'PAUSED')
-    return { cause: phase, text: `is PAUSED: 'sexton purge list ${streamWord(stream)}' says why` };
-  return awaitsApproval
-    ? {
-        cause: 'approval',
-        text: `waits for an admin's approval: 'sexton purge approve ${streamWord(stream)}', with that admin's credentials`,
-      }
-    : undefined;
+/** A script that creates the stream again right after the wait would be refused. */
+function fenceNote(stream: Stream, clusterTimeMs: number): string {
+  const leftMs = (stream.reusableAfterMs ?? 0) - clusterTimeMs;
+  if (hasDefaultPrefix(stream) || leftMs <= 0 || isFencedForEver(stream)) return '';
+  const when = `at ${time(stream.reusableAfterMs)}, in ${formatDuration(Math.ceil(leftMs / SECOND_MS) * SECOND_MS)}`;
+  return `${printable(`note: ${qualifiedName(stream)} is purged, but a stream with its prefix can be created again only ${when}`)}\n`;
 }
 
-function tooLate(stream: Stream, limitMs: number): SextonError {
-  const name = qualifiedName(stream);
+/** A fence that never ends has the last time of the year 9999. */
+export function isFencedForEver({ reusableAfterMs = 0 }: Stream): boolean {
+  return reusableAfterMs >= Date.UTC(9999, 0);
+}
+
+function tooLate(stream: Stream, graceEndMs: number | undefined, limitMs: number): SextonError {
   const after =
-    stream.state === 'DELETED' && (stream.purgeAfterMs ?? 0) > Date.now()
-      ? `, and its objects are removed after ${time(stream.purgeAfterMs)}`
-      : ', but not purged yet';
+    graceEndMs === undefined
+      ? ', but not purged yet'
+      : `, and its objects are removed after ${time(graceEndMs)}`;
   return new SextonError(
     'DEADLINE_EXCEEDED',
-    `${name} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${streamWord(stream)}' shows what it waits for`,
+    `${qualifiedName(stream)} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${streamWord(stream)}' shows what it waits for`,
   );
 }
 
-const graceText = ({ purgeAfterMs }: Stream): string =>
-  `waiting for the end of the grace period at ${time(purgeAfterMs)}`;
-
-async function livePurge(client: PurgeReader, { tenant, incarnation }: Stream): Promise<Purge | undefined> {
-  // The leader lists the purge that has been due the longest first. A page always has those that are running.
-  const { purges } = await client.listPurgesPage({ tenant, pageSize: 1_000 });
-  return purges.find(({ stream }) => stream.incarnation === incarnation);
-}
-
-async function purgeText(client: PurgeReader, stream: Stream): Promise<string> {
-  const purge = await livePurge(client, stream);
-  return purge === undefined ? 'waiting for the purge to begin' : progressText(purge);
-}
+const graceText = (endMs: number): string => `waiting for the end of the grace period at ${time(endMs)}`;
 
 function progressText(purge: Purge): string {
   const status = purge.stream.purge;
   const deleted = `${phaseName(status?.phase ?? 'WAITING')}: ${count(status?.objectsDeleted ?? 0)} objects deleted`;
   const rest = left(purge);
-  const why = reason(purge);
-  return `${deleted}${rest === '-' ? '' : `, ${rest} left`}${why === '' ? '' : `; ${why}`}`;
+  const delay = waitsOf(purge.stream).find(({ kind }) => kind !== 'REMOVAL');
+  return `${deleted}${rest === '-' ? '' : `, ${rest} left`}${delay === undefined ? '' : `; ${delay.message}`}`;
 }

@@ -13,6 +13,8 @@ export interface RetryPurgeInput extends StreamSelector {
 export interface ListPurgesInput {
   /** Only this tenant; '' = streams without a tenant. Default: all tenants. */
   readonly tenant?: string;
+  /** Only the incarnations of this stream. A leader of 3.0.0 ignores it. */
+  readonly name?: string;
   /** Default: all except DONE. With DONE, purged streams are listed too. */
   readonly phases?: readonly Exclude<PurgePhase, 'UNKNOWN'>[];
   /** Default 100. The maximum is 1,000; a higher value counts as 1,000. */
@@ -23,6 +25,7 @@ export interface ListPurgesInput {
 export function listPurgesRequest(input: ListPurgesInput): ListPurgesRequest {
   return {
     ...pageRequest(input),
+    ...(input.name !== undefined && { name: input.name }),
     phases: (input.phases ?? []).map((phase) => `PURGE_PHASE_${phase}` as const),
   };
 }

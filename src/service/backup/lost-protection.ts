@@ -1,6 +1,6 @@
 /** Compares a backup with the catalog record by record, because before a resume its revision does not show whether a person has acted. */
-import { isPausedInRecovery } from '../catalog/cluster/recovery.js';
 import { KEY_SPACE } from '../catalog/keys.js';
+import { personsPauseOf } from '../catalog/purges/pauses.js';
 import { readCurrent, readMeta } from '../catalog/queries.js';
 import { decodeMeta, decodeStream } from '../catalog/record-codec.js';
 import type { CatalogReader, Hold, StreamRecord } from '../catalog/types.js';
@@ -33,8 +33,8 @@ export function withLostProtections(
   if (ours === undefined || ours.state === 'PURGED') return found;
   if (theirs.state === 'ACTIVE' && theirs.revision > (ours.tombstoneRevision ?? Infinity))
     return { ...found, hasUndelete: true };
-  const isPauseLost = ours.state !== 'ACTIVE' && !ours.purge.paused && !isPausedInRecovery(theirs);
-  let latestMs = laterOf(found.latestMs, isPauseLost ? theirs.purge.pause?.timeMs : undefined);
+  const isPauseLost = ours.state !== 'ACTIVE' && personsPauseOf(ours) === undefined;
+  let latestMs = laterOf(found.latestMs, isPauseLost ? personsPauseOf(theirs)?.timeMs : undefined);
   for (const { timeMs } of lostHolds(theirs, ours)) latestMs = laterOf(latestMs, timeMs);
   return { ...found, latestMs };
 }

@@ -184,9 +184,7 @@ async function inBackup({ place, catalog, signal }: Search, name: string): Promi
 function protectionsOf(theirs: StreamRecord, savedMs: number, catalog: CatalogReader): readonly Protection[] {
   const stream = protectedStream(theirs);
   const { state, deleteTimeMs, purgeAfterMs } = theirs;
-  const found: Protection[] = holdsAndPauseOf(theirs).filter(
-    ({ kind }) => kind === 'hold' || !isPausedInRecovery(theirs),
-  );
+  const found: Protection[] = [...holdsAndPauseOf(theirs)];
   const undelete = { kind: 'undelete', stream, isTimeUnknown: true } as const;
   // An undelete leaves no trace but a state that is later than the catalog's delete.
   if (state === 'DELETED' && deleteTimeMs !== undefined && purgeAfterMs !== undefined)

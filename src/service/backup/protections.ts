@@ -1,5 +1,6 @@
 /** The commands that protect data, and the JSON in which a generation file names them. */
 import { holdsOf } from '../catalog/guards/holds.js';
+import { personsPauseOf } from '../catalog/purges/pauses.js';
 import type { Pause, Policy, Signature, StreamRecord } from '../catalog/types.js';
 import { checkVersion, DecodeError } from '../../shared/binary.js';
 
@@ -56,8 +57,8 @@ export function protectedStream({ tenant, name, incarnation, prefix }: StreamRec
 export function holdsAndPauseOf(record: StreamRecord): readonly HoldOrPause[] {
   const stream = protectedStream(record);
   const holds = holdsOf(record).map((hold): HoldOrPause => ({ kind: 'hold', stream, ...hold }));
-  const { paused, pauseTimeMs = 0, pause = { reason: '', timeMs: pauseTimeMs } } = record.purge;
-  return paused ? [...holds, { ...pauseProtection(pause), stream }] : holds;
+  const pause = personsPauseOf(record);
+  return pause === undefined ? holds : [...holds, { ...pauseProtection(pause), stream }];
 }
 
 export function clusterPauseOf(pause: Pause | undefined): readonly HoldOrPause[] {

@@ -116,6 +116,7 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
       tombstoneRevision: varintOrNone,
       realDeleteTimeMs: optional(varint),
       deleteLagMs: optional(varint),
+      extendedMs: added(2, optional(varint)),
     },
   },
   recordLateEvents: {

@@ -94,6 +94,12 @@ const OTHER_FEATURES = {
   wasHeld: 46,
   /** `endGracePeriod` is recorded after the deadline too, so that it ends a wait for the store's clock. */
   lateGraceEnd: 47,
+  /** The pause of a stream has a cause, and a person's pause is kept beside that of a recovery. */
+  pauseCause: 47,
+  /** The extension of a grace period after an outage has a field of its own. */
+  extendedGrace: 47,
+  /** The refusal of an act that a policy reserves for admins names that role in its metadata. */
+  neededRole: 47,
   /** The decisions of people, for each stream and for the cluster. */
   history: 47,
 } as const;

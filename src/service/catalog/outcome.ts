@@ -145,6 +145,7 @@ export function annotated(
       | 'graceEnd'
       | 'realDeleteTimeMs'
       | 'deleteLagMs'
+      | 'extendedMs'
       | 'lateEvents'
       | 'purge'
       | 'amendment'
@@ -173,7 +174,8 @@ function isSameProgress(a: PurgeProgress, b: PurgeProgress): boolean {
     a.nextAttemptTimeMs === b.nextAttemptTimeMs &&
     a.discardNewWrites === b.discardNewWrites &&
     a.emptied?.revision === b.emptied?.revision &&
-    a.paused === b.paused
+    a.paused === b.paused &&
+    a.laterPause === b.laterPause
   );
 }
 

@@ -45,6 +45,7 @@ import {
   type LateEvents,
   ORIGINS,
   type Pause,
+  PAUSE_CAUSES,
   PURGE_PHASES,
   type PurgeProgress,
   type Revision,
@@ -60,10 +61,10 @@ import {
  * 2: sweeps. 3: why a purge is blocked, and since when things are as they are. 4: drains. 5: who created and deleted it. 6: guards.
  * 7: the amendment of its receipt. 8: who ended its grace period. 9: who paused its purge, and why. 10: `purge.emptied`.
  * 11: later holds, corrections of the time of its delete, and `discardsDotFolders`. 12: `purge.wasEmptied` is true. 13: `origin`.
- * 14: `deleteNote` and `lateEvents`. 15: `wasHeld`.
+ * 14: `deleteNote` and `lateEvents`. 15: `wasHeld`. 16: `purge.pauseCause`, `purge.laterPause` and `extendedMs`.
  * A record gets the lowest version from 4 on that holds its fields: members of all versions must write the same bytes (S7).
  */
-const RECORD_VERSION = 15;
+const RECORD_VERSION = 16;
 const EVENT_VERSION = 1;
 /**
  * 2: sessions, totals of sweeps. 3: streams paused by name. 4: paused by a restore. 5: drains. 6: bucket. 7: `hasGuards`.
@@ -88,12 +89,15 @@ const HOLD = optional(ONE_HOLD);
 const LATER_HOLDS = optional(list(ONE_HOLD));
 const OPTIONAL_TIME = optional(varint);
 const PAUSE = object<Pause>({ reason: text, ...SIGNATURE_FIELDS });
+const PAUSE_CAUSE = optional(choice(PAUSE_CAUSES, 'pause cause'));
+const LATER_PAUSE = optional(PAUSE);
 const SIGNATURE = object(SIGNATURE_FIELDS);
 const APPROVAL = optional(SIGNATURE);
 const EMPTIED = optional(object<Emptied>({ revision: varint, countsExact: bool }));
 const LATE_EVENTS = optional(object<LateEvents>({ firstTimeMs: varint, latestTimeMs: varint, sender: text }));
 
 function streamVersionOf(stream: StreamRecord): number {
+  if ((stream.purge.pauseCause ?? stream.purge.laterPause ?? stream.extendedMs) !== undefined) return 16;
   if (stream.wasHeld) return 15;
   if ((stream.deleteNote ?? stream.lateEvents) !== undefined) return 14;
   if (stream.origin !== undefined) return 13;
@@ -178,6 +182,11 @@ export function encodeStream(stream: StreamRecord): Uint8Array {
     LATE_EVENTS.write(writer, stream.lateEvents);
   }
   if (version >= 15) writer.bool(stream.wasHeld ?? false);
+  if (version >= 16) {
+    PAUSE_CAUSE.write(writer, stream.purge.pauseCause);
+    LATER_PAUSE.write(writer, stream.purge.laterPause);
+    writer.varint(stream.extendedMs ?? 0);
+  }
   return writer.finish();
 }
 
@@ -257,6 +266,11 @@ export function decodeStream(bytes: Uint8Array): StreamRecord {
     setIfPresent(stream, 'lateEvents', LATE_EVENTS.read(reader));
   }
   if (version >= 15 && reader.bool()) stream.wasHeld = true;
+  if (version >= 16) {
+    setIfPresent(stream.purge, 'pauseCause', PAUSE_CAUSE.read(reader));
+    setIfPresent(stream.purge, 'laterPause', LATER_PAUSE.read(reader));
+    setIfPresent(stream, 'extendedMs', unlessZero(reader.varint()));
+  }
   setIfPresent(stream, 'createdBy', createdBy);
   setIfPresent(stream, 'deletedBy', deletedBy);
   reader.end();

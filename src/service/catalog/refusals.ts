@@ -151,11 +151,12 @@ export function graceEndOfOwnDelete(stream: StreamRecord, principal: string): Re
   };
 }
 
-export function needsAdmin(what: string): Refusal {
+/** `hasRole` is false below the level of `neededRole`. */
+export function needsAdmin(what: string, hasRole: boolean): Refusal {
   return {
     reason: 'PERMISSION_DENIED',
     message: `while a policy is set, ${what} needs the role admin`,
-    metadata: {},
+    metadata: hasRole ? { needed_role: 'admin' } : {},
   };
 }
 

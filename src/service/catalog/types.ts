@@ -87,12 +87,16 @@ export interface PurgeProgress extends PurgeTotals {
   readonly discardNewWrites: boolean;
   /** That decision covers dot folders that are older than the stream. Before the level of `keptObjects` it promised to spare them. */
   readonly discardsDotFolders?: true | undefined;
-  /** An operator paused the purge of this stream. */
+  /** The purge of this stream has at least one pause. See `purges/pauses.ts`. */
   readonly paused: boolean;
-  /** Committed time of that pause. Undefined: not paused. */
+  /** Committed time of the oldest pause. Undefined: not paused. */
   readonly pauseTimeMs: number | undefined;
   /** Absent: not paused, or paused below the level of `pauseReason`. */
   readonly pause?: Pause | undefined;
+  /** Of the oldest pause. Absent: not paused, or paused below the level of `pauseCause`. Ask `pauseCauseOf`. */
+  readonly pauseCause?: PauseCause | undefined;
+  /** A person's pause behind one with another cause. */
+  readonly laterPause?: Pause | undefined;
   /** P15: the prefix was empty, and the purge waits for nodes to confirm. Absent in every other step. */
   readonly emptied?: Emptied | undefined;
   /** P8: a node, or an earlier round of this purge, has emptied the prefix. */
@@ -173,6 +177,10 @@ export interface Pause extends Signature {
   readonly reason: string;
 }
 
+/** Stored by position: only append to this list. */
+export const PAUSE_CAUSES = ['PERSON', 'DELETED_IN_RECOVERY', 'INHERITED'] as const;
+export type PauseCause = (typeof PAUSE_CAUSES)[number];
+
 /** P14: the events that clients have sent through a gateway since the delete. */
 export interface LateEvents {
   readonly firstTimeMs: number;
@@ -243,9 +251,11 @@ export interface StreamRecord {
   readonly gracePeriodRaised?: true | undefined;
   /** Present if `deleteTimeMs` was ahead of the members' clocks: the earliest time at which the delete can have happened. */
   readonly realDeleteTimeMs?: number | undefined;
-  /** By how much `deleteTimeMs` was behind the store's clock, or the clocks have jumped since, plus the extensions after outages. The grace period begins so much later. */
+  /** By how much `deleteTimeMs` was behind the store's clock, or the clocks have jumped since. The grace period begins so much later. */
   readonly deleteLagMs?: number | undefined;
-  /** By how much holds and `deleteLagMs` have moved `purgeAfterMs`. Undelete clears it. */
+  /** The sum of the extensions after outages. Below the level of `extendedGrace`, they are a part of `deleteLagMs`. */
+  readonly extendedMs?: number | undefined;
+  /** By how much holds, `deleteLagMs` and `extendedMs` have moved `purgeAfterMs`. Undelete clears it. */
   readonly postponedMs?: number | undefined;
   /** An admin ended the grace period, whatever any clock shows. Undelete clears it. */
   readonly graceEnd?: Signature | undefined;
@@ -343,7 +353,7 @@ export interface Undelete extends StreamTarget {
   readonly kind: 'undelete';
   readonly ifRevision: Revision | undefined;
 }
-/** By the leader, when another clock contradicts the time of a delete. Each field can only make the purge more cautious. */
+/** By the leader, after an outage, or when another clock contradicts the time of a delete. Each field can only make the purge more cautious. */
 export interface CorrectDeleteTime {
   readonly kind: 'correctDeleteTime';
   readonly incarnation: Incarnation;
@@ -352,6 +362,7 @@ export interface CorrectDeleteTime {
   /** As in {@link StreamRecord}. Undefined: unchanged. */
   readonly realDeleteTimeMs: number | undefined;
   readonly deleteLagMs: number | undefined;
+  readonly extendedMs?: number | undefined;
 }
 /** By a gateway, before it forwards the first events to a DELETED stream, and then at intervals. */
 export interface RecordLateEvents extends StreamTarget {

@@ -89,6 +89,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
         ...countViolations('tombstone_revision', command.tombstoneRevision),
         ...time('real_delete_time', command.realDeleteTimeMs),
         ...time('delete_lag', command.deleteLagMs),
+        ...time('extended', command.extendedMs),
       ];
     case 'holdStream':
       return [...targetViolations(command, alphabet), ...holdReasonViolations(command.reason)];

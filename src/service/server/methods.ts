@@ -90,7 +90,7 @@ const METHODS = {
   // Events wait for it.
   RecordLateEvents: { permission: 'upload', limits: requireStream, lane: 'control' },
 
-  ListPurges: { permission: 'read', limits: requireListedTenant, needsLeader: true, lane: 'list' },
+  ListPurges: { permission: 'read', limits: requireListedPurges, needsLeader: true, lane: 'list' },
   RetryPurge: { permission: 'operate', limits: requireStream },
   PausePurges: {
     permission: 'operate',
@@ -222,6 +222,12 @@ function requireListedTenant(
   { tenant, allTenants }: { readonly tenant: string; readonly allTenants: boolean },
 ): void {
   if (!allTenants) requireTenant(principal, tenant);
+}
+
+function requireListedPurges(principal: Principal, request: RequestOf<'ListPurges'>): void {
+  const { tenant, name } = request;
+  if (name === undefined) requireListedTenant(principal, request);
+  else requireStream(principal, { tenant, name });
 }
 
 function streamOrCluster(

@@ -169,6 +169,7 @@ export class Gateway {
       storage: client.storage,
       getStream: (...args) => client.getStream(...args),
       listStreams: (...args) => client.listStreams(...args),
+      listPurgesPage: (...args) => client.listPurgesPage(...args),
       createStream: (input, options) => {
         oracle.creates(request, input.prefix);
         return client.createStream(input, options);

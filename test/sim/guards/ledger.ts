@@ -43,6 +43,8 @@ export interface Incarnation {
   isPaused: boolean;
   /** What the catalog must say about its pause. */
   pauseNote?: Pause | undefined;
+  /** A person has paused it after a recovery had. */
+  laterPauseNote?: Pause | undefined;
   /** Objects and versions that its purge has removed from the bucket. */
   removed: number;
   /** Objects that a node of the log system has removed since the point of no return. */
@@ -183,6 +185,7 @@ export class Ledger {
           order: undefined,
           isPaused: false,
           pauseNote: undefined,
+          laterPauseNote: undefined,
         });
         return undefined;
       case 'holdStream':
@@ -210,8 +213,16 @@ export class Ledger {
         Object.assign(order!, { dueMs: nowMs, graceEndedBy: command.by });
         return command.by === order!.by ? `${command.by} ends the grace period of its own delete` : undefined;
       case 'setPurgePaused':
-        incarnation.isPaused = command.paused;
-        incarnation.pauseNote = this.#noteOf(command);
+        // A resume ends only the oldest pause.
+        if (command.paused && incarnation.isPaused) incarnation.laterPauseNote = this.#noteOf(command);
+        else {
+          const pauseNote = this.#noteOf(command) ?? incarnation.laterPauseNote;
+          Object.assign(incarnation, {
+            isPaused: pauseNote !== undefined,
+            pauseNote,
+            laterPauseNote: undefined,
+          });
+        }
         return undefined;
       case 'retryPurge': {
         if (!command.discardNewWrites) return undefined;

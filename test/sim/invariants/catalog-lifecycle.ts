@@ -4,7 +4,7 @@
  * extension after an outage changes that deadline. `scenes/outages.ts` demands that an ordinary election causes none.
  */
 import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
-import { firstDeadlineOf } from '../../../src/service/catalog/streams/milestones.js';
+import { firstDeadlineOf, postponedByLeaderMs } from '../../../src/service/catalog/streams/milestones.js';
 import type { StreamRecord } from '../../../src/service/catalog/types.js';
 import type { Invariant } from '../observer.js';
 
@@ -22,7 +22,7 @@ function isExtension(before: StreamRecord, after: StreamRecord, nowMs: number): 
   const movedMs = after.purgeAfterMs! - before.purgeAfterMs!;
   return (
     movedMs > 0 &&
-    movedMs === (after.deleteLagMs ?? 0) - (before.deleteLagMs ?? 0) &&
+    movedMs === postponedByLeaderMs(after) - postponedByLeaderMs(before) &&
     after.purgeAfterMs! <= nowMs + firstDeadlineOf(before) - before.deleteTimeMs!
   );
 }

@@ -4,6 +4,7 @@
  *
  * Each violation is a sentence that starts with the id of the invariant. The list is empty if all invariants hold.
  */
+import { postponedByLeaderMs } from '../../../src/service/catalog/streams/milestones.js';
 import { REQUEST_LIMITS } from '../../../src/service/catalog/idempotency.js';
 import { nameKey, readImage, type CatalogImage, type Entries } from '../../../src/service/catalog/image.js';
 import { lifecycleStateOf, type LifecycleState } from '../../../src/service/catalog/lifecycle.js';
@@ -325,7 +326,7 @@ export function checkStep(before: CatalogImage, after: CatalogImage): readonly s
     const isReleased = old.state === 'DELETED' && old.hold !== undefined && now.hold === undefined;
     // The release of the oldest of several holds, and a corrected start, move the deadline by exactly their own change.
     const heldMs = old.hold && now.hold ? now.hold.timeMs - old.hold.timeMs : 0;
-    const lagMs = (now.deleteLagMs ?? 0) - (old.deleteLagMs ?? 0);
+    const lagMs = postponedByLeaderMs(now) - postponedByLeaderMs(old);
     const isExplained = old.state === 'DELETED' && now.purgeAfterMs === old.purgeAfterMs! + heldMs + lagMs;
     const isPostponed = (isReleased || isExplained) && isInOrder(old.purgeAfterMs, now.purgeAfterMs);
     const isEnded =

@@ -1,4 +1,5 @@
 /** The status of a cluster with the voters 1 and 2 and the learner 3. Tests change it through the public fields. */
+import { readRecovery } from '../../../src/service/catalog/cluster/recovery.js';
 import { readSummary } from '../../../src/service/catalog/queries.js';
 import type { AlarmView } from '../../../src/service/node/api/alarm.js';
 import type { LeaderView, LinkView, NextPurge, NodeView } from '../../../src/service/node/api/cluster-api.js';
@@ -60,6 +61,8 @@ export class FakeStatus {
       })),
       links: this.links,
       summary: readSummary(this.node.catalog),
+      recovery: readRecovery(this.node.catalog),
+      nowMs: this.node.clock.wallMs(),
       digestIndex: this.node.index,
       purge: this.purges,
       nextPurge: this.nextPurge,

@@ -92,6 +92,8 @@ export function purgeOf(fields: Partial<PurgeStatus>): PurgeStatus {
     wasEmptied: undefined,
     lateEvents: undefined,
     deleteNote: '',
+    waitsFor: [],
+    laterPause: undefined,
     ...fields,
   };
 }

@@ -64,18 +64,16 @@ describe('status', () => {
   });
 
   it.each([
-    ['BLOCKED', 'new objects', 'BLOCKED'],
-    ['HELD', '', 'STOPPED'],
-    ['DRAINING', '', 'DRAINING (waits for writers)'],
-    ['WAITING', 'ingest-1 is down', 'WAITING: ingest-1 is down'],
-    ['WAITING', '', "WAITING, due by this computer's clock, but not yet by the cluster's"],
-  ])('shows a due purge in the phase %s with the error %j as %s', async (phase, lastError, text) => {
+    ['BLOCKED', 'BLOCK', 'BLOCKED'],
+    ['HELD', 'LEADER', 'STOPPED'],
+    ['DRAINING', 'DRAIN', 'DRAINING: the cause'],
+    ['WAITING', 'CONSENT', 'WAITING: the cause'],
+    ['WAITING', 'GRACE_PERIOD', "WAITING, due at 1970-01-01T00:00:01Z by the cluster's clock"],
+  ])('shows a purge in the phase %s that waits for %s as %s', async (phase, kind, text) => {
     const [node] = (await cluster(1)) as [ScriptedNode];
-    const stream = {
-      name: 'web',
-      state: 'STREAM_STATE_DELETED',
-      purge: { phase: `PURGE_PHASE_${phase}`, lastError },
-    };
+    const waitsFor = [{ kind: `PURGE_WAIT_KIND_${kind}`, message: 'the cause', endTime: { seconds: 1 } }];
+    const purge = { phase: `PURGE_PHASE_${phase}`, waitsFor };
+    const stream = { name: 'web', state: 'STREAM_STATE_DELETED', purge };
     node.on('GetLeaderStatus', () => ({ ...LEADER_STATUS, nextPurge: { stream, streamCount: 1 } }));
     expect((await ask([node], ['status'])).stdout).toContain(` web, ${text}\n`);
   });

@@ -8,7 +8,7 @@ import type { Refusal } from './refusal.js';
 
 export type CatalogClient = Pick<
   SextonClient,
-  'getStream' | 'createStream' | 'deleteStream' | 'adoptStream' | 'listStreams'
+  'getStream' | 'createStream' | 'deleteStream' | 'adoptStream' | 'listStreams' | 'listPurgesPage'
 > & { readonly storage: Pick<SextonClient['storage'], 'listRetentionWork'> };
 
 /** Refusals of the catalog that a client can act on. Their message explains how. */

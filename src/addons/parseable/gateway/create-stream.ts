@@ -10,7 +10,7 @@
  *   period.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Stream, StreamAnswer, Timed } from '../../../client/index.js';
+import type { PurgeWait, Stream, StreamAnswer, Timed } from '../../../client/index.js';
 import { streamWord } from '../../../shared/text.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
@@ -56,7 +56,7 @@ async function ensureActive(
 ): Promise<CreateOutcome> {
   const current = await currentIncarnation(client, stream, signal);
   if (current?.stream.state === 'ACTIVE') return { kind: 'ready', stream: current.stream };
-  const refusal = current === undefined ? undefined : notReusable(stream, current);
+  const refusal = current && (await notReusable(client, stream, current, signal));
   if (refusal !== undefined) return refused(refusal);
   const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
   if (adopted !== undefined) return { kind: 'ready', stream: adopted };
@@ -65,31 +65,50 @@ async function ensureActive(
 }
 
 /** Without the cluster's time nothing is refused here: the catalog refuses what comes too early. */
-function notReusable(stream: StreamKey, current: Timed<StreamAnswer>): Refusal | undefined {
+async function notReusable(
+  client: CatalogClient,
+  stream: StreamKey,
+  current: Timed<StreamAnswer>,
+  signal: AbortSignal,
+): Promise<Refusal | undefined> {
   const { stream: incarnation, clusterTimeMs = Infinity } = current;
   const dead = deadRefusal(stream, incarnation, 409, current.clusterTimeMs ?? -Infinity);
-  if (dead !== undefined) return blocked(dead, incarnation, current.clusterTimeMs ?? -Infinity);
+  if (dead !== undefined) return blocked(dead, incarnation, await waitsOf(client, incarnation, signal));
   const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
   return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;
 }
 
-/** Adds how long a deleted stream blocks its name, and what shortens that. `blocked_until` is the earliest possible end. */
-function blocked(dead: Refusal, stream: Stream, clusterTimeMs: number): Refusal {
-  const { state, hold, purgeAfterMs = -Infinity, incarnation } = stream;
+/** Empty: the purge has just ended, or the leader is too old to say. */
+async function waitsOf(
+  client: CatalogClient,
+  { tenant, name, incarnation }: Stream,
+  signal: AbortSignal,
+): Promise<readonly PurgeWait[]> {
+  const { purges } = await client.listPurgesPage({ tenant, name }, { signal });
+  return purges.find(({ stream }) => stream.incarnation === incarnation)?.stream.purge?.waitsFor ?? [];
+}
+
+/**
+ * Adds how long a deleted stream blocks its name, and what shortens that. `blocked_until` is the earliest possible end. The leader's
+ * messages are left out: Parseable's users need not have access to the catalog.
+ */
+function blocked(dead: Refusal, stream: Stream, waits: readonly PurgeWait[]): Refusal {
+  const graceEndMs = waits.find(({ kind }) => kind === 'GRACE_PERIOD' || kind === 'EXTENSION')?.endTimeMs;
+  const until = graceEndMs === undefined ? undefined : new Date(graceEndMs).toISOString();
   const adding = (text: string): Refusal => ({
     ...dead,
     error: `${dead.error}. The name is blocked until ${text}`,
+    ...(until !== undefined && { facts: { ...dead.facts, blocked_until: until } }),
   });
-  if (hold !== undefined)
+  const details = `sexton purge list ${streamWord(stream)}`;
+  if (waits.some(({ kind }) => kind === 'HOLD'))
     return adding('an admin of Sexton has released the hold of the stream, and its purge has ended');
-  if (state !== 'DELETED' || purgeAfterMs <= clusterTimeMs)
-    return adding('shortly after its purge has ended; to see the progress: sexton purge list');
-  const until = new Date(purgeAfterMs).toISOString();
-  const command = `sexton purge now ${streamWord(stream)} --incarnation ${incarnation}`;
-  return {
-    ...adding(
-      `${until}, and then until its purge has ended. An admin of Sexton can destroy the data earlier: ${command}`,
-    ),
-    facts: { ...dead.facts, blocked_until: until },
-  };
+  if (waits.some(({ needsDecision }) => needsDecision))
+    return adding(`its purge has ended, which waits for a decision of an operator of Sexton: ${details}`);
+  if (until === undefined)
+    return adding(`shortly after its purge has ended; to see the progress: ${details}`);
+  const command = `sexton purge now ${streamWord(stream)} --incarnation ${stream.incarnation}`;
+  return adding(
+    `${until}, and then until its purge has ended. An admin of Sexton can destroy the data earlier: ${command}`,
+  );
 }

@@ -30,7 +30,7 @@ const REPORT_WAIT_MS = 2 * SECOND_MS;
 const SUSPENDED = 'suspended the retention of a held stream';
 
 export type HoldsClient = EntriesClient &
-  Pick<SextonClient, 'getStream' | 'listPurgesPage' | 'leaderStatus'> & {
+  Pick<SextonClient, 'getStream' | 'listPurgesPage'> & {
     readonly storage: Pick<SextonClient['storage'], 'suspendRetention'>;
   };
 
@@ -256,8 +256,9 @@ export class HeldRetentions {
     const { client } = this.#deps;
     const { summary } = await client.listPurgesPage({ pageSize: 1 }, { signal });
     if (summary.clusterPaused) throw new StreamProblem('all purges are paused');
-    const { alarms } = await client.leaderStatus({ signal });
-    if (alarms.some(({ kind }) => kind === 'RECOVERY_UNFINISHED'))
+    if (summary.recoveryPhase === undefined)
+      throw new StreamProblem('the leader does not say whether a recovery is open; upgrade the members');
+    if (summary.recoveryPhase !== 'NONE')
       throw new StreamProblem('the recovery of the catalog is not finished');
   }
 }

@@ -9,6 +9,7 @@
  */
 import { asIncarnation } from '../../../shared/ids.js';
 import { type ExecutionContext, type Outcome, refused, unchanged } from '../outcome.js';
+import { NEW_DATA_REASON, onlyPause, pauseCauseOf } from '../purges/pauses.js';
 import { readMeta } from '../queries.js';
 import { refuseStream } from '../refusals.js';
 import { tombstoneOf } from '../streams/milestones.js';
@@ -36,10 +37,8 @@ export interface Recovery {
 
 type Evidence = Pick<CatalogSummary, 'pausedByRestore' | 'outdatedBecause'>;
 
-const PAUSE_REASON = "the catalog may have lost an undelete or a hold; see 'sexton purge finish-recovery'";
-/** Apply stores this text, so it is permanent. */
-export const NEW_DATA_REASON =
-  'it was deleted during a recovery, and may have data that is newer than the lost delete';
+export const INHERITED_REASON =
+  "the catalog may have lost an undelete or a hold; see 'sexton purge finish-recovery'";
 
 export const NOT_RESUMED: Refusal = {
   reason: 'PURGE_PENDING',
@@ -90,8 +89,8 @@ export function withRecoveryPause(reader: CatalogReader, stream: StreamRecord): 
   if (stream.state === 'ACTIVE' || stream.purge.paused) return stream;
   const recovery = readRecovery(reader);
   if (recovery.phase !== 'unfinished' || !isInherited(stream, recovery)) return stream;
-  const pause = { reason: PAUSE_REASON, timeMs: tombstoneOf(stream).deleteTimeMs };
-  return { ...stream, purge: { ...stream.purge, paused: true, pauseTimeMs: pause.timeMs, pause } };
+  const pause = { reason: INHERITED_REASON, timeMs: tombstoneOf(stream).deleteTimeMs };
+  return { ...stream, purge: { ...stream.purge, ...onlyPause(pause, 'INHERITED') } };
 }
 
 // ---------------------------------------------------------------------------------------- commands
@@ -145,16 +144,17 @@ export function pausedInRecovery(
   const isEarlier = incarnation !== asIncarnation(index) && incarnation <= inheritedUpTo;
   if (!hasFeature(reader, isEarlier ? 'pausedInRecovery' : 'allPausedInRecovery')) return {};
   const pause = { reason: NEW_DATA_REASON, timeMs: nowMs };
-  return { purge: { ...purge, paused: true, pauseTimeMs: nowMs, pause } };
+  const cause = hasFeature(reader, 'pauseCause') ? 'DELETED_IN_RECOVERY' : undefined;
+  return { purge: { ...purge, ...onlyPause(pause, cause) } };
 }
 
-export function isPausedInRecovery({ purge }: StreamRecord): boolean {
-  return purge.pause?.reason === NEW_DATA_REASON;
+export function isPausedInRecovery(stream: StreamRecord): boolean {
+  return pauseCauseOf(stream) === 'DELETED_IN_RECOVERY';
 }
 
 /** For each command that would bring a stream closer to its destruction. */
 export function refusedUntilFinish(reader: CatalogReader, stream: StreamRecord): Outcome | undefined {
   if (!isInherited(stream, readRecovery(reader)) || !hasFeature(reader, 'finishRecovery')) return undefined;
-  const refusal = refuseStream('PURGE_PENDING', stream, `stays paused, because ${PAUSE_REASON}`);
+  const refusal = refuseStream('PURGE_PENDING', stream, `stays paused, because ${INHERITED_REASON}`);
   return refused({ ...refusal, metadata: { ...refusal.metadata, paused: 'stream' } });
 }

@@ -78,14 +78,15 @@ export function refusedWithoutAdmin(
   command: RetryPurge | SetPurgePaused,
 ): Outcome | undefined {
   if (command.isNotAdmin !== true || readGuards(reader).policy === undefined) return undefined;
+  const hasRole = hasFeature(reader, 'neededRole');
   if (command.kind === 'retryPurge')
-    return command.discardNewWrites ? refused(needsAdmin('discard_new_writes')) : undefined;
+    return command.discardNewWrites ? refused(needsAdmin('discard_new_writes', hasRole)) : undefined;
   const endsRestore = !command.paused && command.name === undefined && readMeta(reader).pausedByRestore;
   // The text is stored with the request, and must be the same in every version that applies the entry.
   const what = hasFeature(reader, 'finishRecovery')
     ? 'resuming an outdated catalog'
     : 'ending the pause after a restore';
-  return endsRestore ? refused(needsAdmin(what)) : undefined;
+  return endsRestore ? refused(needsAdmin(what, hasRole)) : undefined;
 }
 
 function isSpent(policy: Policy | undefined, window: HourWindow, nowMs: number): boolean {

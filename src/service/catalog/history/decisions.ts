@@ -9,6 +9,7 @@ import { recoveryPhaseOf } from '../cluster/recovery.js';
 import { signatureOf } from '../guards/commands.js';
 import { holdsOf, isHeldFor } from '../guards/holds.js';
 import { readGuards } from '../guards/state.js';
+import { personsPauseOf } from '../purges/pauses.js';
 import type { ExecutionContext, Outcome } from '../outcome.js';
 import type { CatalogMeta } from '../record-codec.js';
 import { tombstoneOf } from '../streams/milestones.js';
@@ -45,12 +46,6 @@ export function decisionOf(step: Step): AppliedDecision | undefined {
 export function deleteOf(stream: StreamRecord): Decision {
   const { deletedBy: by, deleteNote: note } = stream;
   return { kind: 'DELETE', timeMs: tombstoneOf(stream).deleteTimeMs, note, ...(by !== undefined && { by }) };
-}
-
-/** A pause from below the level of `pauseReason` names nobody. */
-function personsPauseOf({ purge }: StreamRecord): Pause | undefined {
-  const { paused, pauseTimeMs = 0, pause = { reason: '', timeMs: pauseTimeMs } } = purge;
-  return paused ? pause : undefined;
 }
 
 function made(step: Step): Found {

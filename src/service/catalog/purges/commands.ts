@@ -41,6 +41,7 @@ import type {
   StreamRecord,
 } from '../types.js';
 import { mayBeInHotTier, mayBeStaged } from './given-up-nodes.js';
+import { onlyPause, pauseCauseOf, type PauseFields, personsPauseOf } from './pauses.js';
 import { addReceipt, amendStoredReceipt, mergeAmendments } from './receipts.js';
 import { largerTotals } from './totals.js';
 
@@ -311,12 +312,19 @@ export function pauseStream(context: ExecutionContext, command: SetPurgePaused, 
       ? undefined
       : refusedUntilFinish(context.reader, found.stream);
   if (inherited !== undefined) return inherited;
-  return updated(found.stream, {
-    ...found.stream.purge,
-    paused: command.paused,
-    pauseTimeMs: command.paused ? context.nowMs : undefined,
-    pause: pauseOf(context, command),
-  });
+  return updated(found.stream, { ...found.stream.purge, ...pausesAfter(context, found.stream, command) });
+}
+
+/** A resume ends the oldest pause. A person's pause therefore outlasts the resume that a recovery asks for. */
+function pausesAfter(context: ExecutionContext, stream: StreamRecord, command: SetPurgePaused): PauseFields {
+  const { purge } = stream;
+  const pause = pauseOf(context, command);
+  if (!command.paused) return onlyPause(purge.laterPause, purge.laterPause && 'PERSON');
+  if (!hasFeature(context.reader, 'pauseCause')) return { paused: true, pauseTimeMs: context.nowMs, pause };
+  if (!purge.paused) return onlyPause(pause, 'PERSON');
+  return personsPauseOf(stream) === undefined
+    ? { ...purge, pauseCause: pauseCauseOf(stream), laterPause: pause }
+    : purge;
 }
 
 /** P10: an outdated catalog and a person's pause are separate causes. The first resume admits the writers, and the second ends that pause. */

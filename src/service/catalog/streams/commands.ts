@@ -157,6 +157,7 @@ export function undelete(context: ExecutionContext, command: Undelete): Outcome 
       graceEnd: undefined,
       realDeleteTimeMs: undefined,
       deleteLagMs: undefined,
+      extendedMs: undefined,
     },
     { current: before.incarnation },
   );
@@ -169,14 +170,19 @@ export function correctDeleteTime({ reader }: ExecutionContext, command: Correct
   if (stream === undefined || transition.kind !== 'update')
     return settled(transition, stream, command.incarnation);
   if (command.tombstoneRevision !== stream.tombstoneRevision) return unchanged(stream);
-  const { realDeleteTimeMs = Infinity, deleteLagMs = 0 } = command;
+  const { realDeleteTimeMs = Infinity, deleteLagMs = 0, extendedMs = 0 } = command;
   const isEarlier = realDeleteTimeMs < (stream.realDeleteTimeMs ?? tombstoneOf(stream).deleteTimeMs);
-  const delayMs =
-    stream.state === 'DELETED' && reliesOnClock(stream) ? deleteLagMs - (stream.deleteLagMs ?? 0) : 0;
-  if (!isEarlier && delayMs <= 0) return unchanged(stream);
+  const mayMove = stream.state === 'DELETED' && reliesOnClock(stream);
+  const addedMs = (totalMs: number, knownMs = 0): number => (mayMove ? Math.max(0, totalMs - knownMs) : 0);
+  const lagMs = addedMs(deleteLagMs, stream.deleteLagMs);
+  const extensionMs = addedMs(extendedMs, stream.extendedMs);
+  const delayMs = lagMs + extensionMs;
+  if (!isEarlier && delayMs === 0) return unchanged(stream);
   return annotated(stream, {
     ...(isEarlier && { realDeleteTimeMs }),
-    ...(delayMs > 0 && { deleteLagMs, ...postponedBy(stream, delayMs) }),
+    ...(lagMs > 0 && { deleteLagMs }),
+    ...(extensionMs > 0 && { extendedMs }),
+    ...(delayMs > 0 && postponedBy(stream, delayMs)),
   });
 }
 

@@ -7,6 +7,7 @@
  */
 import { isHeldFor } from '../guards/holds.js';
 import { transitionOf } from '../outcome.js';
+import { personsPauseOf } from '../purges/pauses.js';
 import { describeName } from '../refusals.js';
 import type {
   ApprovePurge,
@@ -111,7 +112,7 @@ function preferencesOf(
       if (!command.paused) return [({ purge }) => purge.paused];
       // A PURGED incarnation has only sweeps left. It must not make the pause of a real purge ambiguous.
       return allowed.some(hasData)
-        ? [(stream) => hasData(stream) && !stream.purge.paused]
+        ? [(stream) => hasData(stream) && personsPauseOf(stream) === undefined]
         : [({ sweep, purge }) => sweep.nextTimeMs !== undefined && !purge.paused];
   }
 }

@@ -31,6 +31,11 @@ export function postponedBy(
   };
 }
 
+/** By how much outages and wrong clocks have moved the deadline. */
+export function postponedByLeaderMs({ deleteLagMs = 0, extendedMs = 0 }: StreamRecord): number {
+  return deleteLagMs + extendedMs;
+}
+
 /** For a stream that is DRAINING. */
 export function drainRevisionOf({ drainRevision }: StreamRecord): Revision {
   return assertDefined(drainRevision, 'the stream has not begun to drain');

@@ -1,4 +1,5 @@
 /** The members, the leader, and the state of this node. */
+import type { Recovery } from '../../catalog/cluster/recovery.js';
 import type { CatalogSummary, Revision, StreamRecord } from '../../catalog/types.js';
 import type { PurgeStatus } from '../../purge/purge-status.js';
 import type { Configuration, CoreStatus, LogIndex, Member, MemberId, Term } from '../../raft/types.js';
@@ -72,6 +73,9 @@ export interface LeaderView {
   /** The whole matrix, as far as the members have reported it. */
   readonly links: readonly LinkView[];
   readonly summary: CatalogSummary;
+  readonly recovery: Recovery;
+  /** Committed time, as it would be stamped now. */
+  readonly nowMs: number;
   /** The index of the state that `summary` describes. */
   readonly digestIndex: LogIndex;
   readonly purge: PurgeStatus;

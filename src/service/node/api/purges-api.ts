@@ -15,6 +15,8 @@ export interface PurgeListPosition {
 export interface PurgeListQuery {
   /** Undefined = every tenant. */
   readonly tenant: string | undefined;
+  /** The list by name then has all deleted incarnations of this stream, and nothing else. */
+  readonly name?: string | undefined;
   readonly pageSize: number;
   readonly from: PurgeListPosition;
   /** Continue with PURGED streams after the queue. */

@@ -179,7 +179,7 @@ export class CatalogReads {
     );
   }
 
-  purges({ tenant, pageSize, from, withPurged, select }: PurgeListQuery): Promise<PurgeListPage> {
+  purges({ tenant, name, pageSize, from, withPurged, select }: PurgeListQuery): Promise<PurgeListPage> {
     return this.#listed(async (view) => {
       const summary = readSummary(view);
       const isSelected = select(summary);
@@ -195,8 +195,9 @@ export class CatalogReads {
             ? { range: purgeQueueRange(after), pageSize: rest, incarnationOf: queuedIncarnation, matches }
             : streamScan(view, {
                 tenant,
-                namePrefix: '',
-                states: ['PURGED'],
+                namePrefix: name ?? '',
+                isWholeName: name !== undefined,
+                states: name === undefined ? ['PURGED'] : ['DELETED', 'PURGING', 'PURGED'],
                 pageSize: rest,
                 after,
                 select: matches,

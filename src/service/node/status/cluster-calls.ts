@@ -1,4 +1,6 @@
 /** Members, leadership and status, as calls. */
+import { readRecovery } from '../../catalog/cluster/recovery.js';
+import { readSummary } from '../../catalog/queries.js';
 import type { LogIndex, MemberId, Term } from '../../raft/types.js';
 import { delay } from '../../../shared/clock.js';
 import type { Logger } from '../../../shared/logger.js';
@@ -24,10 +26,13 @@ import type { NodePhase } from '../node-phase.js';
 import { PendingPurgeReader, type PendingPurges } from './pending-purges.js';
 import { whileChecking } from './recovery-alarms.js';
 import { knownAlarms, leaderView, nodeView, type NodeViewSources } from './views.js';
+import { type Step, stepOf } from './waits-for.js';
 
 /** A new leader's check of its catalog is usually shorter. */
 const CHECK_WAIT_MS = 1_000;
 const CHECK_POLL_MS = 20;
+/** A purge at such a step is probably not the next one to end. */
+const STUCK: ReadonlySet<Step> = new Set(['BLOCK', 'RETRY', 'CONSENT']);
 
 export interface ClusterCallsDeps extends Omit<NodeViewSources, 'engine' | 'removed' | 'startedMs'> {
   readonly phase: NodePhase;
@@ -105,13 +110,15 @@ export class ClusterCalls implements ClusterApi {
   }
 
   #readPending({ core, leadership, clusterClock }: Engine): Promise<PendingPurges | undefined> {
-    const { heldBack } = this.#deps.purgeStatus();
-    const nowMs = clusterClock.wallMs();
-    return this.#pendingPurges.read(core.term, (stream) => {
-      if (stream.purge.phase === 'BLOCKED' || heldBack.has(stream.incarnation)) return true;
-      const isDue = stream.state === 'DELETED' && (stream.purgeAfterMs ?? 0) <= nowMs;
-      return isDue && leadership.sessions?.objectionTo(stream) !== undefined;
-    });
+    const { catalog } = this.#deps.storage;
+    const facts = {
+      purge: this.#deps.purgeStatus(),
+      summary: readSummary(catalog),
+      recovery: readRecovery(catalog),
+      nowMs: clusterClock.wallMs(),
+      sessions: leadership.sessions,
+    };
+    return this.#pendingPurges.read(core.term, (stream) => STUCK.has(stepOf(stream, facts)));
   }
 
   /** Any other reason that stops the purges has its own alarm. */

@@ -2,13 +2,15 @@
  * What the cluster is about to destroy, read from the purge queue. It is derived and not stored, so it needs no feature level and
  * also covers deletes that an older version applied.
  */
-import { NEW_DATA_REASON, withRecoveryPause } from '../../catalog/cluster/recovery.js';
+import { isPausedInRecovery, withRecoveryPause } from '../../catalog/cluster/recovery.js';
 import { purgeObstacleOf } from '../../catalog/guards/rules.js';
 import { hasShortGrace } from '../../catalog/guards/short-grace.js';
 import { hasUnapprovedShortGrace, type PrincipalCount, readGuards } from '../../catalog/guards/state.js';
 import { decodePurgeQueueKey, purgeQueueRange, streamKey } from '../../catalog/keys.js';
 import { COUNTED_PRINCIPALS_MAX } from '../../catalog/limits.js';
+import { personsPauseOf } from '../../catalog/purges/pauses.js';
 import { decodeStream, readSummary } from '../../catalog/queries.js';
+import { postponedByLeaderMs } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, StreamRecord } from '../../catalog/types.js';
 import type { Term } from '../../raft/types.js';
 import { assertDefined } from '../../../shared/assert.js';
@@ -37,7 +39,7 @@ export interface PendingPurges extends NextPurge {
   readonly extended?: readonly StreamRecord[];
   /** The streams whose purge has begun, and is blocked. */
   readonly blocked?: readonly Incarnation[];
-  /** The deletes that a recovery has paused and that nobody holds, with the one that is due first. It is absent without such deletes. */
+  /** The deletes that a recovery has paused and that no person holds or has paused, with the one that is due first. It is absent without such deletes. */
   readonly undecided?: { readonly first: StreamRecord; readonly count: number } | undefined;
 }
 
@@ -157,7 +159,7 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   }
   return {
     candidates: [...deleted, ...purging],
-    extended: deleted.filter(({ deleteLagMs }) => deleteLagMs !== undefined),
+    extended: deleted.filter((stream) => postponedByLeaderMs(stream) > 0),
     streamCount,
     undecided,
     held,
@@ -167,8 +169,8 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   };
 }
 
-function isUndecided({ purge, hold }: StreamRecord): boolean {
-  return purge.paused && purge.pause?.reason === NEW_DATA_REASON && hold === undefined;
+function isUndecided(stream: StreamRecord): boolean {
+  return isPausedInRecovery(stream) && (stream.hold ?? personsPauseOf(stream)) === undefined;
 }
 
 /** The DELETED and PURGING streams, earliest deadline first. */

@@ -1,4 +1,5 @@
 /** The status of the cluster and of this node, from the core, the storage and the purger. */
+import { readRecovery } from '../../catalog/cluster/recovery.js';
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
 import { readSummary } from '../../catalog/queries.js';
@@ -153,6 +154,8 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     peers,
     links,
     summary,
+    recovery: readRecovery(storage.catalog),
+    nowMs: engine.clusterClock.wallMs(),
     digestIndex: storage.appliedIndex,
     purge,
     nextPurge: pending && { stream: pending.stream, streamCount: pending.streamCount },

@@ -28,8 +28,13 @@ export async function extendAfterOutage(env: PurgeEnvironment, stream: StreamRec
   const extensionMs = extensionMsOf(env, stream, outageEndMs - purgeAfterMs);
   const delayMs = Math.floor(outageEndMs + extensionMs - purgeAfterMs);
   if (sinceOutageMs >= extensionMs || delayMs <= 0 || purgeAfterMs > outageEndMs + REACTION_MS) return false;
-  const { incarnation, tombstoneRevision, deleteLagMs = 0 } = stream;
-  const times = { realDeleteTimeMs: undefined, deleteLagMs: deleteLagMs + delayMs };
+  const { incarnation, tombstoneRevision } = stream;
+  const field = extensionField(env);
+  const times = {
+    realDeleteTimeMs: undefined,
+    deleteLagMs: undefined,
+    [field]: (stream[field] ?? 0) + delayMs,
+  };
   const result = await propose(env, { kind: 'correctDeleteTime', incarnation, tombstoneRevision, ...times });
   // Otherwise somebody has undeleted the stream, or has ended its grace period.
   if (result.ok && result.changed)
@@ -37,12 +42,17 @@ export async function extendAfterOutage(env: PurgeEnvironment, stream: StreamRec
   return true;
 }
 
+/** Below its level, an extension is stored like a wrong clock. */
+function extensionField({ cluster }: PurgeEnvironment): 'extendedMs' | 'deleteLagMs' {
+  return cluster.hasFeature('extendedGrace') ? 'extendedMs' : 'deleteLagMs';
+}
+
 /** Counted from the end of the outage. `missedByMs`: how long the deadline had passed then. */
 function extensionMsOf(env: PurgeEnvironment, stream: StreamRecord, missedByMs: number): number {
   const graceMs = firstDeadlineOf(stream) - tombstoneOf(stream).deleteTimeMs;
   const isDoubtful = missedByMs > RESTART_MS_MAX && !storeHasClock(env, env.capabilities());
   // One repetition is the limit. Otherwise a machine that is switched off every night might never purge.
-  const wasRepeated = (stream.deleteLagMs ?? 0) >= graceMs;
+  const wasRepeated = (stream[extensionField(env)] ?? 0) >= graceMs;
   // An outage has taken no more than the whole grace period.
   return isDoubtful && !wasRepeated ? graceMs : Math.min(SHORT_EXTENSION_MS, graceMs);
 }

@@ -2,11 +2,12 @@
  * Purges: validates their requests, and converts their state to messages. That state is the committed progress, refined by what the
  * leader knows now, because the leader deliberately commits progress only rarely.
  */
+import { type RecoveryPhase, recoveryPhaseOf } from '../../catalog/cluster/recovery.js';
 import { decodePurgeQueueKey, decodeStreamListKey } from '../../catalog/keys.js';
 import { nameViolations } from '../../catalog/names.js';
 import { largerTotals, totalsOf } from '../../catalog/purges/totals.js';
-import { reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
-import type { CatalogSummary, Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
+import { postponedByLeaderMs, reliesOnClock } from '../../catalog/streams/milestones.js';
+import type { Pause, RetryPurge, SetPurgePaused, StreamRecord } from '../../catalog/types.js';
 import type { DrainWait__Output } from '../../../generated/sexton/v1/DrainWait.js';
 import type { EstimateBasis } from '../../../generated/sexton/v1/EstimateBasis.js';
 import type { ListPurgesRequest__Output } from '../../../generated/sexton/v1/ListPurgesRequest.js';
@@ -21,7 +22,9 @@ import type { RetryPurgeRequest__Output } from '../../../generated/sexton/v1/Ret
 import type { StopReason } from '../../../generated/sexton/v1/StopReason.js';
 import type { StoreLoad__Output } from '../../../generated/sexton/v1/StoreLoad.js';
 import type { LeaderView } from '../../node/api/cluster-api.js';
-import type { LeaderSessions, WaitingSessions } from '../../node/api/session-api.js';
+import type { WaitingSessions } from '../../node/api/session-api.js';
+import { extensionText } from '../../node/status/extended-purges.js';
+import { type LeaderFacts, type Step, stepOf } from '../../node/status/waits-for.js';
 import type {
   ActivePurge,
   PurgeStatus as LivePurges,
@@ -29,8 +32,6 @@ import type {
   RetryingSweep,
 } from '../../purge/purge-status.js';
 import { unlessEmpty, unlessZero } from '../../../shared/absent.js';
-import { assertNever } from '../../../shared/assert.js';
-import { extensionText } from '../../../shared/vocabulary/extended-grace.js';
 import {
   pageSizeOf,
   targetOf,
@@ -47,6 +48,7 @@ import {
 import { toDuration, toPositiveDuration, toTimestamp } from '../convert/time.js';
 import { Violations } from '../convert/violations.js';
 import { toApproval, toGraceEnd } from '../guards/messages.js';
+import { NOBODY, toWaits } from './waits.js';
 
 // ------------------------------------------------------------------------------------------------- requests
 
@@ -64,6 +66,7 @@ const validateKey: KeyValidator = (after, stage) => {
 export interface ListPurgesCall {
   /** Undefined: all tenants. */
   readonly tenant: string | undefined;
+  readonly name: string | undefined;
   readonly phases: ReadonlySet<PhaseName>;
   readonly pageSize: number;
   readonly position: PagePosition | undefined;
@@ -77,6 +80,10 @@ const UNFINISHED: readonly PhaseName[] = Object.values(PurgePhase).filter(
 export function fromListPurges(request: ListPurgesRequest__Output): ListPurgesCall {
   const violations = new Violations();
   const tenant = tenantFilterOf(request, violations);
+  const { name } = request;
+  if (name !== undefined) violations.addAll(nameViolations(name, 'unicode', 'name'));
+  if (name !== undefined && tenant === undefined)
+    violations.add('name', 'cannot be combined with all_tenants');
   const phases = new Set<PhaseName>(request.phases.length === 0 ? UNFINISHED : request.phases);
   request.phases.forEach((phase: string | number, at) => {
     if (typeof phase === 'number' || phase === 'PURGE_PHASE_UNSPECIFIED') {
@@ -84,10 +91,10 @@ export function fromListPurges(request: ListPurgesRequest__Output): ListPurgesCa
     }
   });
   const pageSize = pageSizeOf(request.pageSize, violations);
-  const bound = ['ListPurges', tenant ?? null, [...phases].sort()];
+  const bound = ['ListPurges', tenant ?? null, [...phases].sort(), ...(name === undefined ? [] : [name])];
   const position = decodePageToken(request.pageToken, bound, validateKey, violations);
   violations.throwIfAny();
-  return { tenant, phases, pageSize, position, nextToken: (next) => encodePageToken(next, bound) };
+  return { tenant, name, phases, pageSize, position, nextToken: (next) => encodePageToken(next, bound) };
 }
 
 export function fromRetryPurge(request: RetryPurgeRequest__Output): WriteRequest<RetryPurge> {
@@ -113,64 +120,33 @@ export function fromSetPurgePaused(
 
 // -------------------------------------------------------------------------------------------------- answers
 
-/** Only the leader has this information. */
-export interface LivePurgeView {
-  readonly purges: LivePurges;
-  readonly purgesPaused: boolean;
-  readonly nowMs: number;
+export interface LivePurgeView extends LeaderFacts {
   readonly active: ReadonlyMap<number, ActivePurge>;
   readonly retryingSweeps: ReadonlyMap<number, RetryingSweep>;
-  /** Sessions that delay the purge of a DRAINING stream: it begins only when every session has drained it (P3). */
-  readonly waitingFor: (record: StreamRecord) => WaitingSessions;
-  readonly objectionTo: (record: StreamRecord) => string | undefined;
 }
 
 export function livePurgeView(
-  purges: LivePurges,
-  summary: CatalogSummary,
-  nowMs: number,
-  sessions: Pick<LeaderSessions, 'waitingFor' | 'objectionTo'> | undefined,
+  { purge, summary, recovery, nowMs }: LeaderView,
+  sessions: LeaderFacts['sessions'],
 ): LivePurgeView {
-  const active = new Map(purges.active.map((purge) => [purge.incarnation, purge]));
-  const waitingFor = (record: StreamRecord): WaitingSessions => sessions?.waitingFor(record) ?? NOBODY;
-  const retryingSweeps = new Map(purges.retryingSweeps.map((sweep) => [sweep.incarnation, sweep]));
-  const objectionTo = (record: StreamRecord): string | undefined => sessions?.objectionTo(record);
-  return {
-    purges,
-    purgesPaused: summary.purgesPaused,
-    nowMs,
-    active,
-    retryingSweeps,
-    waitingFor,
-    objectionTo,
-  };
+  const active = new Map(purge.active.map((each) => [each.incarnation, each]));
+  const retryingSweeps = new Map(purge.retryingSweeps.map((sweep) => [sweep.incarnation, sweep]));
+  return { purge, summary, recovery, nowMs, sessions, active, retryingSweeps };
 }
-
-const NOBODY: WaitingSessions = { count: 0, nodeIds: [], silentNodeIds: [], takenUp: [] };
 
 /** The sessions that a purge waits for after the point of no return. */
 export function waitingSessions(record: StreamRecord, live: LivePurgeView | undefined): WaitingSessions {
   const phase = purgePhase(record, live);
   const isEmptied = phase === 'PURGE_PHASE_VERIFYING' && record.purge.emptied !== undefined;
-  return live !== undefined && (isEmptied || phase === 'PURGE_PHASE_DRAINING')
-    ? live.waitingFor(record)
-    : NOBODY;
+  const isWaiting = isEmptied || phase === 'PURGE_PHASE_DRAINING';
+  return (isWaiting ? live?.sessions?.waitingFor(record) : undefined) ?? NOBODY;
 }
 
-function isInGrace(record: StreamRecord, live: LivePurgeView): boolean {
-  const aheadMs = reliesOnClock(record) ? live.purges.committedAheadMs : 0;
-  return live.nowMs - aheadMs < tombstoneOf(record).purgeAfterMs;
-}
-
-/** Why a stream in the phase WAITING stays DELETED although it is due. */
-function objectionTo(record: StreamRecord, live: LivePurgeView | undefined): string | undefined {
-  if (live === undefined || record.awaitsApproval || isInGrace(record, live)) return undefined;
-  return live.objectionTo(record);
-}
-
-function extensionOf(record: StreamRecord): string | undefined {
-  if (record.deleteLagMs === undefined || record.awaitsApproval || !reliesOnClock(record)) return undefined;
-  return extensionText(record, tombstoneOf(record).purgeAfterMs);
+/** Why a stream in the phase WAITING stays DELETED beyond its first deadline. */
+function delayOf(record: StreamRecord, live: LivePurgeView | undefined): string | undefined {
+  if (record.awaitsApproval) return undefined;
+  if (live !== undefined && stepOf(record, live) === 'CONSENT') return live.sessions?.objectionTo(record);
+  return postponedByLeaderMs(record) > 0 && reliesOnClock(record) ? extensionText(record) : undefined;
 }
 
 function drainWait({ count, takenUp }: WaitingSessions): DrainWait__Output {
@@ -187,6 +163,12 @@ const WIRE_STOP = {
   starting: 'STOP_REASON_LEADER_STARTING',
 } as const satisfies Record<PurgeStopKind, StopReason>;
 
+const WIRE_RECOVERY = {
+  none: 'RECOVERY_PHASE_NONE',
+  writersWait: 'RECOVERY_PHASE_WRITERS_WAIT',
+  unfinished: 'RECOVERY_PHASE_UNFINISHED',
+} as const satisfies Record<RecoveryPhase, string>;
+
 const WIRE_BASIS = {
   atLeast: 'ESTIMATE_BASIS_AT_LEAST',
   folders: 'ESTIMATE_BASIS_FOLDERS',
@@ -195,48 +177,30 @@ const WIRE_BASIS = {
 
 export type PhaseName = PurgePhase__Output;
 
-/** Undefined while ACTIVE, because there is nothing to purge. */
+const PHASE_OF_STEP = {
+  BLOCK: 'PURGE_PHASE_BLOCKED',
+  RETRY: 'PURGE_PHASE_RETRYING',
+  GRACE_PERIOD: 'PURGE_PHASE_WAITING',
+  CONSENT: 'PURGE_PHASE_WAITING',
+  DRAIN: 'PURGE_PHASE_DRAINING',
+  CONFIRMATION: 'PURGE_PHASE_VERIFYING',
+  LEADER: 'PURGE_PHASE_HELD',
+  TURN: 'PURGE_PHASE_QUEUED',
+  REMOVAL: 'PURGE_PHASE_RUNNING',
+} as const satisfies Record<Step, PhaseName>;
+
+/** Undefined while ACTIVE, because there is nothing to purge. Without `live`, this is the committed phase. */
 export function purgePhase(record: StreamRecord, live: LivePurgeView | undefined): PhaseName | undefined {
   if (record.state === 'ACTIVE') return undefined;
   if (record.state === 'PURGED') return 'PURGE_PHASE_DONE';
+  const { phase, paused, emptied } = record.purge;
   // Holds and approvals have no phases of their own, so that programs from before them still conclude the right thing.
-  if (record.hold !== undefined || record.purge.paused || live?.purgesPaused === true)
-    return 'PURGE_PHASE_PAUSED';
-  if (record.awaitsApproval) return 'PURGE_PHASE_WAITING';
-  const heldBack = live?.purges.heldBack.get(record.incarnation);
-  if (heldBack !== undefined)
-    return heldBack.blockedReason === 'NONE' ? 'PURGE_PHASE_RETRYING' : 'PURGE_PHASE_BLOCKED';
-  // HELD applies only to purges that would run now. One that waits for its time or is blocked keeps its own
-  // phase.
-  const ready = live?.purges.stopKind === undefined ? 'PURGE_PHASE_QUEUED' : 'PURGE_PHASE_HELD';
-  switch (record.purge.phase) {
-    case 'NONE':
-    case 'WAITING':
-      if (live === undefined || isInGrace(record, live)) return 'PURGE_PHASE_WAITING';
-      return live.objectionTo(record) === undefined ? ready : 'PURGE_PHASE_WAITING';
-    case 'DRAINING': {
-      if (live === undefined) return 'PURGE_PHASE_DRAINING';
-      const { count, takenUp } = live.waitingFor(record);
-      return count + takenUp.length > 0 ? 'PURGE_PHASE_DRAINING' : ready;
-    }
-    case 'RUNNING': {
-      if (record.purge.emptied !== undefined) return 'PURGE_PHASE_VERIFYING';
-      if (live === undefined) return 'PURGE_PHASE_RUNNING';
-      const active = live.active.get(record.incarnation);
-      if (active === undefined) return ready;
-      return active.step === 'verifying' || active.step === 'committing'
-        ? 'PURGE_PHASE_VERIFYING'
-        : 'PURGE_PHASE_RUNNING';
-    }
-    case 'RETRYING':
-      return 'PURGE_PHASE_RETRYING';
-    case 'BLOCKED':
-      return 'PURGE_PHASE_BLOCKED';
-    case 'DONE':
-      return 'PURGE_PHASE_DONE';
-    default:
-      return assertNever(record.purge.phase);
-  }
+  if (record.hold !== undefined || paused || live?.summary.purgesPaused === true) return 'PURGE_PHASE_PAUSED';
+  if (record.awaitsApproval || phase === 'NONE') return 'PURGE_PHASE_WAITING';
+  if (live === undefined) return emptied === undefined ? `PURGE_PHASE_${phase}` : 'PURGE_PHASE_VERIFYING';
+  const step = stepOf(record, live);
+  const work = step === 'REMOVAL' ? live.active.get(record.incarnation)?.step : undefined;
+  return work === 'verifying' || work === 'committing' ? 'PURGE_PHASE_VERIFYING' : PHASE_OF_STEP[step];
 }
 
 export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): PurgeStatus__Output | null {
@@ -245,22 +209,22 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
   const { purge } = record;
   const active = live?.active.get(record.incarnation);
   const waiting = waitingSessions(record, live);
-  const heldBack = live?.purges.heldBack.get(record.incarnation);
+  const heldBack = live?.purge.heldBack.get(record.incarnation);
   const failure = record.state === 'PURGED' ? live?.retryingSweeps.get(record.incarnation) : heldBack;
   const { blockedReason } = heldBack ?? purge;
-  const waitReason =
-    phase === 'PURGE_PHASE_WAITING' ? (objectionTo(record, live) ?? extensionOf(record)) : undefined;
+  const delay = phase === 'PURGE_PHASE_WAITING' ? delayOf(record, live) : undefined;
   return {
     phase,
     ...totalsOf(active === undefined ? purge : largerTotals(purge, active)),
     attempts: Math.min(purge.attempts + (isTried(record, live) ? 1 : 0), 0xffff_ffff),
-    lastError: failure?.lastError ?? purge.lastError ?? waitReason ?? '',
+    lastError: failure?.lastError ?? purge.lastError ?? delay ?? '',
     lastErrorTime: toTimestamp(failure?.failedTimeMs ?? purge.lastErrorTimeMs),
     nextAttemptTime: toTimestamp(failure?.nextTryTimeMs ?? nextAttemptTimeMs(record)),
     blockedReason: `BLOCKED_REASON_${blockedReason === 'NONE' ? 'UNSPECIFIED' : blockedReason}`,
     beginTime: toTimestamp(purge.beginTimeMs),
     pauseTime: toTimestamp(purge.pauseTimeMs),
     pause: toPause(purge.pause),
+    laterPause: toPause(purge.laterPause),
     lateObjectsDeleted: record.sweep.objectsFound,
     waitingSessions: waiting.count,
     drainTime: toTimestamp(purge.drainTimeMs),
@@ -274,6 +238,7 @@ export function toPurgeStatus(record: StreamRecord, live?: LivePurgeView): Purge
     gracePeriodRaised: record.gracePeriodRaised === true,
     lateEvents: toLateEvents(record),
     deleteNote: record.deleteNote ?? '',
+    waitsFor: live === undefined ? [] : toWaits(record, live),
   };
 }
 
@@ -338,6 +303,7 @@ export function toPurgeSummary({
     sweepsRetrying: purges.retryingSweeps.filter(({ isKept }) => isKept !== true).length,
     clientsStillSending,
     rebornStreams: purges.rebornStreams.length,
+    recoveryPhase: WIRE_RECOVERY[recoveryPhaseOf(summary)],
   };
 }
 

@@ -34,8 +34,7 @@ const UNREAD_BACKUPS = 'unread-backups';
 
 const WHOLE_BUCKET = { prefix: '', minimumAgeMs: 0, includeUsage: false, resumeToken: undefined };
 
-type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> &
-  Pick<WriterDeps, 'backups' | 'leader' | 'clock'>;
+type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups' | 'leader'>;
 
 export function recoveryHandlers(audits: AuditRunner, deps: FinishDeps): HandlersOf<'FinishRecovery'> {
   const pages = new BlockerPages(audits.deps.random);
@@ -117,7 +116,7 @@ async function absentMembers(deps: FinishDeps, call: CallScope): Promise<readonl
     SERVED_METHODS.GetLeaderStatus,
     {},
     call,
-    () => leaderStatus(deps, deps.clock),
+    () => leaderStatus(deps),
   );
   // A new leader takes every member for reachable at first.
   return members.flatMap(({ member, reachable, matchIndex }) =>

@@ -276,7 +276,8 @@ export function estimateStreamBytes(record: StreamRecord): number {
   // The oldest hold is sent twice.
   characters += (record.hold?.reason.length ?? 0) + (record.hold?.by?.length ?? 0);
   for (const { reason, by = '' } of holdsOf(record)) characters += reason.length + by.length + 8;
-  characters += (record.purge.pause?.reason.length ?? 0) + (record.purge.pause?.by?.length ?? 0);
+  for (const pause of [record.purge.pause, record.purge.laterPause])
+    characters += (pause?.reason.length ?? 0) + (pause?.by?.length ?? 0);
   characters += record.approval?.by?.length ?? 0;
   characters += (record.deleteNote?.length ?? 0) + (record.lateEvents?.sender.length ?? 0);
   return 200 + 3 * characters;

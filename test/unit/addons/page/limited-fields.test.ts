@@ -31,7 +31,7 @@ const VISIBLE = [
   'ACTIVE',
   `waiting running retrying blocked paused clusterPaused pauseReason oldestPendingAgeMs objectsDeletedTotal
    bytesDeletedTotal lateObjectsTotal stopReason stopMessage sweepsRetrying draining clientsStillSending
-   rebornStreams`,
+   rebornStreams recoveryPhase`,
   `description ready problem versioned enforcesExpiry conditionalDelete deleteBatchLimit limits clock load
    probeTimeMs`,
   `requestsInFlight concurrencyLimit concurrencyMax requestsPerSecondMax requestsPerSecond requestsWaiting
@@ -48,7 +48,8 @@ const VISIBLE = [
   `phase objectsDeleted bytesDeleted uploadsAborted attempts lastError lastErrorTimeMs nextAttemptTimeMs
    blockedReason beginTimeMs pauseTimeMs lateObjectsDeleted waitingSessions drainTimeMs drainWait
    discardNewWrites awaitsApproval approval gracePeriodRaised versionsDeleted graceEnd pause
-   emptiedRevision wasEmptied lateEvents deleteNote`,
+   emptiedRevision wasEmptied lateEvents deleteNote waitsFor laterPause`,
+  'kind message endTimeMs needsDecision command',
   'approvedBy approveTimeMs',
   'endedBy endTimeMs',
   'reason pausedBy pauseTimeMs',

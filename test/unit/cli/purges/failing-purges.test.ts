@@ -1,7 +1,6 @@
 /** What the command line says while purges cannot finish. */
 import { expect, it } from 'vitest';
 import { verdictText } from '../../../../src/cli/cluster/verdict.js';
-import { purgeDetails, purgeRow } from '../../../../src/cli/purges/render.js';
 import { waitForPurge } from '../../../../src/cli/purges/wait-for-purge.js';
 
 const stream = (state: string, purge: object) => ({
@@ -58,58 +57,24 @@ it.each([
   },
 );
 
-it('a purge that is held with all others shows why', () => {
-  const purge = {
-    stream: stream('DELETED', { phase: 'HELD' }),
-    waitingNodeIds: [],
-    unsettledNodeIds: [],
-    takenUp: [],
-  };
-  expect(purgeRow(purge as never, 0, 'storage: InternalError').at(-1)).toBe('storage: InternalError');
-});
-
 it.each([
-  ['DELETED', /waits for its turn or for the end of its last look$/m],
-  ['PURGING', /waits for its turn$/m],
-])('a queued purge of a %s stream says what it may wait for', (state, why) => {
-  const purge = {
-    stream: { ...stream(state, { phase: 'QUEUED' }), holds: [] },
-    waitingNodeIds: [],
-    unsettledNodeIds: [],
-    takenUp: [],
-  };
-  expect(purgeDetails(purge as never, {} as never, 0)).toMatch(why);
-});
-
-it.each([
-  [{ phase: 'BLOCKED', blockedReason: 'ACCESS_DENIED', lastError: 'allow it' }, 'is BLOCKED: allow it'],
-  [{ phase: 'PAUSED' }, "is PAUSED: 'sexton purge list web' says why"],
+  [{ kind: 'BLOCK', message: 'allow it', command: '' }, 'allow it'],
   [
-    { phase: 'WAITING', awaitsApproval: true },
-    "waits for an admin's approval: 'sexton purge approve web', with that admin's credentials",
+    { kind: 'PAUSE', message: 'paused', needsDecision: true, command: 'resume' },
+    "paused; to end that: 'resume'",
   ],
-])('delete --wait reports %j once, also without a terminal, and keeps waiting', async (purge, text) => {
-  const blocked = stream('PURGING', purge);
-  const answers = [blocked, stream('PURGED', {})];
-  const lines: string[] = [];
-  const io = { isErrorTerminal: false, stderr: (text: string) => lines.push(text) };
-  const client = { getStream: () => Promise.resolve({ stream: answers.shift() }) };
-  const purged = await waitForPurge(io as never, client as never, blocked as never, {
+])('delete --wait reports %j once, also without a terminal, and keeps waiting', async (wait, text) => {
+  const waiting = stream('PURGING', { waitsFor: [wait] });
+  const answers = [waiting, waiting, { ...stream('PURGED', {}), prefix: 'web/' }];
+  let printed = '';
+  const io = { isErrorTerminal: false, stderr: (text: string) => (printed += text) };
+  const client = {
+    getStream: () => Promise.resolve({ stream: answers.shift() }),
+    listPurgesPage: () => Promise.resolve({ purges: [{ stream: waiting }] }),
+  };
+  const purged = await waitForPurge(io as never, client as never, waiting as never, {
     limitMs: 60_000,
     intervalMs: 1,
   });
-  expect([purged.state, lines]).toEqual(['PURGED', [`the purge of web ${text}\n`]]);
-});
-
-it('delete --wait says why a stream has failed its last look', async () => {
-  const due = { ...stream('DELETED', { phase: 'WAITING' }), purgeAfterMs: 0 };
-  const live = stream('DELETED', { phase: 'BLOCKED', blockedReason: 'STREAM_REBORN', lastError: 'in use' });
-  const lines: string[] = [];
-  const io = { isErrorTerminal: false, stderr: (text: string) => lines.push(text) };
-  const client = {
-    getStream: () => Promise.resolve({ stream: stream('PURGED', {}) }),
-    listPurgesPage: () => Promise.resolve({ purges: [{ stream: live }] }),
-  };
-  await waitForPurge(io as never, client as never, due as never, { limitMs: 60_000, intervalMs: 1 });
-  expect(lines).toEqual(['the purge of web is BLOCKED: in use\n']);
+  expect([purged.state, printed]).toEqual(['PURGED', `the purge of web waits: ${text}\n`]);
 });

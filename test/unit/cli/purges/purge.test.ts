@@ -11,6 +11,8 @@ afterEach(stopNodes);
 
 const NO_PURGES = toPurgeSummary(orEmpty<PurgeSummary__Output>(undefined));
 
+const wait = (kind: string, more: object = {}): object => ({ kind: `PURGE_WAIT_KIND_${kind}`, ...more });
+
 describe('purge', () => {
   const purging = (objectsDeleted: number): object => ({
     purges: [
@@ -24,7 +26,7 @@ describe('purge', () => {
             bytesDeleted: 2_048,
             attempts: 3,
             blockedReason: 'BLOCKED_REASON_ACCESS_DENIED',
-            lastError: 'AccessDenied',
+            waitsFor: [wait('BLOCK', { message: 'ACCESS_DENIED: AccessDenied' })],
           },
         }),
         objectsPerSecond: 12.4,
@@ -53,64 +55,6 @@ describe('purge', () => {
       web               7  BLOCKED    1,000  2.0 KiB  12/s     -      3  -         ACCESS_DENIED: AccessDenied
       "
     `);
-  });
-
-  it('list shows a pause instead of the failure before it, and no next try', async () => {
-    const [node] = (await cluster(1)) as [ScriptedNode];
-    const purge = { phase: 'PURGE_PHASE_PAUSED', lastError: 'SlowDown', nextAttemptTime: { seconds: 32e9 } };
-    node.on('ListPurges', () => ({ purges: [{ stream: { name: 'a', purge } }], summary: {}, storeLoad: {} }));
-    expect((await ask([node], ['purge', 'list'])).stdout).toMatch(
-      /^a .* PAUSED .* - +all purges are paused$/m,
-    );
-  });
-
-  it('list shows what a purge waits for: sessions first, then clients that still send', async () => {
-    const [node] = (await cluster(1)) as [ScriptedNode];
-    const draining = (name: string, waitingSessions: number, more: object): object => ({
-      stream: wireStream({
-        name,
-        state: 'STREAM_STATE_PURGING',
-        drainRevision: 12,
-        purge: {
-          phase: 'PURGE_PHASE_DRAINING',
-          waitingSessions,
-          drainWait: waitingSessions > 0 ? 'DRAIN_WAIT_SESSIONS' : 'DRAIN_WAIT_CLIENTS_STILL_SENDING',
-        },
-      }),
-      ...more,
-    });
-    const takenUp = [
-      { nodeId: 'ingest-1', lastSeenTime: seconds(T0 + 60) },
-      { nodeId: 'ingest-2', lastSeenTime: seconds(T0) },
-    ];
-    node.on('ListPurges', () => ({
-      purges: [
-        draining('a', 2, { waitingNodeIds: ['ingest-1', 'ingest-3'], silentNodeIds: ['ingest-3'], takenUp }),
-        draining('b', 0, { takenUp }),
-        draining('c', 2, { waitingNodeIds: ['ingest-1', 'ingest-2'], unsettledNodeIds: ['ingest-2'] }),
-      ],
-      summary: { draining: 2, clientsStillSending: 1, rebornStreams: 3 },
-    }));
-    const { stdout } = await ask([node], ['purge', 'list', '--phase=draining']);
-    expect(node.requests('ListPurges')[0]).toMatchObject({ phases: ['PURGE_PHASE_DRAINING'] });
-    expect(stdout).toMatch(
-      /^a .* waits for ingest-1, ingest-3 \(down or silent\) to let go of the stream; clients still send, /m,
-    );
-    expect(stdout).toMatch(
-      /^b .* clients still send, last seen on ingest-1 at 2026-01-01T00:01:00Z, ingest-2 at 2026-01-01T00:00:00Z$/m,
-    );
-    expect(stdout).toMatch(
-      /^c .* waits for ingest-1, ingest-2 \(failed upload\) to let go of the stream; until its deadline, /m,
-    );
-    const json = await ask([node], ['purge', 'list', '--output=json']);
-    const lines = json.stdout.trimEnd().split('\n').slice(0, 2);
-    expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
-      { stream: { drainRevision: 12, purge: { drainWait: 'SESSIONS' } } },
-      {
-        stream: { purge: { phase: 'DRAINING', drainWait: 'CLIENTS_STILL_SENDING' } },
-        takenUp: [{ nodeId: 'ingest-1' }, { nodeId: 'ingest-2', lastSeenTimeMs: T0 * 1000 }],
-      },
-    ]);
   });
 
   it('list --watch prints a document only after a change, and redraws the table on a terminal', async () => {
@@ -149,7 +93,10 @@ describe('purge', () => {
       stream: wireStream({
         name,
         state: 'STREAM_STATE_PURGING',
-        purge: { phase: estimate === undefined ? 'PURGE_PHASE_HELD' : 'PURGE_PHASE_RUNNING' },
+        purge: {
+          phase: estimate === undefined ? 'PURGE_PHASE_HELD' : 'PURGE_PHASE_RUNNING',
+          waitsFor: [wait('REMOVAL')],
+        },
       }),
       objectsPerSecond: 100,
       ...(estimate === undefined ? {} : { estimate }),
@@ -200,19 +147,20 @@ describe('purge', () => {
     ['no terminal', [], undefined, 0, 1],
   ])('resume --all shows what is due at once, and obeys %s', async (_, flags, answer, status, resumes) => {
     const [node] = (await cluster(1)) as [ScriptedNode];
-    const deleted = (name: string, dueMs: number, more: object = {}): object => ({
+    const decision = { needsDecision: true };
+    // By this computer's clock, every deadline has passed.
+    const deleted = (name: string, more: object): object => ({
       stream: wireStream({
         name,
         state: 'STREAM_STATE_DELETED',
-        purgeAfter: { seconds: dueMs / 1_000 },
-        purge: { phase: 'PURGE_PHASE_PAUSED' },
-        ...more,
-      }),
+        purgeAfter: { seconds: 1 },
+        purge: { phase: 'PURGE_PHASE_PAUSED', waitsFor: [wait('CLUSTER_PAUSE', decision), more] },
+      } as object),
     });
     const purges = [
-      deleted('due', 1_000),
-      deleted('guarded', 2_000, { hold: { reason: 'case 17' } }),
-      deleted('later', Date.UTC(9000, 0)),
+      deleted('due', wait('BLOCK')),
+      deleted('guarded', wait('HOLD', decision)),
+      deleted('later', wait('GRACE_PERIOD')),
     ];
     node
       .on('ListPurges', () => ({
@@ -223,6 +171,16 @@ describe('purge', () => {
     const ended = await ask([node], ['purge', 'resume', '--all', ...flags], { ask: answer });
     expect(ended.stderr).toMatch(/^1 purge is due at once.*\nSTREAM .*\ndue .*\n(?!guarded|later)/);
     expect([ended.status, node.requests('ResumePurges').length]).toEqual([status, resumes]);
+  });
+
+  it('takes no purge for harmless if the leader does not say what it waits for', async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const stream = wireStream({ state: 'STREAM_STATE_DELETED', purge: { phase: 'PURGE_PHASE_PAUSED' } });
+    const summary = { clusterPaused: true, pauseReason: 'PAUSE_REASON_OPERATOR' };
+    node.on('ListPurges', () => ({ purges: [{ stream }], summary }));
+    expect((await ask([node], ['purge', 'list'])).stdout).toContain('the leader does not say');
+    const { stderr } = await ask([node], ['purge', 'resume', '--all'], { ask: () => Promise.resolve('') });
+    expect(stderr).toMatch(/^1 purge may be due at once[^]*purges stay paused/);
   });
 
   it('retry sends the request for one stream', async () => {

@@ -108,14 +108,21 @@ it('without a terminal, deletes without a question', async () => {
 });
 
 it('--wait shows the progress of the purge, and ends with it, with an undelete or at its limit', async () => {
-  const stream = { tenant: '', name: 'web', incarnation: 7, state: 'PURGING' } as Stream;
+  const stream = {
+    tenant: '',
+    name: 'web',
+    incarnation: 7,
+    prefix: 'web/',
+    state: 'PURGING',
+    reusableAfterMs: 75_001,
+  } as Stream;
   const estimate = { basis: 'FOLDERS', objectsLeft: 6_520, timeLeftMs: 65_200 };
   const purge = {
-    stream: { ...stream, purge: { phase: 'RUNNING', objectsDeleted: 1_200 } },
+    stream: {
+      ...stream,
+      purge: { phase: 'RUNNING', objectsDeleted: 1_200, waitsFor: [{ kind: 'REMOVAL' }] },
+    },
     estimate,
-    waitingNodeIds: [],
-    unsettledNodeIds: [],
-    takenUp: [],
   };
   const wait = async (states: Stream['state'][], limitMs = 60_000): Promise<string> => {
     let stderr = '';
@@ -141,6 +148,9 @@ it('--wait shows the progress of the purge, and ends with it, with an undelete o
   };
   expect(await wait(['PURGING', 'PURGING', 'PURGED'])).toContain(
     'RUNNING: 1,200 objects deleted, ~6,520 in 1m 6s left',
+  );
+  expect(await wait(['PURGED'])).toContain(
+    'can be created again only at 1970-01-01T00:01:15.001Z, in 1m 15s',
   );
   await expect(wait(['ACTIVE'])).rejects.toMatchObject({ reason: 'STREAM_NOT_DELETED' });
   await expect(wait([], 5_000)).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });

@@ -514,6 +514,7 @@ it("keeps each optional field of a stream's record, alone and beside each other 
     gracePeriodRaised: true,
     realDeleteTimeMs: 2,
     deleteLagMs: 3,
+    extendedMs: 10,
     postponedMs: 4,
     graceEnd: signature,
     receiptNumber: 5,
@@ -523,6 +524,8 @@ it("keeps each optional field of a stream's record, alone and beside each other 
     versionsDeleted: 6,
     discardsDotFolders: true,
     pause: hold,
+    pauseCause: 'DELETED_IN_RECOVERY',
+    laterPause: hold,
     emptied: { revision: 7, countsExact: true },
     wasEmptied: true,
   };

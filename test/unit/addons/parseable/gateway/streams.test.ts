@@ -1,11 +1,6 @@
 /** Deletes and creates through the gateway: the calls to the catalog and to Parseable, and the answer to the client. */
 import { describe, expect, it } from 'vitest';
-import {
-  SextonError,
-  type AdoptAnswer,
-  type DeleteStreamInput,
-  type Stream,
-} from '../../../../../src/client/index.js';
+import { SextonError, type AdoptAnswer, type DeleteStreamInput } from '../../../../../src/client/index.js';
 import { streamOf } from '../../../../support/parseable/fixtures.js';
 import type { FakeParseable } from '../../../../support/parseable/fake-parseable.js';
 import { EDITOR, WRITER } from '../../../../support/parseable/parseable-model.js';
@@ -344,25 +339,28 @@ describe('PUT /api/v1/logstream/NAME', () => {
 
   it('says how long a deleted name is blocked, and names the command that shortens this only where it can', async () => {
     const { world: at } = await world();
-    const refusalFor = async (more: Partial<Stream>) => {
-      const stream = { ...DELETED, purgeAfterMs: Date.UTC(2999, 0), ...more };
-      Object.assign(at.calls, { getStream: () => answerOf(stream) });
+    const refusalFor = async (...waitsFor: object[]) => {
+      const purges = [{ stream: { ...DELETED, purge: { waitsFor } } }];
+      const listPurgesPage = () => Promise.resolve({ purges });
+      Object.assign(at.calls, { getStream: () => answerOf(DELETED), listPurgesPage });
       const { status, body } = await change(at, 'PUT');
       expect(status).toBe(409);
       return JSON.parse(body) as { readonly error: string; readonly blocked_until?: string };
     };
-    const { error, blocked_until: until } = await refusalFor({});
+    const { error, blocked_until: until } = await refusalFor({
+      kind: 'GRACE_PERIOD',
+      endTimeMs: Date.UTC(2999, 0),
+    });
     expect(until).toBe('2999-01-01T00:00:00.000Z');
     expect(error).toContain(`The name is blocked until ${until}`);
     expect(error).toContain(`sexton purge now web --incarnation ${DELETED.incarnation}`);
-    const hold = { reason: 'secret', heldBy: '', holdTimeMs: 1 };
-    for (const [more, words] of [
-      [{ hold }, 'released the hold'],
-      [{ hold, state: 'PURGING' }, 'released the hold'],
-      [{ state: 'PURGING' }, 'sexton purge list'],
-      [{ purgeAfterMs: 1 }, 'sexton purge list'],
+    for (const [waits, words] of [
+      [[{ kind: 'HOLD', message: 'secret', needsDecision: true }], 'released the hold'],
+      [[{ kind: 'PAUSE', message: 'secret', needsDecision: true }], 'waits for a decision'],
+      [[{ kind: 'DRAIN', message: 'secret' }], 'sexton purge list web'],
+      [[], 'sexton purge list web'],
     ] as const) {
-      const refusal = await refusalFor(more);
+      const refusal = await refusalFor(...waits);
       expect(refusal.error).toContain(words);
       expect(JSON.stringify(refusal)).not.toMatch(/purge now|blocked_until|secret/);
     }
@@ -370,7 +368,8 @@ describe('PUT /api/v1/logstream/NAME', () => {
 
   it('refuses dead and fenced names, and creates nothing for a caller without the permission', async () => {
     const { node, world: at } = await world();
-    Object.assign(at.calls, { getStream: () => answerOf(DELETED) });
+    const listPurgesPage = () => Promise.resolve({ purges: [] });
+    Object.assign(at.calls, { getStream: () => answerOf(DELETED), listPurgesPage });
     const dead = await change(at, 'PUT');
     expect([dead.status, reasonOf(dead)]).toEqual([409, 'STREAM_DELETED']);
     const fenced = { ...ACTIVE, state: 'PURGED', reusableAfterMs: Date.now() + 3_600_000 } as const;

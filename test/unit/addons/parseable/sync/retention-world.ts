@@ -37,6 +37,7 @@ export class RetentionWorld {
   readonly streams = new Map<string, Stream>();
   isPaused = false;
   isRecovering = false;
+  hasOldLeader = false;
   isStoreDown = false;
   /** The leader does not hear which streams the helper has yet to restore. */
   areReportsLost = false;
@@ -197,10 +198,12 @@ export class RetentionWorld {
         return [...streams.values()].filter(({ hold }) => !held || hold !== undefined);
       },
       getStream: async ({ name }: Stream) => ({ stream: streams.get(name) }),
-      listPurgesPage: async () => ({ summary: { clusterPaused: this.isPaused } }),
-      leaderStatus: async () => ({
-        alarms: this.isRecovering ? [{ kind: 'RECOVERY_UNFINISHED' }] : [],
-      }),
+      listPurgesPage: async () => {
+        const phase = this.isRecovering ? 'UNFINISHED' : 'NONE';
+        return {
+          summary: { clusterPaused: this.isPaused, recoveryPhase: this.hasOldLeader ? undefined : phase },
+        };
+      },
     } as unknown as RetentionClient;
   }
 }

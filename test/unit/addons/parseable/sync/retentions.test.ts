@@ -320,7 +320,7 @@ describe('query nodes that disagree', () => {
 });
 
 describe('a suspended retention', () => {
-  it.each(['isPaused', 'isRecovering'] as const)(
+  it.each(['isPaused', 'isRecovering', 'hasOldLeader'] as const)(
     'stays while the catalog may lack a hold: %s',
     async (doubt) => {
       const { world, after, days } = await started('query');

@@ -9,6 +9,9 @@ import {
   readRecovery,
   withRecoveryPause,
 } from '../../../../../src/service/catalog/cluster/recovery.js';
+import { pauseCauseOf } from '../../../../../src/service/catalog/purges/pauses.js';
+import { encodeStream } from '../../../../../src/service/catalog/record-codec.js';
+import type { SetPurgePaused } from '../../../../../src/service/catalog/types.js';
 import {
   adopt,
   beginDrain,
@@ -68,6 +71,48 @@ it('pauses a delete after the resume until a person confirms it', () => {
   expect(catalog.refusal(beginDrain(incarnation)).message).toContain('purges are paused');
   catalog.apply(pause('app', false));
   expect(catalog.purging(incarnation).state).toBe('PURGING');
+});
+
+const LEGAL_REVIEW = { ...pause('app', true), reason: 'legal review' } as SetPurgePaused;
+
+function raise(catalog: TestCatalog, level: number): void {
+  catalog.apply({ kind: 'raiseFeatureLevel', level, programVersion: '0.0.0' });
+}
+
+function deletedInRecovery(level: number) {
+  const catalog = new TestCatalog();
+  raise(catalog, level);
+  catalog.streamIn('ACTIVE');
+  const finish = resumeOutdated(catalog);
+  const deleted = catalog.stream(markDeleted('app'));
+  catalog.apply(finish);
+  return { catalog, deleted };
+}
+
+it.each([46, 47])("a person's pause outlasts the resume of a recovery's pause from level %d", (level) => {
+  const { catalog, deleted } = deletedInRecovery(level);
+  raise(catalog, 47);
+  expect(pauseCauseOf(catalog.stream(LEGAL_REVIEW))).toBe('DELETED_IN_RECOVERY');
+  catalog.apply({ ...LEGAL_REVIEW, reason: 'a second person' });
+  const resumed = catalog.stream(pause('app', false));
+  expect([pauseCauseOf(resumed), resumed.purge.pause?.reason]).toEqual(['PERSON', 'legal review']);
+  expect(catalog.refusal(beginDrain(deleted.incarnation)).message).toContain('purges are paused');
+  catalog.apply(pause('app', false));
+  expect(catalog.purging(deleted.incarnation).state).toBe('PURGING');
+});
+
+it('at level 46, a pause has the old bytes, and a second one changes nothing', () => {
+  const { catalog, deleted } = deletedInRecovery(46);
+  expect(encodeStream(deleted)[0]).toBeLessThan(16);
+  expect(catalog.apply(LEGAL_REVIEW)).toMatchObject({ ok: true, changed: false });
+});
+
+it.each([46, 47])("a person's pause with the words of a recovery stays a person's at level %d", (level) => {
+  const { catalog, deleted } = deletedInRecovery(level);
+  catalog.apply(pause('app', false));
+  catalog.nowMs += 1;
+  const paused = catalog.stream({ ...LEGAL_REVIEW, reason: deleted.purge.pause!.reason });
+  expect(pauseCauseOf(paused)).toBe('PERSON');
 });
 
 it.each([
