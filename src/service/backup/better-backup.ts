@@ -20,9 +20,9 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import { endsSearch } from './backup-choice.js';
 import type { BackupPlace } from './backup-place.js';
 import { type BackupFailure, BackupReader, findBackups, isOfCopy } from './backup-reading.js';
-import { type BackupFacts, findLacking } from './lacking-backups.js';
-import { NO_LOST_PROTECTIONS, withLostProtections } from './lost-protection.js';
-import { isLostWork } from './lost-work.js';
+import { type BackupFacts, findLacking, NO_LOST_PROTECTIONS, withLostProtection } from './lacking-backups.js';
+import { isLacking, protectionsInBackup } from './lost-protection.js';
+import { isLostStream } from './lost-work.js';
 
 const COMPARE_MS_MAX = 120_000;
 
@@ -114,8 +114,11 @@ async function readFacts(search: Search): Promise<readonly BackupFacts[]> {
     let protections = NO_LOST_PROTECTIONS;
     let hasLostWork = false;
     const whole = await reader.whole(head, (record) => {
-      hasLostWork ||= isLostWork(record, catalog);
-      if (meta.pausedByRestore || isMarked) protections = withLostProtections(protections, record, catalog);
+      // For any other backup, the first difference is enough.
+      if (hasLostWork && !meta.pausedByRestore && !isMarked) return;
+      const lost = protectionsInBackup(record, meta, catalog).filter((each) => isLacking(each, catalog));
+      protections = lost.reduce(withLostProtection, protections);
+      hasLostWork ||= lost.length > 0 || isLostStream(record, catalog);
     });
     if (whole === undefined) continue;
     const backup: BackupFacts = {

@@ -9,12 +9,12 @@ import type { AppliedCommand } from '../node/driver/applier.js';
 import { Condition } from '../../shared/condition.js';
 import { MINUTE_MS } from '../../shared/time-units.js';
 import {
-  clusterPauseOf,
   type HoldOrPause,
   keyOf,
+  pauseProtections,
+  policyProtection,
   protectedStream,
   type Protection,
-  rulesOf,
 } from './protections.js';
 
 /** Between two backups. */
@@ -153,24 +153,16 @@ function protectionsOf(decision: AppliedDecision, record: StreamRecord | undefin
   const { kind, timeMs, by, reason = '', policy, ended, isInRecovery } = decision;
   const signature = { timeMs, ...(by !== undefined && { by }) };
   const stream = record && protectedStream(record);
-  const ofStream = (pause: HoldOrPause): HoldOrPause => ({ ...pause, ...(stream && { stream }) });
   const end = (begun: HoldOrPause): Protection => ({
     ...begun,
     isEnded: true,
     ...(isInRecovery ? { isInRecovery } : signature),
   });
-  const endedPause = clusterPauseOf(ended).map(ofStream).map(end);
-  if (kind === 'PAUSE') return clusterPauseOf({ reason, ...signature }).map(ofStream);
+  const endedPause = pauseProtections(ended, stream).map(end);
+  if (kind === 'PAUSE') return pauseProtections({ reason, ...signature }, stream);
   if (kind === 'RESUME') return endedPause;
   if (kind === 'SET_POLICY' || kind === 'REMOVE_POLICY')
-    return [
-      {
-        kind: 'policy',
-        ...(policy && { rules: rulesOf(policy) }),
-        ...signature,
-        ...(isInRecovery && { isInRecovery }),
-      },
-    ];
+    return [policyProtection(policy, signature, isInRecovery)];
   if (stream === undefined) return [];
   if (kind === 'HOLD') return [{ kind: 'hold', stream, reason, ...signature }];
   if (kind === 'RELEASE' && ended !== undefined) return [end({ kind: 'hold', stream, ...ended })];

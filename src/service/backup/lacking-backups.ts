@@ -6,8 +6,25 @@
  */
 import type { LostRevisions } from '../catalog/cluster/after-restore.js';
 import type { Recovery } from '../catalog/cluster/recovery.js';
+import { laterOf } from '../../shared/absent.js';
 import { chooseBackup, endsSearch } from './backup-choice.js';
-import type { LostProtections } from './lost-protection.js';
+import type { Protection } from './protections.js';
+
+/** A summary of the protections of a backup that the catalog lacks. */
+export interface LostProtections {
+  /** A backup does not show the time of an undelete. */
+  readonly hasUndelete: boolean;
+  /** The time of the latest hold, pause or policy. Undefined: none is lost. */
+  readonly latestMs: number | undefined;
+}
+
+export const NO_LOST_PROTECTIONS: LostProtections = { hasUndelete: false, latestMs: undefined };
+
+export function withLostProtection(found: LostProtections, { kind, timeMs }: Protection): LostProtections {
+  return kind === 'undelete'
+    ? { ...found, hasUndelete: true }
+    : { ...found, latestMs: laterOf(found.latestMs, timeMs) };
+}
 
 export interface CatalogFacts {
   readonly uid: string | undefined;
@@ -25,7 +42,7 @@ export interface BackupFacts {
   /** A rollback check has found it ahead of its cluster, and has marked it with `.keep`. */
   readonly isMarked: boolean;
   readonly protections: LostProtections;
-  /** Compared by names, it has a stream, a delete, a protection or a policy that the catalog lacks. */
+  /** It has a stream, a delete or a protection that the catalog lacks. */
   readonly hasLostWork: boolean;
 }
 

@@ -1,33 +1,19 @@
 /** During a recovery: finds the holds, undeletes, pauses and changes of the policy that were answered, and that the catalog lacks. */
-import { isDeepStrictEqual } from 'node:util';
 import { readClusterUid } from '../catalog/cluster/identity.js';
-import { isPausedInRecovery, recoveryPhaseOf } from '../catalog/cluster/recovery.js';
-import { GUARDS, readGuards } from '../catalog/guards/state.js';
-import { GUARDS_KEY, KEY_SPACE } from '../catalog/keys.js';
-import { readCurrent, readMeta } from '../catalog/queries.js';
-import { decodeMeta, decodeStream } from '../catalog/record-codec.js';
-import { readPrefix } from '../catalog/streams/ownership.js';
+import { recoveryPhaseOf } from '../catalog/cluster/recovery.js';
+import { KEY_SPACE } from '../catalog/keys.js';
+import { readMeta } from '../catalog/queries.js';
+import { decodeMeta, EMPTY_META } from '../catalog/record-codec.js';
 import type { CatalogReader, Pause, StreamRecord } from '../catalog/types.js';
 import { DecodeError } from '../../shared/binary.js';
 import { errorText } from '../../shared/error-text.js';
 import { isUnrecoverable } from '../../shared/fatal.js';
-import { fromPrintable } from '../../shared/text.js';
 import { withTimeLimit } from '../../shared/time-limit.js';
 import { isScheduledBackup, savedAtMs, witnessOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import type { BackupDoubt, Compared } from './better-backup.js';
-import {
-  clusterPauseOf,
-  decodeProtections,
-  type HoldOrPause,
-  holdsAndPauseOf,
-  keyOf,
-  policyProtection,
-  protectedStream,
-  type ProtectedStream,
-  type Protection,
-  rulesOf,
-} from './protections.js';
+import { isLacking, protectionsInBackup, targetOf } from './lost-protection.js';
+import { decodeProtections, keyOf, type Protection } from './protections.js';
 import { readBackup } from './read-backup.js';
 
 const SEARCH_MS_MAX = 120_000;
@@ -89,11 +75,11 @@ function missingAmong(found: readonly Protection[], catalog: CatalogReader): rea
   for (const each of withoutEndedInRecovery(found).toSorted((a, b) => orderOf(a) - orderOf(b))) {
     const key = keyOf(each);
     if ('isInRecovery' in each) latest.set(key, [latest.get(key)?.[0], each]);
-    else if (each.kind !== 'undelete' || isMissing(each, catalog)) latest.set(key, [each]);
+    else if (each.kind !== 'undelete' || isLacking(each, catalog)) latest.set(key, [each]);
   }
   const clusterPause = readMeta(catalog).pause;
   return [...latest.values()]
-    .flatMap((both) => both.find((each) => each !== undefined && isMissing(each, catalog)) ?? [])
+    .flatMap((both) => both.find((each) => each !== undefined && isLacking(each, catalog)) ?? [])
     .map((protection) => ({ protection, target: targetOf(protection, catalog), clusterPause }));
 }
 
@@ -104,93 +90,18 @@ function withoutEndedInRecovery(found: readonly Protection[]): readonly Protecti
   return found.filter((each) => !ended.has(idOf(each)));
 }
 
-function isMissing(protection: Protection, catalog: CatalogReader): boolean {
-  const target = targetOf(protection, catalog);
-  switch (protection.kind) {
-    case 'hold':
-      if (protection.isEnded || target?.state === 'PURGED') return false;
-      return target === undefined || !isRepeated(protection, holdsAndPauseOf(target));
-    case 'pause':
-      if (protection.isEnded) return false;
-      if (protection.stream === undefined)
-        return !isRepeated(protection, clusterPauseOf(readMeta(catalog).pause));
-      if (target?.state === 'PURGED') return !target.purge.paused;
-      // A stream that the catalog lacks is a blocker of its own.
-      return target !== undefined && !isRepeated(protection, holdsAndPauseOf(target));
-    case 'undelete':
-      // A stream that the catalog lacks is a blocker of its own.
-      if (target?.deleteTimeMs === undefined || target.state === 'PURGED') return false;
-      if (target.state === 'PURGING' && target.hold !== undefined) return false;
-      // An operator who repeats the lost deletes may repeat one that was undone.
-      if (isPausedInRecovery(target) && protection.purgeAfterMs === undefined) return true;
-      // Revisions repeat after a rollback, so the times decide.
-      return target.deleteTimeMs <= protection.timeMs;
-    case 'policy': {
-      const { policy } = readGuards(catalog);
-      return !isDeepStrictEqual(policy && rulesOf(policy), protection.rules && rulesOf(protection.rules));
-    }
-    case 'unnamed':
-      return true;
-  }
-}
-
-/** A hold also stands in for a pause, because a stream has only one pause, and none before its delete. */
-function isRepeated(lost: HoldOrPause, present: readonly HoldOrPause[]): boolean {
-  // The command line takes the six characters `\u200b` for one.
-  const wanted = fromPrintable(lost.reason);
-  return present.some(
-    ({ kind, reason }) => (kind === 'hold' || kind === lost.kind) && fromPrintable(reason) === wanted,
-  );
-}
-
-function targetOf({ kind, stream, timeMs }: Protection, catalog: CatalogReader): StreamRecord | undefined {
-  const owner = stream && ownerOf(stream, catalog);
-  if (stream === undefined || owner !== undefined || kind !== 'hold') return owner;
-  // A stream without objects cannot be adopted. It is created again, with another prefix. An older stream of the name is not it.
-  const current = readCurrent(catalog, stream.tenant, stream.name);
-  return current?.state === 'ACTIVE' && current.createTimeMs >= timeMs ? current : undefined;
-}
-
-/** A purged predecessor with the same prefix does not count. */
-function ownerOf({ prefix, incarnation }: ProtectedStream, catalog: CatalogReader): StreamRecord | undefined {
-  const { owner } = readPrefix(catalog, prefix);
-  return owner?.state === 'PURGED' && owner.incarnation !== incarnation ? undefined : owner;
-}
-
 /** The policy, and what else the catalog lacks, because a backup may have very many. A damaged backup is a blocker of its own. */
 async function inBackup({ place, catalog, signal }: Search, name: string): Promise<readonly Protection[]> {
   const found: Protection[] = [];
-  let savedMs = 0;
-  let isInRecovery = false;
-  const add = (protection: Protection): void => {
-    if (isMissing(protection, catalog)) found.push(protection);
-  };
-  await readBackup(place, name, signal, ([key, value]) => {
-    if (key[0] === KEY_SPACE.META) {
-      const meta = decodeMeta(value);
-      savedMs = meta.committedTimeMs;
-      isInRecovery = recoveryPhaseOf(meta) !== 'none';
-      clusterPauseOf(meta.pause).forEach(add);
-    } else if (Buffer.compare(key, GUARDS_KEY) === 0) {
-      const { policy } = GUARDS.decode(value);
-      // It counts even if the catalog has it, because it replaces the earlier ones in the generation files.
-      if (policy !== undefined)
-        found.push({ ...policyProtection(policy), ...(isInRecovery && { isInRecovery }) });
-    } else if (key[0] === KEY_SPACE.STREAM) protectionsOf(decodeStream(value), savedMs, catalog).forEach(add);
+  // It is the first record.
+  let meta = EMPTY_META;
+  await readBackup(place, name, signal, (record) => {
+    const [key, value] = record;
+    if (key[0] === KEY_SPACE.META) meta = decodeMeta(value);
+    // The policy counts even if the catalog has it, because it replaces the earlier ones in the generation files.
+    for (const each of protectionsInBackup(record, meta, catalog))
+      if (each.kind === 'policy' || isLacking(each, catalog)) found.push(each);
   });
-  return found;
-}
-
-function protectionsOf(theirs: StreamRecord, savedMs: number, catalog: CatalogReader): readonly Protection[] {
-  const stream = protectedStream(theirs);
-  const { state, deleteTimeMs, purgeAfterMs } = theirs;
-  const found: Protection[] = [...holdsAndPauseOf(theirs)];
-  const undelete = { kind: 'undelete', stream, isTimeUnknown: true } as const;
-  // An undelete leaves no trace but a state that is later than the catalog's delete.
-  if (state === 'DELETED' && deleteTimeMs !== undefined && purgeAfterMs !== undefined)
-    found.push({ ...undelete, timeMs: deleteTimeMs - 1, purgeAfterMs });
-  if (state === 'ACTIVE' && theirs.revision > (ownerOf(stream, catalog)?.tombstoneRevision ?? Infinity))
-    found.push({ ...undelete, timeMs: savedMs });
   return found;
 }
 

@@ -57,24 +57,30 @@ export function protectedStream({ tenant, name, incarnation, prefix }: StreamRec
 export function holdsAndPauseOf(record: StreamRecord): readonly HoldOrPause[] {
   const stream = protectedStream(record);
   const holds = holdsOf(record).map((hold): HoldOrPause => ({ kind: 'hold', stream, ...hold }));
-  const pause = personsPauseOf(record);
-  return pause === undefined ? holds : [...holds, { ...pauseProtection(pause), stream }];
+  return [...holds, ...pauseProtections(personsPauseOf(record), stream)];
 }
 
-export function clusterPauseOf(pause: Pause | undefined): readonly HoldOrPause[] {
-  return pause === undefined ? [] : [pauseProtection(pause)];
-}
-
-/** A pause without a reason gets one, so that no other pause passes for its repetition. */
-function pauseProtection(pause: Pause): Extract<Protection, { kind: 'pause' }> {
+/** None or one. A pause without a reason gets one, so that no other pause passes for its repetition. */
+export function pauseProtections(pause: Pause | undefined, stream?: ProtectedStream): readonly HoldOrPause[] {
+  if (pause === undefined) return [];
   const reason =
     pause.reason.trim() === '' ? `paused at ${new Date(pause.timeMs).toISOString()}` : pause.reason;
-  return { kind: 'pause', ...pause, reason };
+  return [{ kind: 'pause', ...pause, reason, ...(stream && { stream }) }];
 }
 
-export function policyProtection(policy: Policy & Signature): Extract<Protection, { kind: 'policy' }> {
-  const { timeMs, by } = policy;
-  return { kind: 'policy', rules: rulesOf(policy), timeMs, ...(by !== undefined && { by }) };
+/** Without a policy: it was removed. */
+export function policyProtection(
+  policy: Policy | undefined,
+  { timeMs, by }: Signature,
+  isInRecovery: boolean,
+): Protection {
+  return {
+    kind: 'policy',
+    ...(policy && { rules: rulesOf(policy) }),
+    timeMs,
+    ...(by !== undefined && { by }),
+    ...(isInRecovery && { isInRecovery }),
+  };
 }
 
 export function rulesOf(policy: Policy): Policy {

@@ -14,6 +14,7 @@ function mutant(
 
 const RECORDER = 'src/service/backup/recorder.ts';
 const MISSING = 'src/service/backup/missing-protections.ts';
+const LOST = 'src/service/backup/lost-protection.ts';
 const RECORDED = 'src/service/server/recovery/recorded.ts';
 
 export const PROTECTION_MUTANTS: readonly Mutant[] = [
@@ -76,15 +77,15 @@ export const PROTECTION_MUTANTS: readonly Mutant[] = [
   mutant(
     'new-delete-ends-the-undelete',
     'After an undelete and a new delete, the deadline of the first delete counts again.',
-    MISSING,
+    LOST,
     "case 'undelete':",
     "case 'undelete':\n      if (protection.purgeAfterMs !== undefined) return false;",
   ),
   mutant(
     'any-pause-hides-a-lost-one',
     "The operator's own pause of all purges passes for the repetition of a lost one.",
-    MISSING,
-    '!isRepeated(protection, clusterPauseOf(readMeta(catalog).pause))',
+    LOST,
+    '!isRepeated(protection, pauseProtections(readMeta(catalog).pause))',
     'readMeta(catalog).pause === undefined',
   ),
   mutant(

@@ -13,6 +13,7 @@ import {
   markDeleted,
   pause,
   RAISE_LEVEL,
+  setPolicy,
   TestCatalog,
   undelete,
 } from '../catalog/support/memory-catalog.js';
@@ -77,12 +78,14 @@ const hold = (reason: string): Command => ({
   incarnation: undefined,
   reason,
 });
+const pauseFor = (name: string | undefined, reason: string) => ({ ...pause(name, true), reason }) as Command;
 const DELETED = [...NEWER, markDeleted('web'), hold('old')];
 it.each<[string, Command]>([
   ['a second hold', hold('case')],
-  ['a pause of all purges', pause(undefined, true)],
-  ['a pause', pause('web', true)],
+  ['a pause of all purges', pauseFor(undefined, 'case')],
+  ['a pause', pauseFor('web', 'case')],
   ['an undelete', undelete('web')],
+  ['a policy', setPolicy({ purgesPerHourMax: 0 })],
 ])(
   'objects to %s from before the resume of a recovery that was given up, until it is repeated',
   async (_, change) => {
@@ -107,6 +110,7 @@ it.each<[string, Command[], Command[], boolean]>([
   ['no hold', [WEB, hold('case')], [WEB, hold('case')], false],
   ['a delete', [WEB, markDeleted('web')], [WEB], true],
   ['a pause', [pause(undefined, true)], [], true],
+  ['a pause beside another', [pauseFor(undefined, 'case')], [pause(undefined, true)], true],
   ['a policy', [policy(5)], [policy(1)], true],
 ])('objects to a new catalog only if it lacks something: %s', async (_, earlier, repeated, objects) => {
   await save([...OLD, ...earlier]);

@@ -1,7 +1,10 @@
 /** The cells of the table that decides which backups have lost changes. */
 import { expect, it } from 'vitest';
-import { type BackupFacts, findLacking } from '../../../../src/service/backup/lacking-backups.js';
-import { NO_LOST_PROTECTIONS } from '../../../../src/service/backup/lost-protection.js';
+import {
+  type BackupFacts,
+  findLacking,
+  NO_LOST_PROTECTIONS,
+} from '../../../../src/service/backup/lacking-backups.js';
 
 /** It was restored at revision 20 from a recovery that was resumed at 10. */
 const CATALOG = {

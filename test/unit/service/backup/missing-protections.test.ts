@@ -231,6 +231,25 @@ it('the repeated policy of a newer backup does not bring back the one before it'
   expect(await commands(old, backup)).toEqual([]);
 });
 
+// Both recoveries' files are older than the last one, so only a mark in the entry tells them from those of the healthy catalog.
+it.each<[string, Command, readonly Command[], string]>([
+  ['hold', HOLD, [HOLD, release('web')], HOLD_AGAIN],
+  [
+    'policy',
+    setPolicy({ purgesPerHourMax: 0 }),
+    [setPolicy({ purgesPerHourMax: 20 })],
+    '--max-purges-per-hour 0 ',
+  ],
+])(
+  'what was decided in a recovery that is lost too does not hide a lost %s',
+  async (_, lost, later, command) => {
+    await right.run(lost);
+    const first = await rolledBack();
+    for (const each of later) await first.run(each);
+    expect(await commands(await rolledBack())).toEqual([expect.stringContaining(command)]);
+  },
+);
+
 it('a policy that was repeated and lost again is named once', async () => {
   await right.run(setPolicy({ purgesPerHourMax: 0 }));
   await (await rolledBack()).run(setPolicy({ purgesPerHourMax: 0 }));
