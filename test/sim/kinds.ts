@@ -6,6 +6,7 @@ export const WORLD_KINDS = {
   absences: 'purges during which a helper, a node or the leader is away',
   recovery: 'a catalog that goes back in time',
   protections: 'holds and undeletes, and a rollback or restore at any moment',
+  history: 'decisions of people, also in a rollback window and a recovery',
   gateway: "Parseable's gateway and its callers",
   scenes: 'stories about the last look before a purge',
   disks: 'stories about disks that are slow or hang',

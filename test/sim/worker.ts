@@ -10,6 +10,7 @@ import { GuardedWorld } from './guards/world.js';
 import type { WorldKind } from './kinds.js';
 import { ACTIVE_MUTANT } from './mutants/mutant.js';
 import { planOf } from './plan.js';
+import { HistoryWorld } from './history/world.js';
 import { ProtectionWorld } from './protections/world.js';
 import { isRecoverySeed } from './recovery/plan.js';
 import { RecoveryWorld } from './recovery/world.js';
@@ -67,6 +68,7 @@ const WORLDS: Readonly<Record<WorldKind, (seed: number, options: RunOptions) => 
   absences: (seed, options) => new AbsenceWorld(seed, options).run(),
   recovery: (seed, options) => new RecoveryWorld(seed, options).run(),
   protections: (seed, options) => new ProtectionWorld(seed, options).run(),
+  history: (seed, options) => new HistoryWorld(seed, options).run(),
   gateway: (seed, options) => new GatewayWorld(gatewayPlanOf(seed), options).run(),
   scenes: playScene,
   disks: playSlowDisks,

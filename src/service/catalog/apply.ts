@@ -95,7 +95,7 @@ export function applyEntry(
   const effects = effectsOf(context, before, outcome);
   const step = { context, meta: before, command: envelope.command, outcome };
   const decision = decisionOf(step);
-  const writes = [...effects.writes, ...historyWrites(step, decision)];
+  const writes = effects.writes.concat(historyWrites(step, decision));
 
   const evicted = evictRequests(reader, before, nowMs, rememberAs !== undefined);
   writes.push(...evicted.writes);

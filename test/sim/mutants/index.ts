@@ -6,6 +6,7 @@ import { DISK_MUTANTS } from './disk-mutants.js';
 import { GATE_MUTANTS } from './gate-mutants.js';
 import { GATEWAY_MUTANTS } from './gateway-mutants.js';
 import { GUARD_MUTANTS } from './guard-mutants.js';
+import { HISTORY_MUTANTS } from './history-mutants.js';
 import { LAST_LOOK_MUTANTS } from './last-look-mutants.js';
 import type { Mutant } from './mutant.js';
 import { NODE_MUTANTS } from './node-mutants.js';
@@ -31,6 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...RECOVERY_MUTANTS,
   ...OUTDATED_MUTANTS,
   ...PROTECTION_MUTANTS,
+  ...HISTORY_MUTANTS,
   ...LAST_LOOK_MUTANTS,
   ...PURGE_MUTANTS,
   ...SESSION_MUTANTS,

@@ -56,7 +56,7 @@ export class ProtectionWorld {
     await stage.until(() => this.#shelf.backups.keys().some((name) => !early.has(name)), 'a backup');
 
     await this.#work(random.between(0, 6));
-    const snapshot = stage.wait(random.between(0, 50)).then(() => this.#copyDisks());
+    const snapshot = stage.wait(random.between(0, 50)).then(() => stage.copyDisks());
     await this.#work(random.between(1, 12));
     if (random.chance(0.2)) await people.pauseAll();
     const disks = await snapshot;
@@ -116,18 +116,6 @@ export class ProtectionWorld {
     this.#shelf.isDown = true;
     await this.#stage.wait(forMs);
     this.#shelf.isDown = false;
-  }
-
-  /** Returns machines that never start, with copies of the disks. */
-  #copyDisks(): readonly Machine[] {
-    const stage = this.#stage;
-    const { members } = stage;
-    stage.note('the disks are copied');
-    stage.replaceMembers('simulated', undefined);
-    const copies = stage.members;
-    stage.members = members;
-    for (const [at, copy] of copies.entries()) copy.disk.copyFrom(members[at]!.disk);
-    return copies;
   }
 
   /** `to`: copies of the disks, or the names of the backups that are too early for a restore. */

@@ -40,7 +40,7 @@ const WAIT_MS_MAX = 10 * 60_000;
 /** Longer than any story. */
 const STORY_MS_MAX = 4 * HOUR_MS;
 
-export interface StageOptions extends RunOptions, Pick<MachineDeps, 'backupPlace'> {
+export interface StageOptions extends RunOptions, Pick<MachineDeps, 'backupPlace' | 'firstStartLevel'> {
   /** Default: 1. */
   readonly members?: number;
   readonly sweepAfterMs?: number;
@@ -79,6 +79,7 @@ export class Stage {
       sweepAfterMs = SWEEP_AFTER_MS,
       onCommitted,
       backupPlace,
+      firstStartLevel,
       adapt = (deps: MachineDeps) => deps,
     } = options;
     const plan = { ...planOf(seed, false), tickMs: 500, electionTicks: 10 };
@@ -127,6 +128,7 @@ export class Stage {
               settings: { ...nodeSettingsOf(plan, member, voters), clusterId },
               takeOverBucketFrom,
               backupPlace,
+              firstStartLevel,
               purge: PURGE_OPTIONS,
               sweepAfterMs: [sweepAfterMs],
               scheduler,
@@ -162,15 +164,15 @@ export class Stage {
     return this.members.map(({ host }) => `${host}:7401`);
   }
 
-  /** Starts the cluster, and plays the story once it has the highest feature level. `faults` is read at the end. */
+  /** Starts the cluster, and plays the story once it has the feature level of its first start. `faults` is read at the end. */
   async play(story: () => Promise<void>, faults: RunResult['faults']): Promise<RunResult> {
     const { member, members, loop, trace, scheduler } = this;
+    const level = member.deps.firstStartLevel ?? NEWEST_LEVEL;
     const play = async (): Promise<void> => {
       for (const each of members) each.start();
       await this.until(
-        () =>
-          member.storage !== undefined && readFeatureLevel(member.storage.catalog)?.level === NEWEST_LEVEL,
-        'the highest feature level',
+        () => member.storage !== undefined && readFeatureLevel(member.storage.catalog)?.level === level,
+        `feature level ${level}`,
       );
       await story();
     };
@@ -201,6 +203,17 @@ export class Stage {
     this.members = this.#newMembers(clusterId, takeOverBucketFrom, random);
   }
 
+  /** Returns machines that never start, with copies of the members' disks. */
+  copyDisks(): readonly Machine[] {
+    const { members } = this;
+    this.note('the disks are copied');
+    this.replaceMembers('simulated', undefined);
+    const copies = this.members;
+    this.members = members;
+    for (const [at, copy] of copies.entries()) copy.disk.copyFrom(members[at]!.disk);
+    return copies;
+  }
+
   /** Starts new machines with copies of these machines' disks, at their addresses. */
   startCopiesOf(
     machines: readonly Machine[],
@@ -227,7 +240,7 @@ export class Stage {
   }
 
   /** The client of a process that never fails. */
-  clientAt(host: string): SextonClient {
+  clientAt(host: string, principal?: Principal): SextonClient {
     const random = this.random.fork(host);
     return new SextonClient({
       endpoints: this.endpoints,
@@ -235,7 +248,7 @@ export class Stage {
       clock: this.clock,
       random,
       newRequestId: () => uuid(random),
-      transport: this.transport(host, new ProcessScope(host)),
+      transport: this.transport(host, new ProcessScope(host), principal),
     });
   }
 

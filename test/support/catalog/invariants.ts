@@ -20,6 +20,7 @@ import {
 } from '../../../src/service/catalog/types.js';
 import { asRevision } from '../../../src/shared/ids.js';
 import { checkGuards, checkGuardStep, checkReceipts } from './guard-invariants.js';
+import { checkHistories } from './history-invariants.js';
 
 /** Checks the invariants of one state. `entries` in key order. Throws DecodeError. */
 export function checkInvariants(entries: Entries): readonly string[] {
@@ -40,6 +41,7 @@ export function checkImage(image: CatalogImage): readonly string[] {
     ...checkRequests(image),
     ...checkGuards(image),
     ...checkReceipts(image),
+    ...checkHistories(image),
   ];
 }
 

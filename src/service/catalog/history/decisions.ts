@@ -39,7 +39,8 @@ export function decisionOf(step: Step): AppliedDecision | undefined {
   const { outcome, meta } = step;
   if (outcome.kind === 'refused') return undefined;
   const found = outcome.kind === 'unchanged' ? inForce(step, outcome.stream) : made(step);
-  return found && { ...found, isInRecovery: recoveryPhaseOf(meta) !== 'none' };
+  // Assigned, because V8 is slow at a field that follows a spread, and every delete comes here.
+  return found && Object.assign(found, { isInRecovery: recoveryPhaseOf(meta) !== 'none' });
 }
 
 /** The delete of a stream that is not ACTIVE. */
