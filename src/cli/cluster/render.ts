@@ -16,7 +16,7 @@ import { MINUTE_MS } from '../../shared/time-units.js';
 import { formatDuration } from '../duration.js';
 import { purgeSummaryText, storeLoadText } from '../purges/render.js';
 import { graceWaitOf, waitsOf } from '../purges/waits.js';
-import { by, bytes, count, counted, phaseText, qualifiedName, time } from '../terminal/format.js';
+import { by, bytes, count, counted, deleterOf, phaseText, qualifiedName, time } from '../terminal/format.js';
 import { type Paint, plain } from '../terminal/style.js';
 import { type Column, renderFields, renderTable, type TableLook } from '../terminal/table.js';
 import { verdictText } from './verdict.js';
@@ -166,13 +166,13 @@ function nextPurgeText({ nextPurge, streamCounts }: LeaderStatus, nowMs: number,
   if (nextPurge === undefined) return "see 'sexton purge list'";
   const { stream, streamCount } = nextPurge;
   if (stream === undefined) return 'none; every deleted stream is held, paused or waits for approval';
-  const { state, deleteTimeMs, deletedBy } = stream;
+  const { state, deleteTimeMs } = stream;
   const when = phaseText(stream) + delayText(stream, nowMs, isVerbose);
   // The leader names a stream that can still be saved, even if the purge of another has begun.
   const purging = state === 'DELETED' ? (streamCounts.PURGING ?? 0) : 0;
   const begun = purging > 0 ? ` (${counted(purging, 'purge has', 'purges have')} begun)` : '';
   const more = streamCount > 1 ? `; ${count(streamCount - 1)} more pending${begun}` : '';
-  const order = `${by(deletedBy)}${isVerbose ? ` at ${time(deleteTimeMs)}` : ''}`;
+  const order = `${by(deleterOf(stream))}${isVerbose ? ` at ${time(deleteTimeMs)}` : ''}`;
   return `${qualifiedName(stream)}, ${when}${order && `; deleted${order}`}${more}`;
 }
 

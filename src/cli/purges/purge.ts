@@ -160,7 +160,7 @@ const resumeCommand = clientCommand({
     if (flags.all && !(await isResumeConfirmed(io, client, flags.yes))) return EXIT_STATUS.INTERRUPTED;
     const target = targetOf(name, flags);
     const before = target === 'cluster' ? [] : await client.listIncarnations(target);
-    const answer = await client.resumePurges(target, writeOptions(flags));
+    const answer = await client.resumePurges(target, { ...writeOptions(flags), ...warningOfNotes(io) });
     await printPause(io, flags, client, answer);
     const { purge } = before.find(({ incarnation }) => incarnation === answer.stream?.incarnation) ?? {};
     const after = answer.stream?.purge;

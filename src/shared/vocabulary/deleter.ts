@@ -17,12 +17,17 @@ export function userLogin(user: string): string {
   return `user ${user}`;
 }
 
-export function isDeletedBy({ deletedBy, deleteNote = '' }: Deleter, name: string): boolean {
-  return deletedBy === name || [name, userLogin(name)].includes(deleteNote.replace(PLACE, ''));
+/** The note without its addresses, so that it is the same for all deletes of a person. '' = none. */
+export function notedUserOf({ deleteNote = '' }: Deleter): string {
+  return deleteNote.replace(PLACE, '');
 }
 
-/** Such as `parseable (user ann)`. It has no address, so that it is the same for all deletes of a person. '' = unknown. */
-export function deleterText({ deletedBy = '', deleteNote = '' }: Deleter): string {
-  const login = deleteNote.replace(PLACE, '');
-  return deletedBy === '' || login === '' ? deletedBy + login : `${deletedBy} (${login})`;
+export function isDeletedBy(deleter: Deleter, name: string): boolean {
+  return deleter.deletedBy === name || [name, userLogin(name)].includes(notedUserOf(deleter));
+}
+
+/** Such as `parseable (user ann)`. '' = unknown. */
+export function deleterText(deleter: Deleter): string {
+  const [principal, user] = [deleter.deletedBy ?? '', notedUserOf(deleter)];
+  return principal === '' || user === '' ? principal + user : `${principal} (${user})`;
 }

@@ -5,10 +5,11 @@ import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MarkedStream, PurgeStatus } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
 import { qualifiedName } from '../../../shared/text.js';
+import { senderText } from '../../../shared/vocabulary/late-events.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { LinkView, PeerView } from '../api/cluster-api.js';
 import type { DiskTrouble } from '../monitoring/member-disks.js';
-import type { PendingPurges } from './pending-purges.js';
+import type { Guard, NotedUser, PendingPurges } from './pending-purges.js';
 
 /** The latest time that `Date` can represent. */
 const CALENDAR_END_MS = 8.64e15;
@@ -189,27 +190,31 @@ function seconds(ms: number): string {
  */
 export function guardAlarms(
   { awaitingApproval, gracePeriodRaised }: Guards,
-  pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones'>,
+  pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones' | 'notedUsers'>,
 ): AlarmView[] {
-  const { shortGrace = [], held, tombstones } = pending ?? {};
+  const { shortGrace = [], held, tombstones, notedUsers } = pending ?? {};
+  const deletesOf = (guard: Guard): Deletes => ({
+    tombstones: tombstones?.[guard] ?? [],
+    users: notedUsers?.[guard] ?? [],
+  });
   return [
     ...alarmAbout(
       'PURGES_AWAIT_APPROVAL',
       totalOf(awaitingApproval) === held?.awaitingApproval ? [] : awaitingApproval,
-      tombstones?.awaitingApproval,
+      deletesOf('awaitingApproval'),
       "over the policy's budget, and not purged until approved",
       '. Earlier deletes were within the budget, and are purged without approval',
     ),
     ...alarmAbout(
       'GRACE_PERIOD_RAISED',
       totalOf(gracePeriodRaised) === held?.gracePeriodRaised ? [] : gracePeriodRaised,
-      tombstones?.gracePeriodRaised,
+      deletesOf('gracePeriodRaised'),
       "deleted with a grace period below the policy's minimum, which applies instead",
     ),
     ...alarmAbout(
       'GRACE_PERIOD_SHORT',
       shortGrace,
-      tombstones?.shortGrace,
+      deletesOf('shortGrace'),
       "deleted with a grace period below the policy's default",
     ),
   ];
@@ -219,10 +224,15 @@ function totalOf(counts: readonly PrincipalCount[]): number {
   return counts.reduce((sum, { streams }) => sum + streams, 0);
 }
 
+interface Deletes {
+  readonly tombstones: readonly Revision[];
+  readonly users: readonly NotedUser[];
+}
+
 function alarmAbout(
   kind: AlarmKind,
   counts: readonly PrincipalCount[],
-  tombstones: readonly Revision[] | undefined,
+  { tombstones, users }: Deletes,
   what: string,
   more = '',
 ): AlarmView[] {
@@ -230,12 +240,14 @@ function alarmAbout(
   const total = totalOf(counts);
   const principals = counts
     .toSorted((a, b) => b.streams - a.streams)
-    .map(
-      ({ principal, streams }) => `${streams} deleted by ${principal === '' ? 'unknown callers' : principal}`,
-    );
+    .map(({ principal, streams }) => {
+      const noted = users.filter((each) => each.principal === principal).map(({ user }) => senderText(user));
+      const forWhom = noted.length > 0 ? ` for ${noted.join(' and ')}` : '';
+      return `${streams} deleted by ${principal === '' ? 'unknown callers' : principal}${forWhom}`;
+    });
   // The advice is to undelete by name, because --deleted-by would also bring back what the principal has deleted on purpose.
   const message =
     `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
     `list them with 'sexton stream list --awaits-approval', run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
-  return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones ?? [] }];
+  return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones }];
 }

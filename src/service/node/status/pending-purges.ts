@@ -16,6 +16,7 @@ import type { Term } from '../../raft/types.js';
 import { assertDefined } from '../../../shared/assert.js';
 import type { Clock } from '../../../shared/clock.js';
 import type { Logger } from '../../../shared/logger.js';
+import { notedUserOf } from '../../../shared/vocabulary/deleter.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
 import type { NextPurge } from '../api/cluster-api.js';
 
@@ -25,6 +26,15 @@ const PAGE_STREAMS = 1_000;
 const REST_MS_PER_STREAM = 0.25;
 /** For DELETED streams, and again for PURGING ones. */
 const CANDIDATES_MAX = 1_000;
+/** For each guard. The deletes of a program may each have another note. */
+const NOTED_USERS_MAX = 8;
+
+export type Guard = 'awaitingApproval' | 'gracePeriodRaised' | 'shortGrace';
+
+export interface NotedUser {
+  readonly principal: string;
+  readonly user: string;
+}
 
 export interface PendingPurges extends NextPurge {
   /** DELETED streams with less than the policy's default grace period, to which nobody has reacted. */
@@ -32,9 +42,9 @@ export interface PendingPurges extends NextPurge {
   /** How many of the streams that the guards count are held. */
   readonly held?: { readonly awaitingApproval: number; readonly gracePeriodRaised: number };
   /** The tombstones of the streams that each guard counts, without the held ones. A repeated delete has another tombstone. */
-  readonly tombstones?: Readonly<
-    Record<'awaitingApproval' | 'gracePeriodRaised' | 'shortGrace', readonly Revision[]>
-  >;
+  readonly tombstones?: Readonly<Record<Guard, readonly Revision[]>>;
+  /** The first users for whom those deletes were made. */
+  readonly notedUsers?: Readonly<Record<Guard, readonly NotedUser[]>>;
   /** The first streams that no guard stops, and whose grace period the leader has extended. */
   readonly extended?: readonly StreamRecord[];
   /** The streams whose purge has begun, and is blocked. */
@@ -122,10 +132,19 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   const { policy } = readGuards(view);
   const shortGrace = new Map<string, number>();
   const held = { awaitingApproval: 0, gracePeriodRaised: 0 };
-  const tombstones = {
-    awaitingApproval: [] as Revision[],
-    gracePeriodRaised: [] as Revision[],
-    shortGrace: [] as Revision[],
+  const tombstones: Record<Guard, Revision[]> = {
+    awaitingApproval: [],
+    gracePeriodRaised: [],
+    shortGrace: [],
+  };
+  const notedUsers: Record<Guard, NotedUser[]> = {
+    awaitingApproval: [],
+    gracePeriodRaised: [],
+    shortGrace: [],
+  };
+  const add = (guard: Guard, stream: StreamRecord): void => {
+    tombstones[guard].push(assertDefined(stream.tombstoneRevision, 'a queued stream has no tombstone'));
+    addNotedUser(notedUsers[guard], stream);
   };
   const blocked: Incarnation[] = [];
   const deleted: StreamRecord[] = [];
@@ -134,16 +153,15 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
   let undecided: PendingPurges['undecided'];
   for await (const streams of queuePages(view)) {
     for (const stream of streams) {
-      const revision = assertDefined(stream.tombstoneRevision, 'a queued stream has no tombstone');
       if (hasShortGrace(stream, policy)) {
-        tombstones.shortGrace.push(revision);
+        add('shortGrace', stream);
         const { deletedBy = '' } = stream;
         const principal =
           shortGrace.has(deletedBy) || shortGrace.size < COUNTED_PRINCIPALS_MAX ? deletedBy : '';
         shortGrace.set(principal, (shortGrace.get(principal) ?? 0) + 1);
       }
       const note = (guard: keyof typeof held): void => {
-        if (stream.hold === undefined) tombstones[guard].push(revision);
+        if (stream.hold === undefined) add(guard, stream);
         else held[guard]++;
       };
       if (stream.awaitsApproval === true) note('awaitingApproval');
@@ -164,9 +182,17 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
     undecided,
     held,
     tombstones,
+    notedUsers,
     blocked,
     shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),
   };
+}
+
+function addNotedUser(known: NotedUser[], stream: StreamRecord): void {
+  const [principal, user] = [stream.deletedBy ?? '', notedUserOf(stream)];
+  if (user === '' || known.length >= NOTED_USERS_MAX) return;
+  if (!known.some((each) => each.principal === principal && each.user === user))
+    known.push({ principal, user });
 }
 
 function isUndecided(stream: StreamRecord): boolean {

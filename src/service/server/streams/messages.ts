@@ -33,6 +33,7 @@ import type {
 } from '../../node/api/streams-api.js';
 import { unlessEmpty } from '../../../shared/absent.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
+import { isDeletedBy } from '../../../shared/vocabulary/deleter.js';
 import {
   consistencyOf,
   GRACE_PERIOD,
@@ -206,7 +207,7 @@ function matches(
   policy: Policy | undefined,
 ): boolean {
   return (
-    (deletedBy === undefined || record.deletedBy === deletedBy) &&
+    (deletedBy === undefined || isDeletedBy(record, deletedBy)) &&
     (deletedSinceMs === undefined || (record.deleteTimeMs ?? -1) >= deletedSinceMs) &&
     (!held || record.hold !== undefined) &&
     (!awaitsApproval || asksForApproval(record, policy))

@@ -66,6 +66,21 @@ it("a delete below the policy's default raises an alarm until somebody reacts", 
   expect(await alarm()).toMatch(/^1 stream is/);
 });
 
+it('an alarm about deletes names the noted users once, and a note cannot suggest a command', async () => {
+  await propose(setPolicy({ defaultGracePeriodMs: 7 * DAY_MS, purgesPerHourMax: 0 }));
+  for (const [at, note] of ['user ann at 10.0.0.1', 'user ann at 10.0.0.2', "run 'this'"].entries()) {
+    await propose(create(`s${at}`));
+    await propose(markDeleted(`s${at}`, { gracePeriodMs: DAY_MS, by: 'parseable', note }));
+  }
+  const naming = async () =>
+    (await leader.alarms())
+      .filter(({ message }) =>
+        message.includes(String.raw`(3 deleted by parseable for user ann and run \x27this\x27)`),
+      )
+      .map(({ kind }) => kind);
+  await expect.poll(naming).toContain('PURGES_AWAIT_APPROVAL');
+});
+
 it('a hold of all their streams ends the alarms about the budget and a raised grace period', async () => {
   const kinds = async () => (await leader.alarms()).map(({ kind }) => kind);
   await propose(setPolicy({ minGracePeriodMs: DAY_MS, purgesPerHourMax: 0 }));
