@@ -10,7 +10,7 @@
  * write to a stream in the state UNKNOWN.
  */
 export type * from '../generated/plain-types.js';
-export type { ClockMeasurement } from '../rpc/plain-values.js';
+export type { ClockMeasurement } from '../rpc/clock-measurement.js';
 export type { Consistency } from './calls/requests.js';
 export type * from './cluster/types.js';
 export type { PolicyAnswer, PolicyRules } from './guards/policy.js';

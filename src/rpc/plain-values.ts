@@ -5,6 +5,7 @@
 import type { Duration, Duration__Output } from '../generated/google/protobuf/Duration.js';
 import type { Timestamp, Timestamp__Output } from '../generated/google/protobuf/Timestamp.js';
 import { SextonError } from '../shared/errors.js';
+import type { ClockMeasurement } from './clock-measurement.js';
 
 /** Returns undefined if the field is absent. */
 export function timeMs(timestamp: Timestamp__Output | null | undefined): number | undefined {
@@ -46,12 +47,6 @@ export function orEmpty<Message>(message: Message | null | undefined): Message {
 export function present<T>(value: T | null | undefined): T {
   if (value !== null && value !== undefined) return value;
   throw new SextonError('INTERNAL', 'the server sent an answer without the stream');
-}
-
-/** The offset of a clock. The error of the measurement is at most `errorMs`. */
-export interface ClockMeasurement {
-  readonly offsetMs: number;
-  readonly errorMs: number;
 }
 
 export function toClock(wire: {
