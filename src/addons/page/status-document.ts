@@ -55,15 +55,10 @@ export interface LeaderPart extends Omit<LeaderStatus, 'alarms'> {
   /** When the leader gave this answer. */
   readonly asOfTimeMs: number;
   /** The first purges, the next one and blocked ones, in the order of their deadlines. */
-  readonly pending: readonly PurgeRow[];
+  readonly pending: readonly Purge[];
   readonly hasMorePending: boolean;
   /** Those that delay purges come first. Undefined: the leader is new and does not know them yet. */
   readonly sessions: readonly SessionRow[] | undefined;
-}
-
-export interface PurgeRow extends Purge {
-  /** Stands before the error of a blocked purge. '' = none. */
-  readonly blockedLabel: string;
 }
 
 export interface SessionRow extends Session {
@@ -166,7 +161,7 @@ export interface StreamDetails {
   /** Undefined: the catalog has forgotten it. Its receipts may remain. */
   readonly stream: StreamFacts | undefined;
   /** Undefined: no purge is pending, or the leader does not answer. */
-  readonly purge: PurgeRow | undefined;
+  readonly purge: Purge | undefined;
   /** Those of the name that still have data, oldest first. */
   readonly otherIncarnations: readonly Stream[];
   /** The list has reached its limit. */
@@ -183,8 +178,6 @@ export interface StreamDetails {
 export interface StreamFacts extends Stream {
   /** '' = it cannot be undeleted. */
   readonly undeleteCommand: string;
-  /** '' = it waits for no approval. */
-  readonly approveCommand: string;
   /** What a release will leave of its grace period. Undefined: it has no hold. */
   readonly graceLeftUnderHoldMs: number | undefined;
 }

@@ -2,7 +2,7 @@
  * Streams on the status page: the list, by state and by any part of the name, and one stream in detail. Records and receipts are those
  * that this node has applied. Sizes and the progress of a purge come from the leader.
  */
-import type { History } from '../../generated/plain-types.js';
+import type { History, Purge } from '../../generated/plain-types.js';
 import * as plain from '../../generated/to-plain.js';
 import { decodeStreamListKey, listingKey } from '../../service/catalog/keys.js';
 import { nameViolations, tenantViolations } from '../../service/catalog/names.js';
@@ -12,16 +12,16 @@ import { STREAM_STATES, type StreamRecord, type StreamState } from '../../servic
 import type { NodeApi } from '../../service/node/api/node-api.js';
 import type { PurgesApi } from '../../service/node/api/purges-api.js';
 import type { StreamsApi, StreamSelector } from '../../service/node/api/streams-api.js';
-import { approveCommand, graceLeftUnderHoldMs } from '../../shared/vocabulary/deleted-stream.js';
+import { graceLeftUnderHoldMs } from '../../shared/vocabulary/deleted-stream.js';
 import { ignoreReasons, SextonError } from '../../shared/errors.js';
 import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
 import { requireStream, type StreamName } from '../../service/server/security/principal-limits.js';
 import { Violations } from '../../service/server/convert/violations.js';
 import type { Caller } from '../../service/server/grpc/call-scope.js';
 import { toHistory } from '../../service/server/guards/history.js';
-import type { PurgeRow, StreamDetails, StreamFacts, StreamList, StreamRow } from './status-document.js';
+import type { StreamDetails, StreamFacts, StreamList, StreamRow } from './status-document.js';
 import type { StatusSources } from './status-sources.js';
-import { toPlainStream, toPurgeRow, toReceiptRow } from './to-document.js';
+import { toPlainStream, toReceiptRow } from './to-document.js';
 import { listVisibleStreams } from '../../service/server/streams/visible-streams.js';
 import type { UsageReader } from './usage.js';
 
@@ -224,10 +224,10 @@ async function purgeOf(
   leader: DetailSources['leader'],
   record: StreamRecord,
   caller: Caller,
-): Promise<PurgeRow | undefined> {
+): Promise<Purge | undefined> {
   try {
     const purge = await leader.purge(record, caller.principal);
-    return purge && toPurgeRow(purge);
+    return purge && plain.toPurge(purge);
   } catch (error) {
     // The page says that the progress is not known, and still shows what this node knows.
     if (error instanceof SextonError) return undefined;
@@ -240,7 +240,6 @@ function toFacts(record: StreamRecord, isNameActive: boolean): StreamFacts {
   return {
     ...toPlainStream(record),
     undeleteCommand: state === 'DELETED' && !isNameActive ? undeleteCommand(record) : '',
-    approveCommand: record.awaitsApproval === true ? approveCommand(record) : '',
     graceLeftUnderHoldMs: hold && graceLeftUnderHoldMs(purgeAfterMs, hold.timeMs),
   };
 }

@@ -2,7 +2,6 @@
 import type { Alarm, NodeStatus, Session, Stream } from '../../generated/plain-types.js';
 import type { Alarm__Output } from '../../generated/sexton/v1/Alarm.js';
 import type { GetNodeStatusResponse__Output } from '../../generated/sexton/v1/GetNodeStatusResponse.js';
-import type { Purge__Output } from '../../generated/sexton/v1/Purge.js';
 import * as plain from '../../generated/to-plain.js';
 import type { StreamLimits } from '../../service/access/roles.js';
 import type { PurgeReceipt } from '../../service/catalog/purges/receipts.js';
@@ -14,7 +13,6 @@ import type { StreamName } from '../../service/server/security/principal-limits.
 import { toStream } from '../../service/server/streams/messages.js';
 import { assertDefined } from '../../shared/assert.js';
 import { describeAlarm, worstFirst } from '../../shared/vocabulary/alarm-table.js';
-import { blockedLabel } from '../../shared/vocabulary/deleted-stream.js';
 import { remainderText } from '../../shared/vocabulary/remainder-texts.js';
 import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import type { PurgesByHour } from './purges.js';
@@ -24,7 +22,6 @@ import type {
   LeaderPart,
   MemberRow,
   PurgeHistory,
-  PurgeRow,
   ReceiptRow,
   SessionRow,
   StatusDocument,
@@ -92,7 +89,7 @@ function toLeaderPart(
   return {
     ...rest,
     asOfTimeMs,
-    pending: purges.purges.map(toPurgeRow).filter(({ stream }) => isInScope(limits, stream)),
+    pending: purges.purges.map(plain.toPurge).filter(({ stream }) => isInScope(limits, stream)),
     hasMorePending: purges.nextPageToken !== '',
     // A session does not say whose it is.
     sessions: limits ? [] : sessions?.map((each) => toSessionRow(plain.toSession(each), alarms)),
@@ -120,12 +117,6 @@ export function toReceiptRow(record: PurgeReceipt): ReceiptRow {
     ...plain.toPurgeReceipt(toReceipt(record)),
     mayRemainTexts: record.mayRemain.map(remainderText),
   };
-}
-
-export function toPurgeRow(message: Purge__Output): PurgeRow {
-  const purge = plain.toPurge(message);
-  const { blockedReason = '', lastError = '' } = purge.stream.purge ?? {};
-  return { ...purge, blockedLabel: blockedLabel(blockedReason, lastError) };
 }
 
 export function toSessionRow(session: Session, alarms: readonly Alarm[]): SessionRow {

@@ -58,11 +58,42 @@ describe.runIf(CHROMIUM !== undefined)('a deleted stream', () => {
     });
     const tab = await Tab.open(browser, cluster.url);
     await tab.shows('#approvals', '70 purges');
-    await tab.shows('.purge', /^nextWaiting.*begins in/);
+    await tab.shows('.purge', /^nextWaiting.*grace period, which ends in/);
     const names = await tab.page.locator('.purge .name').allInnerTexts();
     expect(names).toEqual(['archive', 'next', 'old-0', 'old-1', 'old-2', 'old-3', 'old-4']);
     await tab.page.locator('#approvals').getByRole('link', { name: 'old-0', exact: true }).click();
     await tab.shows('.command', `sexton purge approve old-0 --incarnation ${first}`);
+    await tab.isReadableOnEachScreen();
+  });
+
+  it("has all that its purge waits for in the leader's words, with the commands for it", async () => {
+    const cluster = await start();
+    cluster.apply(setPolicy({ purgesPerHourMax: 0 }));
+    const incarnation = cluster.create('web');
+    const { stream } = cluster.apply(markDeleted('web', { gracePeriodMs: HOUR_MS }));
+    const web = { tenant: '', name: 'web', incarnation };
+    const { tombstoneRevision = 0 } = stream!;
+    cluster.apply({ kind: 'recordLateEvents', ...web, tombstoneRevision, ageMs: 0, sender: 'user ann' });
+    cluster.apply({
+      kind: 'setPurgePaused',
+      ...web,
+      paused: true,
+      by: 'bob',
+      reason: 'audit; see <b>17</b>',
+    });
+    const tab = await Tab.open(browser, `${cluster.url}#stream=web`);
+    await tab.shows('.why', 'grace period');
+    expect(await tab.page.locator('.why').allTextContents()).toEqual([
+      expect.stringMatching(/^Paused since [\d: -]+ UTC by bob: audit; see <b>17<\/b>$/),
+      expect.stringContaining("an admin's approval"),
+      expect.stringContaining('user ann'),
+      expect.stringMatching(/^In its grace period, which ends in /),
+    ]);
+    expect(await tab.page.locator('.command').allInnerTexts()).toEqual(
+      ['stream undelete', 'purge resume', 'purge approve'].map(
+        (words) => `sexton ${words} web --incarnation ${incarnation}`,
+      ),
+    );
     await tab.isReadableOnEachScreen();
   });
 

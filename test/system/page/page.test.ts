@@ -209,7 +209,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
         nodes.apply(command);
     });
     await page.goto(`${cluster.url}#stream=web`);
-    await shows('#incarnations', /Deleted.*purge in/s);
+    await shows('#incarnations', /Deleted.*grace ends in/s);
     await isReadable();
     await page.locator('#incarnations').getByRole('link').click();
     await shows('#incarnations', 'Active');
@@ -298,7 +298,7 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     await shows('#holds tr', /audit.*<b>Case 17<\/b>.*alice/s);
     await shows('#streams tr', /^auditActive \(held\)/);
     await shows('#approvals tr', /acme\/api-gateway.*bob/s);
-    await shows('.purge', /checkout.*approval of an admin/s);
+    await shows('.purge', /checkout.*an admin's approval/s);
     await shows(
       '#receipts tr',
       /search.*bob, approved by alice, grace period ended by carol52,000 objects.*Replicas/s,

@@ -66,7 +66,7 @@ describe.runIf(CHROMIUM !== undefined)('the page of a real member', () => {
     await fill(deployment, 'old', 3, new Date('2024-01-01'));
     await deployment.sexton('stream create old --prefix old/');
     await deployment.sexton('stream delete old --grace-period 0s --yes');
-    await tab.shows('#streams tr', /^oldDeleted \(blocked\).*deleted .* ago$/);
+    await tab.shows('#streams tr', /^oldDeleted \(blocked\).*grace ended .* ago$/);
     await tab.shows('.purge', /^oldBlocked.*older.*next check/);
     expect(await tab.text('.purge')).not.toMatch(/metadata unclear|attempts/i);
     expect(await deployment.sexton('purge list old')).toMatch(/^why +(?!METADATA_UNCLEAR).*older/m);

@@ -93,7 +93,7 @@ describe.runIf(CHROMIUM !== undefined)('a viewer with a token', () => {
     }
     await tab.shows('#purges', /archiveBlocked.*Later purges are only in the list of streams/);
     expect(await tab.text('.figures')).toMatch(/Destroyed next\s+Not known/i);
-    await tab.shows('#streams tr', /^webDeleted.*purge in/);
+    await tab.shows('#streams tr', /^webDeleted.*grace ends in/);
     await tab.isReadableOnEachScreen();
   });
 

@@ -18,8 +18,8 @@ export function historySection({ history, leader, timeMs }) {
     leader !== undefined &&
       `${counted(leader.purges.objectsDeletedTotal, 'object')} so far, ${bytes(leader.purges.bytesDeletedTotal)}`,
     rateChart(history, timeMs),
-    hourChart(history, 'Purged, last 24 h', 'objectsPurged', 'bar'),
-    hourChart(history, 'Late objects removed, last 24 h', 'lateObjects', 'bar late'),
+    hourChart(history, 'Purged, last 24\u00a0h', 'objectsPurged', 'bar'),
+    hourChart(history, 'Late objects removed, last 24\u00a0h', 'lateObjects', 'bar late'),
     leader !== undefined &&
       leader.purges.lateObjectsTotal > 0 &&
       h(

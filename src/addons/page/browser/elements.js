@@ -163,6 +163,11 @@ export function section(id, title, aside, ...content) {
   );
 }
 
+/** The parts that are present, with `separator` between them. @param {readonly Child[]} parts @param {string} separator */
+export function joined(parts, separator) {
+  return parts.filter(Boolean).map((part, at) => [at > 0 && separator, part]);
+}
+
 /** Titles with their values. @param {readonly (readonly [string, Child] | false)[]} all */
 export function facts(all) {
   return h(
@@ -174,15 +179,24 @@ export function facts(all) {
 
 /** A node's message as sentences: with capitals, a full stop, readable times, and its commands as code. @param {string} message */
 export function prose(message) {
+  const text = message.replaceAll(
+    /[:;] (see|check|free|keep|stop|undelete)(?= )/g,
+    (_, verb) => `. ${sentence(verb)}`,
+  );
+  return clause(text.endsWith('.') ? text : `${text}.`);
+}
+
+/** The same for a message that may quote a person, whose punctuation must stay. @param {string} message */
+export function clause(message) {
   const text = message
-    .replace(/^[a-z]+ /, (word) => word.charAt(0).toUpperCase() + word.slice(1))
-    .replaceAll(/[:;] (see|check|free|keep|stop|undelete)(?= )/g, (_, verb) => `. ${sentence(verb)}`)
-    .replaceAll(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z(?=[ ,:]|$)/g, '$1 $2 UTC');
-  return withCommands(text.endsWith('.') ? text : `${text}.`);
+    .replace(/^[a-z]+[ ,]/, (word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .replace(/^[A-Z]+(_[A-Z]+)+(?=: )/, sentence)
+    .replaceAll(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z(?=[ ,:;.]|$)/g, '$1 $2 UTC');
+  return withCommands(text);
 }
 
 /** Shows the commands that a message quotes as code, and its flags too. @param {string} text */
-export function withCommands(text) {
+function withCommands(text) {
   return text
     .split(/(`sexton [^`]+`|'sexton [^'`]+'|(?<= )--[a-z][a-z-]*)/)
     .map((part, at) => (at % 2 === 0 ? part : command(part.startsWith('--') ? part : part.slice(1, -1))));

@@ -1,6 +1,6 @@
 /** What the guards keep back, and the receipts of finished purges. */
 import { bytes, count, counted, duration, sentence } from './format.js';
-import { h, prose, section, streamLink, table, timeAgo } from './elements.js';
+import { h, joined, prose, section, streamLink, table, timeAgo } from './elements.js';
 
 /** @import { Stream } from '../../../generated/plain-types.js' */
 /** @import { GuardsPart, ReceiptRow, StatusDocument } from '../status-document.js' */
@@ -89,24 +89,6 @@ export function pauseSection({ guards, timeMs }) {
   );
 }
 
-/**
- * What keeps a stream from being purged, whatever its deadline is. Every part that names a stream's state or deadline asks here.
- *
- * @param {Stream} stream
- * @param {StatusDocument} status
- */
-export function obstacleOf({ incarnation, state, hold, purge }, { guards, leader }) {
-  if (hold !== undefined) return 'held';
-  const isPending = state === 'DELETED' || state === 'PURGING';
-  if (purge?.pauseTimeMs !== undefined || (isPending && guards?.areAllPurgesPaused)) return 'paused';
-  if (purge?.awaitsApproval) return 'waits for approval';
-  // Only the leader knows that the last look blocks a DELETED stream.
-  const row = isPending
-    ? leader?.pending.find(({ stream }) => stream.incarnation === incarnation)
-    : undefined;
-  return purge?.phase === 'BLOCKED' || row?.stream.purge?.phase === 'BLOCKED' ? 'blocked' : undefined;
-}
-
 /** @param {StatusDocument} status */
 export function receiptSection({ guards, timeMs }) {
   if (guards === undefined) return null;
@@ -156,7 +138,7 @@ export function policyText(policy) {
 /** The principal, and for whom it has acted. Beside Parseable, only the note names a person. '' = unknown. @param {string} principal @param {string} note */
 export function actorText(principal, note) {
   if (note === '') return principal;
-  return [principal !== '' && `${principal} for `, h('bdi', {}, note)];
+  return h('span', {}, principal !== '' && `${principal} for `, h('bdi', {}, note));
 }
 
 /** @param {Stream} stream */
@@ -170,8 +152,8 @@ function orderText({ deletedBy, deleteNote, approval, graceEnd }) {
     actorText(deletedBy, deleteNote),
     approval && (approval.approvedBy === '' ? 'approved' : `approved by ${approval.approvedBy}`),
     graceEnd && `grace period ended by ${graceEnd.endedBy || 'hand'}`,
-  ].filter(Boolean);
-  return parts.length === 0 ? '-' : parts.map((part, at) => [at > 0 && ', ', part]);
+  ];
+  return parts.some(Boolean) ? h('span', {}, joined(parts, ', ')) : '-';
 }
 
 /** @param {ReceiptRow} row */

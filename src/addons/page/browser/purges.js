@@ -1,11 +1,11 @@
 /** Purges that are not finished: how far each is, and what it waits for. */
 import { stopText } from './alarms.js';
-import { bytes, clockTime, count, counted, duration, exactTime, qualified, sentence } from './format.js';
-import { h, prose, section, streamLink, timeAgo, withCommands } from './elements.js';
+import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
+import { clause, h, joined, prose, section, streamLink, timeAgo } from './elements.js';
 import { deleterText, policyText } from './guards.js';
 
-/** @import { Pause, PurgeEstimate, PurgeStatus } from '../../../generated/plain-types.js' */
-/** @import { PurgeRow, StatusDocument } from '../status-document.js' */
+/** @import { Pause, Purge, PurgeEstimate, PurgeStatus, PurgeWait } from '../../../generated/plain-types.js' */
+/** @import { StatusDocument } from '../status-document.js' */
 
 /** Purges in their grace period are many and dull. */
 const WAITING_MAX = 5;
@@ -57,7 +57,7 @@ export function purgeSection({ leader, guards, isLimited, timeMs }) {
   );
 }
 
-/** @param {readonly PurgeRow[]} rows @param {number} nowMs */
+/** @param {readonly Purge[]} rows @param {number} nowMs */
 export function purgeList(rows, nowMs) {
   return h(
     'ul',
@@ -66,7 +66,7 @@ export function purgeList(rows, nowMs) {
   );
 }
 
-/** @param {PurgeRow} row @param {PurgeStatus} purge @param {number} nowMs */
+/** @param {Purge} row @param {PurgeStatus} purge @param {number} nowMs */
 function purgeItem(row, purge, nowMs) {
   const { stream, estimate, objectsPerSecond } = row;
   const { phase, objectsDeleted, bytesDeleted } = purge;
@@ -111,16 +111,19 @@ function purgeItem(row, purge, nowMs) {
     h(
       'p',
       { class: 'how' },
-      [
-        deleter && ['deleted by ', deleter],
-        done,
-        willFree,
-        rate,
-        phase === 'RUNNING' && estimate && leftText(estimate),
-      ]
-        .filter(Boolean)
-        .map((part, at) => [at > 0 && ' · ', part]),
-      h('span', { class: 'why' }, reasonOf(row, purge, nowMs)),
+      joined(
+        [
+          deleter && ['deleted by ', deleter],
+          done,
+          willFree,
+          rate,
+          phase === 'RUNNING' && estimate && leftText(estimate),
+        ],
+        ' · ',
+      ),
+      // A leader of 3.0.0 names no waits.
+      purge.waitsFor.length === 0 && h('span', { class: 'why' }, clause(purge.lastError)),
+      purge.waitsFor.map((wait) => waitLine(wait, purge, nowMs)),
     ),
   );
 }
@@ -157,45 +160,18 @@ function leftText({ basis, objectsLeft, timeLeftMs }) {
   return `${basis === 'LISTED' ? '' : 'about '}${left}${time}`;
 }
 
-/** What delays it, as far as it is known. @param {PurgeRow} row @param {PurgeStatus} purge @param {number} nowMs */
-function reasonOf(row, purge, nowMs) {
-  const { stream, waitingNodeIds: nodes, takenUp } = row;
-  const { phase, waitingSessions, lastError, attempts } = purge;
-  const nextTimeMs =
-    (phase === 'WAITING' ? stream.purgeAfterMs : (row.waitEndTimeMs ?? purge.nextAttemptTimeMs)) ?? 0;
-  const next =
-    nextTimeMs > nowMs
-      ? h('span', { title: exactTime(nextTimeMs) }, `in ${duration(nextTimeMs - nowMs)}`)
-      : 'now';
-  const pause = ownPause(purge);
-  if (stream.hold) return 'The purge waits until an admin releases the hold';
-  if (pause) return pauseText('Paused', pause, nowMs);
-  if (purge.awaitsApproval) return 'Waits for the approval of an admin';
-  if (phase === 'WAITING') return lastError === '' ? ['begins ', next] : withCommands(lastError);
-  if (takenUp.length > 0) {
-    const seen = takenUp
-      .map(({ nodeId, lastSeenTimeMs = 0 }) => `${nodeId} at ${clockTime(lastSeenTimeMs)}`)
-      .join(', ');
-    return `Clients still send to it, last seen on ${seen}`;
-  }
-  if (waitingSessions > 0) {
-    const names = nodes
-      .map((id) => {
-        if (row.silentNodeIds.includes(id)) return `${id} (down or silent)`;
-        return row.unsettledNodeIds.includes(id) ? `${id} (failed upload)` : id;
-      })
-      .join(', ');
-    const more = waitingSessions > nodes.length ? ` and ${count(waitingSessions - nodes.length)} more` : '';
-    const text = `Waits until these nodes are done with the stream: ${names}${more}`;
-    return nextTimeMs > nowMs ? [`${text}. That should end `, next] : text;
-  }
-  if (phase === 'HELD') return 'Waits until purges can run again';
-  if (phase === 'QUEUED') return 'Waits for its turn, for the bucket or for the end of its last look';
-  if (phase === 'PAUSED') return 'Waits until all purges are resumed';
-  if (phase === 'VERIFYING') return 'Checks that no object is left';
-  if (phase !== 'BLOCKED' && phase !== 'RETRYING') return '';
-  const cause = [sentence(row.blockedLabel), lastError].filter((text) => text !== '');
+/** One thing that the purge waits for, in the leader's words. @param {PurgeWait} wait @param {PurgeStatus} purge @param {number} nowMs */
+function waitLine({ kind, message, endTimeMs }, { attempts }, nowMs) {
+  const text = h('bdi', {}, clause(message));
+  if (endTimeMs === undefined) return h('span', { class: 'why' }, text);
+  const when = h(
+    'span',
+    { title: exactTime(endTimeMs) },
+    endTimeMs > nowMs ? `in ${duration(endTimeMs - nowMs)}` : 'now',
+  );
+  if (kind === 'GRACE_PERIOD') return h('span', { class: 'why' }, text, ', which ends ', when);
   // The last look comes before the first attempt.
   const tries = attempts === 0 ? 'next check ' : `${counted(attempts, 'attempt')}, next `;
-  return [withCommands(cause.join(': ')), h('small', {}, tries, next)];
+  const isFailure = kind === 'BLOCK' || kind === 'RETRY';
+  return h('span', { class: 'why' }, text, h('small', {}, isFailure ? tries : 'that should end ', when));
 }

@@ -3,7 +3,7 @@ import { alarmNote } from './alarms.js';
 import { decisionSection } from './decisions.js';
 import { bytes, count, counted, duration, exactTime, qualified, sentence } from './format.js';
 import { command, facts, h, prose, section, streamLink, table, timeAgo } from './elements.js';
-import { obstacleOf, receiptTable } from './guards.js';
+import { receiptTable } from './guards.js';
 import { ownPause, pauseText, purgeList } from './purges.js';
 import { sizeChart } from './size-chart.js';
 import { oldVersionsOf, scanAge, sizeText, trendText, withoutSizes } from './storage.js';
@@ -43,10 +43,10 @@ export function streamView(named, resource, status) {
         'div',
         { key: 'wide', class: 'wide' },
         ownPurgeSection(value, status),
-        decisionSection(value.history),
         incarnationSection(value, status),
         value.stream !== undefined &&
           state !== 'PURGED' && [sizeSection(value.usage, nowMs), findingSection(value)],
+        decisionSection(value.history),
         section(
           'receipts',
           'Receipts',
@@ -73,6 +73,8 @@ function ownPurgeSection(details, status) {
   const { stream } = details;
   if (stream?.state !== 'DELETED' && stream?.state !== 'PURGING') return null;
   const purge = purgeInStatus(details, status) ?? details.purge;
+  const commands = new Set(purge?.stream.purge?.waitsFor.map((wait) => wait.command).filter(Boolean));
+  const isDeleted = stream.state === 'DELETED';
   return section(
     'purge',
     'Purge',
@@ -80,37 +82,33 @@ function ownPurgeSection(details, status) {
     purge === undefined
       ? h('p', { class: 'empty' }, 'The leader has not reported the progress of this purge.')
       : purgeList([purge], status.timeMs),
-    stream.state === 'DELETED' &&
-      facts([
-        ['Deadline', deadlineText(stream, status)],
-        [
-          'To undelete',
-          stream.undeleteCommand === ''
-            ? 'The name has been created again. This stream can return only after the new one is deleted.'
-            : command(stream.undeleteCommand, 'command'),
-        ],
-        stream.approveCommand !== '' && ['To approve', command(stream.approveCommand, 'command')],
-      ]),
+    facts([
+      isDeleted && ['Deadline', deadlineText(stream, status.timeMs)],
+      isDeleted && [
+        'To undelete',
+        stream.undeleteCommand === ''
+          ? 'The name has been created again. This stream can return only after the new one is deleted.'
+          : command(stream.undeleteCommand, 'command'),
+      ],
+      commands.size > 0 && [
+        'To continue',
+        [...commands].map((text) => h('div', {}, command(text, 'command'))),
+      ],
+    ]),
   );
 }
 
-/** @param {StreamFacts} stream @param {StatusDocument} status */
-function deadlineText(stream, status) {
+/** @param {StreamFacts} stream @param {number} nowMs */
+function deadlineText(stream, nowMs) {
   const stoppedMs = stream.graceLeftUnderHoldMs ?? 0;
   if (stoppedMs > 0)
     return `The clock is stopped while the stream is held. After the release, ${duration(stoppedMs)} of the grace period will remain.`;
   const { purgeAfterMs = 0 } = stream;
-  const leftMs = purgeAfterMs - status.timeMs;
-  const obstacle = obstacleOf(stream, status);
-  const when = `The grace period ${leftMs > 0 ? 'ends' : 'ended'} at ${exactTime(purgeAfterMs)}`;
-  if (obstacle === undefined) return leftMs > 0 ? `${when}, in ${duration(leftMs)}.` : `${when}.`;
-  const why = {
-    held: 'the stream is held',
-    paused: 'the purge is paused',
-    blocked: 'the purge is blocked',
-    'waits for approval': 'the purge waits for approval',
-  };
-  return `${when}, but ${why[obstacle]}.`;
+  const leftMs = purgeAfterMs - nowMs;
+  const deadline = exactTime(purgeAfterMs);
+  return leftMs > 0
+    ? `The grace period ends at ${deadline}, in ${duration(leftMs)}.`
+    : `The grace period ended at ${deadline}.`;
 }
 
 /** @param {Hold} hold @param {number} nowMs */
@@ -144,7 +142,7 @@ function incarnationSection({ otherIncarnations, hasMoreIncarnations }, status) 
           String(row.incarnation),
           stateCell(row, status),
           h('code', {}, row.prefix),
-          whenCell(row, status),
+          whenCell(row, status.timeMs),
         ],
       })),
     ),

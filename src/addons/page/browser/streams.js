@@ -2,7 +2,6 @@
 import { keepListInHistory, listAddress, listInAddress, listInHistory, SORTS, STATES } from './address.js';
 import { bytes, count, counted, duration, exactTime, growth, sentence } from './format.js';
 import { goTo, h, section, streamLink, table, timeAgo } from './elements.js';
-import { obstacleOf } from './guards.js';
 import { Resource } from './resource.js';
 
 /** @import { Stream } from '../../../generated/plain-types.js' */
@@ -198,33 +197,37 @@ function streamCells(row, status) {
     usage === undefined ? '-' : bytes(usage.stored.byteCount),
     usage === undefined ? '-' : count(usage.stored.objectCount),
     usage?.growthWeek ? growth(usage.growthWeek, 7) : '-',
-    whenCell(row, status),
+    whenCell(row, status.timeMs),
   ];
 }
 
-/** @param {Stream} row @param {StatusDocument} status */
-export function stateCell(row, status) {
-  const obstacle = obstacleOf(row, status);
-  const title = sentence(row.state);
-  if (obstacle === 'held' || obstacle === 'paused')
-    return h('span', { class: 'state held' }, `${title} (${obstacle})`);
-  return h(
-    'span',
-    { class: `state ${row.state.toLowerCase()}` },
-    obstacle === 'blocked' ? `${title} (blocked)` : title,
-  );
+/** @param {Stream} stream @param {StatusDocument} status */
+export function stateCell(stream, status) {
+  const mark = markOf(stream, status);
+  const look = mark === 'held' || mark === 'paused' ? 'held' : stream.state.toLowerCase();
+  return h('span', { class: `state ${look}` }, sentence(stream.state), mark && ` (${mark})`);
 }
 
-/** @param {Stream} row @param {StatusDocument} status */
-export function whenCell(row, status) {
-  const nowMs = status.timeMs;
-  const { state, createTimeMs, deleteTimeMs, purgeAfterMs = 0, purgeTimeMs } = row;
-  if (state === 'ACTIVE') return ['created ', timeAgo(createTimeMs, nowMs)];
-  if (state === 'PURGED') return ['purged ', timeAgo(purgeTimeMs, nowMs)];
-  const obstacle = obstacleOf(row, status);
-  if (obstacle === 'waits for approval') return obstacle;
-  if (state !== 'DELETED' || obstacle !== undefined) return ['deleted ', timeAgo(deleteTimeMs, nowMs)];
-  return purgeAfterMs > nowMs
-    ? h('span', { title: exactTime(purgeAfterMs) }, `purge in ${duration(purgeAfterMs - nowMs)}`)
-    : ['due ', timeAgo(purgeAfterMs, nowMs)];
+/** One word beside the state. All that a purge waits for is in the stream's view. @param {Stream} stream @param {StatusDocument} status */
+function markOf({ incarnation, state, hold, purge }, { guards, leader }) {
+  if (hold !== undefined) return 'held';
+  if (purge?.pauseTimeMs !== undefined) return 'paused';
+  if (state !== 'DELETED' && state !== 'PURGING') return '';
+  if (guards?.areAllPurgesPaused) return 'paused';
+  if (purge?.awaitsApproval) return 'unapproved';
+  // Only the leader knows that the last look blocks a DELETED stream.
+  const ofLeader = leader?.pending.find(({ stream }) => stream.incarnation === incarnation)?.stream.purge;
+  return (ofLeader ?? purge)?.phase === 'BLOCKED' ? 'blocked' : '';
+}
+
+/** The record has the deadline. Only the leader knows whether the purge begins then. @param {Stream} stream @param {number} nowMs */
+export function whenCell({ state, hold, createTimeMs, deleteTimeMs, purgeAfterMs = 0, purgeTimeMs }, nowMs) {
+  if (state === 'ACTIVE') return h('span', {}, 'created ', timeAgo(createTimeMs, nowMs));
+  if (state === 'PURGED') return h('span', {}, 'purged ', timeAgo(purgeTimeMs, nowMs));
+  // A hold stops the clock of the grace period.
+  if (state !== 'DELETED' || hold !== undefined)
+    return h('span', {}, 'deleted ', timeAgo(deleteTimeMs, nowMs));
+  const leftMs = purgeAfterMs - nowMs;
+  const text = leftMs > 0 ? `grace ends in ${duration(leftMs)}` : `grace ended ${duration(-leftMs)} ago`;
+  return h('span', { title: exactTime(purgeAfterMs) }, text);
 }

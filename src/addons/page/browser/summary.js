@@ -6,7 +6,7 @@ import { deleterText } from './guards.js';
 import { isUnreachable } from './members.js';
 import { isOld, isScanning, scanAgeMs, sumOf, uncountedNote } from './storage.js';
 
-/** @import { Stream } from '../../../generated/plain-types.js' */
+/** @import { PurgeWaitKind, Stream } from '../../../generated/plain-types.js' */
 /** @import { LeaderPart, StatusDocument, Usage } from '../status-document.js' */
 /** @import { Child } from './elements.js' */
 
@@ -211,10 +211,12 @@ function graceLeftMs({ state, purgeAfterMs = 0 }, nowMs) {
 }
 
 /** When, how much, and on whose order. @param {Stream} stream @param {LeaderPart} leader @param {number} nowMs @returns {Figure} */
-function purgeFigure(stream, { pending, purges: { stopMessage } }, nowMs) {
+function purgeFigure(stream, { pending }, nowMs) {
   const deleter = deleterText(stream);
   const row = pending.find((each) => each.stream.incarnation === stream.incarnation);
   const leftMs = graceLeftMs(stream, nowMs);
+  const waits = stream.purge?.waitsFor ?? [];
+  const waitsFor = (/** @type {PurgeWaitKind} */ kind) => waits.some((wait) => wait.kind === kind);
   const when =
     leftMs > 0
       ? h(
@@ -222,17 +224,20 @@ function purgeFigure(stream, { pending, purges: { stopMessage } }, nowMs) {
           { title: exactTime(nowMs + leftMs) },
           `It can be undeleted for another ${duration(leftMs)}.`,
         )
-      : `Its grace period is over${row && isUnderWay(row.stream) ? ', and its purge is under way' : ''}.`;
+      : !waitsFor('GRACE_PERIOD') &&
+        !waitsFor('EXTENSION') &&
+        `Its grace period is over${isUnderWay(stream) ? ', and its purge is under way' : ''}.`;
   return {
     value: streamLink(stream),
     sentences: [
       when,
-      row?.stream.purge?.phase === 'BLOCKED' && 'Its purge is blocked.',
+      waitsFor('BLOCK') && 'Its purge is blocked.',
+      waits.some(({ needsDecision }) => needsDecision) && 'Its purge waits for a decision.',
       row?.willFree &&
         row.willFree.byteCount > 0 &&
         `Its purge frees about ${bytes(row.willFree.byteCount)}.`,
       deleter && ['It was deleted by ', deleter, '.'],
-      stopMessage !== '' && 'At present no purge runs.',
+      waitsFor('LEADER') && 'At present no purge runs.',
     ],
   };
 }

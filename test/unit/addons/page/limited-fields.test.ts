@@ -56,7 +56,7 @@ const VISIBLE = [
   'firstTimeMs latestTimeMs sender',
   'reason heldBy holdTimeMs',
   `stream waitingNodeIds silentNodeIds objectsPerSecond bytesPerSecond estimate willFree takenUp
-   waitEndTimeMs unsettledNodeIds blockedLabel`,
+   waitEndTimeMs unsettledNodeIds`,
   'basis objectsLeft timeLeftMs',
   'objectCount byteCount',
   'nodeId lastSeenTimeMs',
