@@ -81,7 +81,7 @@ export const STEPS: readonly Step[] = [
     system('s3-contract', 'a', 'stores/contract', {
       needs: 'minio',
       files: [...VITEST, ...CONTRACTS],
-      maySkip: /\b4 skipped/,
+      maySkip: /\D4 skipped/,
     }),
   ),
   system('shippers', 'a', 'shippers', {
