@@ -15,7 +15,7 @@ fi
 work=$2 checkout=$2/sexton parseable=$3
 ip link set lo up
 for folder in /etc/default /var/lib; do mount -t tmpfs tmpfs $folder; done
-export npm_config_prefix=$work/global PATH=$work/global/bin:$PATH
+export XDG_CONFIG_HOME=$work/config npm_config_prefix=$work/global PATH=$work/global/bin:$PATH
 export MINIO_UPDATE=off AWS_EC2_METADATA_DISABLED=true npm_config_update_notifier=false
 cd "$checkout"
 
@@ -70,7 +70,9 @@ for line in "${lines[@]}"; do
     'npm start'*) press_ctrl_c cluster && open_terminal cluster "$line" 'Press Ctrl-C' ;;
     'npm run -s example') open_terminal example "$line" '^stored ' && press_ctrl_c example ;;
     *'node upload.mjs'*) sed -n '/^```js$/,/^```$/{/^```/!p}' <"$checkout"/README.md >upload.mjs && eval "$line" ;;
-    *'npm link') press_ctrl_c cluster && cd "$checkout" && eval "$line" ;;
+    # Both sections that install the command begin in a new terminal, and on another machine.
+    *'npm link') press_ctrl_c cluster && unset SEXTON_ENDPOINTS && rm -rf "$XDG_CONFIG_HOME" && cd "$checkout" && eval "$line" ;;
+    'sexton cluster apply') echo 'It needs hosts, so test/system/hosts runs it.' ;;
     'sexton parseable run'*) start_parseable && open_terminal cluster "$line" 'Sexton is running' ;;
     *) eval "$line" ;;
   esac </dev/null || {

@@ -1,11 +1,11 @@
-/** The cluster of the production guide, and what its operator knows about it. */
+/** The cluster of docs/operating/by-hand.md, and what its operator knows about it. */
 import assert from 'node:assert/strict';
 import type { Stream } from '../../../src/client/index.js';
 import { assertDefined } from '../../../src/shared/assert.js';
 import type { Bucket } from '../../support/s3-endpoint/bucket.js';
 import { eventually } from './eventually.js';
 import type { Machine } from './machine.js';
-import { adapt, blocks, lines, section } from './page.js';
+import { adapt, blocks, byHand, lines, section } from './page.js';
 import type { Site, Version } from './site.js';
 
 export interface Member {
@@ -18,13 +18,13 @@ export const EXAMPLE_HOSTS = 'sexton-1 sexton-2 sexton-3';
 export const EXAMPLE_ENDPOINTS = 'sexton-1:7401,sexton-2:7401,sexton-3:7401';
 export const EXAMPLE_MEMBERS = '1=sexton-1:7401,2=sexton-2:7401,3=sexton-3:7401';
 
-const guide = (step: number): string => section('docs/operating/deploy.md', `${step}. `);
-const PROGRAM = lines(blocks(guide(1), 'install').install, 'build', 'link');
-const BUCKETS = blocks(guide(2), 'create');
-const SECRETS = blocks(guide(3), 'create', 'distribute');
-const NODE = blocks(guide(4), 'start');
-const POLICY = blocks(guide(5), 'set');
-const BACKUPS = blocks(guide(6), 'check');
+const guide = (title: string): string => section('docs/operating/deploy.md', title);
+const PROGRAM = lines(blocks(byHand('Install the program'), 'install').install, 'build', 'link');
+const BUCKETS = blocks(guide('2. Create the buckets'), 'create');
+const SECRETS = blocks(byHand('Create certificates and tokens'), 'create', 'distribute');
+const NODE = blocks(byHand('Start the nodes'), 'start');
+const POLICY = blocks(byHand('Set a policy'), 'set');
+const BACKUPS = blocks(guide('5. Check the backups'), 'check');
 
 /** As `SEXTON_MEMBERS` takes them. */
 export function listed(...members: readonly Member[]): string {
@@ -47,7 +47,7 @@ export class Cluster {
     this.version = version;
   }
 
-  /** Steps 1 to 6 of the guide. */
+  /** Follows "Set up", and the steps of the production guide to which it refers. */
   static async deploy(site: Site, version: Version): Promise<Cluster> {
     const boot = async (id: number): Promise<Member> => ({ id, machine: await site.boot(site.newHost()) });
     const desk = await site.boot('desk');
@@ -104,12 +104,12 @@ export class Cluster {
       );
   }
 
-  /** Stands in for the build in step 1, which needs a registry. */
+  /** Stands in for the build in "Install the program", which needs a registry. */
   async replaceProgram(machine: Machine): Promise<void> {
     await machine.run(`ln -sfn '${this.site.programs[this.version]}' /opt/sexton`);
   }
 
-  /** Follows "Add a machine" in docs/operating/deploy.md. */
+  /** Follows "Add a machine". */
   async addMachine(): Promise<Machine> {
     const machine = await this.site.boot(this.site.newHost());
     await this.#install(machine);

@@ -14,6 +14,11 @@ export function section(page: string, title: string): string {
   return found;
 }
 
+/** A section of the page that has the steps without `sexton cluster`. */
+export function byHand(title: string): string {
+  return section('docs/operating/by-hand.md', title);
+}
+
 /** Replaces all examples in one pass, and prefers the longest. Each must occur. */
 export function adapt(text: string, replacements: Replacements): string {
   const examples = Object.keys(replacements).sort((a, b) => b.length - a.length);

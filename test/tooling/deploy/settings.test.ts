@@ -21,7 +21,7 @@ const value = (name: string) => example.find((setting) => setting.name === name)
 const elsewhere = [
   'deploy/Dockerfile',
   'deploy/compose.yaml',
-  'docs/operating/deploy.md',
+  'docs/operating/by-hand.md',
   'deploy/kubernetes/config.yaml',
   'deploy/kubernetes/statefulset.yaml',
 ];

@@ -12,7 +12,9 @@ import { readText, root } from '../deploy/deploy-files.js';
 import { refusedCommands } from '../deploy/documented-commands.js';
 import { exportedSeries } from '../deploy/exported-metrics.js';
 
-const guides = readText('docs/operating/deploy.md') + readText('docs/parseable/setup.md');
+const guides = ['operating/deploy.md', 'operating/by-hand.md', 'parseable/setup.md']
+  .map((page) => readText(`docs/${page}`))
+  .join('');
 
 /** The text of all files below `folder` whose names end in `ending`. */
 const textOf = (folder: string, ending: string): string =>
@@ -32,7 +34,7 @@ it('give only commands that the program accepts', async () => {
   const text = guides + readText('docs/operating/members.md');
   // These need no node, or need Parseable, and therefore do not fail like the others.
   const withNodes = text.replace(
-    /^sexton (token create|backup verify|restore|parseable run) .*$| --unregister-at \S+|`sexton permissions`/gm,
+    /^sexton (token|cluster|backup (verify|list)|restore|parseable run) .*$| --unregister-at \S+|`sexton (permissions|cluster|doctor --object-store)[^`]*`/gm,
     '',
   );
   expect(await refusedCommands(withNodes)).toEqual([]);
@@ -55,7 +57,7 @@ it.each([
 });
 
 it('copy the access file to the nodes in every section that changes it', () => {
-  const sections = guides.split(/^## /m).filter((text) => text.includes('--entry-to'));
+  const sections = guides.split(/^## /m).filter((text) => text.includes('--entry-to access.json'));
   expect(sections).not.toEqual([]);
   for (const text of sections)
     expect(text.split('--entry-to').at(-1)).toMatch(/scp .*access\.json root@\$host/);

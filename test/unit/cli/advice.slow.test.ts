@@ -12,7 +12,11 @@ import { checkoutFiles } from '../../support/checkout-files.js';
 import { run, testIo } from './run.js';
 
 /** These commands run until they are stopped, or read or write a file. They are only parsed. */
-const NOT_RUN = /^(serve|dev|demo|restore|inspect|backup (verify|list)|token|parseable (run|sync|gateway))\b/;
+const NOT_RUN =
+  /^(serve|dev|demo|cluster|restore|inspect|backup (verify|list)|token|parseable (run|sync|gateway))\b/;
+
+/** `restore` is named to be repeated as it was typed, and `cluster` as the name of its commands. */
+const ONLY_NAMED = ['restore', 'cluster'];
 
 const FILES = ['README.md', 'CHANGELOG.md'].concat(
   ['src', 'docs', 'deploy', 'proto'].flatMap((folder) =>
@@ -105,7 +109,7 @@ it.each([...advised])('%s', async (_where, command) => {
   const env = args[0] === 'permissions' ? { SEXTON_OBJECT_STORE: 's3://logs?region=eu-central-1' } : {};
   // An interrupted command checks its arguments, but calls no node.
   const { status, stderr } = NOT_RUN.test(command)
-    ? await parse(command === 'restore' ? [...args, '--help'] : args) // Named to be repeated as it was typed.
+    ? await parse(ONLY_NAMED.includes(command) ? [...args, '--help'] : args)
     : await run(args, { env, interrupt: AbortSignal.abort(), ask: () => Promise.resolve('') });
   expect(stderr).toBe('');
   expect(status).not.toBe(EXIT_STATUS.INVALID_INPUT);

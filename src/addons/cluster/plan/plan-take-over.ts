@@ -46,7 +46,7 @@ function refuseOtherLayout({ name, env = {} }: HostFacts): void {
   const other = Object.entries(FILE_VARIABLES).find(([variable, path]) => env[variable] !== path);
   if (other !== undefined)
     throw refusal(
-      `${name}: ${other[0]} must be ${other[1]}, as in docs/operating/deploy.md. Move the file, change the setting, and restart the member`,
+      `${name}: ${other[0]} must be ${other[1]}, as in docs/operating/by-hand.md. Move the file, change the setting, and restart the member`,
     );
   const directory = (env['SEXTON_DATA_DIR'] ?? '').replace(/\/+$/, '');
   if (directory !== DATA_ROOT && directory.replace(/\/[^/]*$/, '') !== DATA_ROOT)

@@ -1,14 +1,14 @@
-/** The procedures of docs/operating/members.md. */
+/** The procedures of docs/operating/members.md, by hand. */
 import assert from 'node:assert/strict';
 import { EXIT_STATUS } from '../../../../src/shared/fatal.js';
 import { EXAMPLE_MEMBERS, listed } from '../cluster.js';
 import { eventually } from '../eventually.js';
-import { adapt, section, settingScript, steps } from '../page.js';
+import { adapt, byHand, section, settingScript, steps } from '../page.js';
 import { LOSE_DISK, onEach, REVERT_TO_SNAPSHOT, type Stage, takeSnapshots } from './stage.js';
 
 const PAGE = 'docs/operating/members.md';
-const ADD = steps(section(PAGE, 'Add and remove members'), 'add', 'start', 'promote', 'remove', 'stop');
-const REPLACE = steps(section(PAGE, 'Replace a member\n'), 'remove', 'add', 'start', 'promote');
+const ADD = steps(byHand('Add and remove members'), 'add', 'start', 'promote', 'remove', 'stop');
+const REPLACE = steps(byHand('Replace a member'), 'remove', 'add', 'start', 'promote');
 const MOVE = steps(section(PAGE, 'Change an address'), 'transfer', 'restart', 'move', 'repeat', 'clients');
 const FIRST_TWO = '1=sexton-1:7401,2=sexton-2:7401';
 

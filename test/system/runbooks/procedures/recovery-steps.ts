@@ -1,17 +1,17 @@
-/** The six steps of "Restore" in docs/operating/backup.md, with the decisions that the page leaves to the operator. */
+/** The six steps of "Restore" in docs/operating/backup.md, all by hand, with the decisions that the pages leave to the operator. */
 import assert from 'node:assert/strict';
 import type { BackupList } from '../../../../src/service/backup/backup-list.js';
 import { type Cluster, EXAMPLE_HOSTS, EXAMPLE_MEMBERS, listed } from '../cluster.js';
 import { eventually } from '../eventually.js';
 import type { Machine } from '../machine.js';
-import { adapt, blocks, lines, section } from '../page.js';
+import { adapt, blocks, byHand, lines, section } from '../page.js';
 import type { Stage } from './stage.js';
 
 const step = (number: number): string => section('docs/operating/backup.md', `${number}. `);
-const CHOOSE = blocks(step(1), 'stop', 'copy', 'list');
+const CHOOSE = blocks(byHand('Stop the cluster'), 'stop', 'copy', 'list');
 const COPY = lines(CHOOSE.copy, 'collect', 'distribute');
 const LIST_SCHEDULED = adapt(CHOOSE.list, { ' ~/last-*.backup': '' });
-const { restore: RESTORE } = blocks(step(2), 'restore');
+const { restore: RESTORE } = blocks(byHand('Restore and start'), 'restore');
 const { adopt: ADOPT, logs: READ_LOGS } = blocks(step(3), 'adopt', 'logs');
 const { resume: RESUME } = blocks(step(4), 'resume');
 const FINISH = { ...blocks(step(5), 'preview'), ...blocks(step(6), 'confirm') };

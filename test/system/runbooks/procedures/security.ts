@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster.js';
 import { INTENDED, WITHDRAWN_TOKEN } from '../faults.js';
 import { HOME } from '../machine.js';
-import { adapt, blocks, section, settingScript, steps } from '../page.js';
+import { adapt, blocks, byHand, section, settingScript, steps } from '../page.js';
 import { onEach, type Stage } from './stage.js';
 
 const PAGE = 'docs/operating/security.md';
-const TOKENS = blocks(section(PAGE, 'Tokens'), 'rotate', 'revoke', 'check');
+const TOKENS = blocks(byHand('Change tokens'), 'revoke', 'check');
 // These steps have no commands, so only their number is checked.
 steps(section(PAGE, 'Members without TLS'), 'add', 'swap', 'remove');
 

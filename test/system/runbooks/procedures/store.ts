@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assertDefined } from '../../../../src/shared/assert.js';
-import { section, settingScript, steps } from '../page.js';
+import { byHand, inlineScript, section, settingScript, steps } from '../page.js';
 import type { Stage } from './stage.js';
 
 const MOVE = steps(
@@ -13,12 +13,9 @@ const MOVE = steps(
   'close',
   'resume',
 );
-const KEY = steps(
-  section('docs/operating/security.md', "The store's credentials"),
-  'create',
-  'restart',
-  'revoke',
-);
+// These steps use `sexton cluster`, so only their number is checked.
+steps(section('docs/operating/security.md', "The store's credentials"), 'create', 'restart', 'revoke');
+const RESTART = inlineScript(byHand('Change a setting'));
 /** Longer than the grace period of a run. */
 const DUE_AFTER_MS = 20_000;
 
@@ -68,7 +65,7 @@ export async function changeCredentials(stage: Stage): Promise<void> {
   store.previousCredentials = store.credentials;
   store.credentials = { accessKeyId: randomUUID(), secretAccessKey: randomUUID() };
   const settings = Object.entries(store.environment).map((setting) => settingScript(setting.join('=')));
-  await restartWith(stage, [...settings, KEY.restart].join('\n'));
+  await restartWith(stage, [...settings, RESTART].join('\n'));
   await stage.workload.connect();
   store.previousCredentials = undefined;
 }
