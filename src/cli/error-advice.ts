@@ -36,14 +36,14 @@ function nameOf(command: Command): string {
 }
 
 /** The flags that say which cluster is called. */
-const CLUSTER_FLAGS = ['--endpoints', '--tls', '--tls-ca-file'];
+const CLUSTER_FLAGS = ['--cluster', '--endpoints', '--tls', '--tls-ca-file'];
 /** The flags that say who calls it. */
 const CREDENTIAL_FLAGS = ['--tls-cert-file', '--tls-key-file', '--token-file'];
 
 /** Those of `flags` that are on the command line, each with its value. Variables of the environment apply to the next command anyway. */
 function givenFlags(command: Command | undefined, flags: readonly string[]): string[] {
   // A node has TLS flags too, but with another meaning.
-  if (command === undefined || !hasFlag(command, '--endpoints')) return [];
+  if (command === undefined || !(hasFlag(command, '--endpoints') || hasFlag(command, '--cluster'))) return [];
   return command.options.flatMap((option) => {
     const { long = '' } = option;
     const key = option.attributeName();
@@ -75,7 +75,7 @@ function withFlags({ command }: Pick<CliIo, 'command'>, next: string, flags: rea
 
 /** Whether `text` names a command without connection flags. A wrong answer only adds or omits {@link flagsLine}. */
 export function namesBareCommand(text: string): boolean {
-  return /(?<!Next: )\bsexton [a-z](?!.* --(?:endpoints|tls))/.test(text);
+  return /(?<!Next: )\bsexton [a-z](?!.* --(?:cluster |endpoints|tls))/.test(text);
 }
 
 /** The last line after such output. It has no credentials, because a hint may be meant for an admin or a service. */

@@ -107,10 +107,14 @@ async function forExisting(
       `takes the hosts and all settings from the cluster; change them afterwards in ${SETTINGS_FILE}`,
     );
   const { initFrom } = await import('../../addons/cluster/directory/take-over.js');
-  const notes = await initFrom(path, {
+  const { notes, earlierTokenIds } = await initFrom(path, {
     ...sshOptions(io, signal),
     from: parseHost('--from', flags.from),
     authority: flags.authority,
   });
-  return [`Wrote ${path}.`, ...notes.flatMap((note) => note.split('\n'))];
+  const revocations = earlierTokenIds.map(
+    (id) =>
+      `If the admin's earlier token is lost, revoke it: ${forDirectory(command, `sexton token revoke ${id}`)}`,
+  );
+  return [`Wrote ${path}.`, ...notes.flatMap((note) => note.split('\n')), ...revocations];
 }

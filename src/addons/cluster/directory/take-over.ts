@@ -1,20 +1,27 @@
 /** `sexton cluster init --from`: makes or refreshes the directory from the hosts of a cluster. It changes no host. */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseAccessRules } from '../../../service/access/access-rules.js';
-import { addPrincipal, addTokenTo, removeTokens } from '../../../service/access/token-entries.js';
+import { type AccessRules, parseAccessRules } from '../../../service/access/access-rules.js';
+import {
+  addPrincipal,
+  addTokenTo,
+  idsOf,
+  listPrincipals,
+  removeTokens,
+} from '../../../service/access/token-entries.js';
 import { createToken } from '../../../service/access/tokens.js';
 import { allInOrder } from '../../../shared/all-in-order.js';
-import { hostOf } from '../../../shared/host-port.js';
 import { parseCertificates } from '../../../shared/pem-file.js';
 import { tryDecode } from '../../../shared/try-decode.js';
-import { parseTokenFile, readUserFile } from '../../../shared/user-file.js';
+import { decodeText, parseTokenFile, readUserFile } from '../../../shared/user-file.js';
 import { refusal } from '../failure.js';
 import { type Host, parseHost } from '../host.js';
 import { readHostFacts, tokenIdsOf } from '../hosts/facts.js';
 import { Ssh, type SshOptions } from '../hosts/ssh.js';
-import { differingNames, envFileText, listedMembers } from '../member-env.js';
-import { originOf, planTakeOver, type TakenOver } from '../plan/plan-take-over.js';
+import { differingNames, envFileText } from '../member-env.js';
+import { stemOf } from '../names.js';
+import { type Origin, originOf, planTakeOver, type TakenOver } from '../plan/plan-take-over.js';
+import type { HostFacts } from '../plan/types.js';
 import { admitsAdmin, appliedText, readApplied, readSigner, writeInDirectory } from './cluster-directory.js';
 import {
   ACCESS_FILE,
@@ -26,9 +33,11 @@ import {
   SETTINGS_FILE,
 } from './location.js';
 import { createDirectory } from './new-directory.js';
-import { hostFileOf, readSettings, refuseUnusable, settingsText } from './settings.js';
+import { hostFileOf, readSettings, refuseUnusable, type Settings, settingsText } from './settings.js';
 
 const ADMIN = 'admin';
+const NO_KEY_NOTE =
+  'The directory has no ca.key, so it can neither renew certificates nor prepare a new host. If you have that key, copy it there.';
 
 export interface TakeOverOptions extends SshOptions {
   readonly from: Host;
@@ -36,89 +45,148 @@ export interface TakeOverOptions extends SshOptions {
   readonly authority: string | undefined;
 }
 
-/** Returns what the operator must know. Throws ClusterFailure and INVALID_ARGUMENT. */
-export async function initFrom(path: string, options: TakeOverOptions): Promise<readonly string[]> {
+export interface TakeOverReport {
+  /** What the operator must know. */
+  readonly notes: readonly string[];
+  /** The ids of the admin's earlier tokens, which may have been lost with the directory. */
+  readonly earlierTokenIds: readonly string[];
+}
+
+interface FoundCluster extends Origin {
+  readonly hosts: readonly Host[];
+  readonly facts: readonly HostFacts[];
+  readonly notes: readonly string[];
+}
+
+/** Throws ClusterFailure and INVALID_ARGUMENT. */
+export async function initFrom(path: string, options: TakeOverOptions): Promise<TakeOverReport> {
+  const exists = isClusterDirectory(path);
+  // This command also repairs a directory, so a file that cannot be read counts as missing.
+  const before = exists ? tryDecode(() => readSettings(path)) : undefined;
+  const found = await findCluster(options, before?.hosts ?? []);
+  const { clusterId, authority, hosts } = found;
+  if (exists) refuseOtherAuthority(path, authority, options.from.name);
+  const taken = planTakeOver(found.facts, exists ? tryDecode(() => readApplied(path)) : undefined);
+  for (const [name, own] of taken.own) refuseUnusable(`the settings of ${name}`, { ...taken.common, ...own });
+
+  const access = withoutRevoked(taken);
+  const admin = withAdminToken(path, access);
+  const settings = settingsFiles(path, found, taken, before);
+  const files = new Map([
+    [AUTHORITY_FILE, authority],
+    [ACCESS_FILE, admin.access],
+    [ADMIN_TOKEN_FILE, `${admin.token}\n`],
+    ...settings.files,
+  ]);
+  if (options.authority !== undefined) {
+    const { certificates } = parseCertificates(Buffer.from(authority));
+    const { key } = readSigner(options.authority, certificates, '--authority');
+    files.set(AUTHORITY_KEY_FILE, key.export({ type: 'pkcs8', format: 'pem' }));
+  }
+  // It comes last, so that an interrupted run leaves a directory that is still refused as stale.
+  files.set(APPLIED_FILE, appliedText(taken.applied));
+  const tokenNotes = exists ? tokenDifferences(path, access) : [];
+  const replaced = exists ? replaceFiles(path, files) : [];
+  if (!exists) createDirectory(path, files);
+  const notes = [
+    `The cluster is ${clusterId}, on ${hosts.map(({ name }) => name).join(', ')}.`,
+    ...found.notes,
+    ...settings.notes,
+    ...tokenNotes,
+    ...replaced.map((name) => `Your ${name} is kept as ${name}.before.`),
+    ...(admin.access === access
+      ? []
+      : [`${ADMIN_TOKEN_FILE} is a new token, and works after 'sexton cluster apply'.`]),
+    ...(existsSync(join(path, AUTHORITY_KEY_FILE)) ? [] : [NO_KEY_NOTE]),
+  ];
+  return { notes, earlierTokenIds: admin.earlierTokenIds };
+}
+
+/** `known`: the hosts in the directory, for their users. */
+async function findCluster(options: TakeOverOptions, known: readonly Host[]): Promise<FoundCluster> {
   const { from } = options;
   using ssh = new Ssh(options);
   await ssh.connect([from]);
   const failure = ssh.failureOf(from.name);
   if (failure !== undefined) throw refusal(`${from.name} cannot be reached: ${failure}`);
   const first = await readHostFacts(ssh, from.name, []);
-  const { clusterId, authority, hostNames } = originOf(first);
-  const exists = isClusterDirectory(path);
-  if (exists) refuseOtherAuthority(path, authority, from.name);
-  // The operator may know this host by another name than the members do.
-  const ownName = hostOf(
-    listedMembers(first.env).find(({ id }) => String(id) === first.env?.['SEXTON_MEMBER_ID'])?.address ??
-      `${from.name}:`,
-  );
-  const before = exists ? tryDecode(() => readSettings(path)) : undefined;
-  const hosts = hostNames.map((name) => ({
+  const origin = originOf(first);
+  const hosts = origin.hostNames.map((name) => ({
     ...parseHost(`SEXTON_MEMBERS of ${from.name}`, name),
-    user: before?.hosts.find((each) => each.name === name)?.user ?? from.user,
+    user: known.find((each) => each.name === name)?.user ?? from.user,
   }));
-  const others = hosts.filter(({ name }) => name !== ownName);
+  const others = hosts.filter(({ name }) => name !== origin.ownName);
   await ssh.connect(others);
   const down = others.filter(({ name }) => ssh.failureOf(name) !== undefined);
-  const rest = await allInOrder(
-    others.filter((host) => !down.includes(host)).map(({ name }) => readHostFacts(ssh, name, [])),
+  const reached = others.filter((host) => !down.includes(host));
+  const rest = await allInOrder(reached.map(({ name }) => readHostFacts(ssh, name, [])));
+  const notes = down.map(
+    ({ name }) => `${name} cannot be reached, so repeat this command when it is back: ${ssh.failureOf(name)}`,
   );
-  const taken = planTakeOver(
-    [{ ...first, name: ownName }, ...rest],
-    exists ? tryDecode(() => readApplied(path)) : undefined,
-  );
-  for (const [name, own] of taken.own) refuseUnusable(`the settings of ${name}`, { ...taken.common, ...own });
+  return { ...origin, hosts, facts: [{ ...first, name: origin.ownName }, ...rest], notes };
+}
 
-  const admin = withAdminToken(path, withoutRevoked(taken));
-  const files = new Map([
-    [AUTHORITY_FILE, authority],
-    [ACCESS_FILE, admin.access],
-    [ADMIN_TOKEN_FILE, `${admin.token}\n`],
-    [SETTINGS_FILE, settingsText(clusterId, hosts, taken.common)],
+/** Settings that mean the same stay as they are, with their comments. */
+function settingsFiles(
+  path: string,
+  { clusterId, hosts }: FoundCluster,
+  { common, own }: TakenOver,
+  before: Settings | undefined,
+): { readonly files: ReadonlyMap<string, string>; readonly notes: readonly string[] } {
+  const names = (list: readonly Host[] = []): string =>
+    list
+      .map(({ name }) => name)
+      .sort()
+      .join();
+  const changed = new Set([
+    ...(names(before?.hosts) === names(hosts) ? [] : ['HOSTS']),
+    ...(stemOf(before?.firstName ?? '') === stemOf(clusterId) ? [] : ['NAME']),
+    ...[...own].flatMap(([name, each]) =>
+      differingNames(tryDecode(() => before?.chosenFor(name)) ?? {}, { ...common, ...each }),
+    ),
   ]);
-  const ownFiles = [...taken.own].filter(([, own]) => Object.keys(own).length > 0);
-  for (const [name, own] of taken.own)
-    if (Object.keys(own).length > 0 || existsSync(join(path, hostFileOf(name))))
-      files.set(hostFileOf(name), envFileText(own));
-  if (options.authority !== undefined) {
-    const { key } = readSigner(
-      options.authority,
-      parseCertificates(Buffer.from(authority)).certificates,
-      '--authority',
-    );
-    files.set(AUTHORITY_KEY_FILE, key.export({ type: 'pkcs8', format: 'pem' }));
-  }
-  const changed = [...taken.own].flatMap(([name, own]) =>
-    before === undefined
-      ? []
-      : differingNames(tryDecode(() => before.chosenFor(name)) ?? {}, { ...taken.common, ...own }),
+  if (changed.size === 0) return { files: new Map(), notes: [] };
+  const differing = [...own].filter(([, each]) => Object.keys(each).length > 0);
+  const hostFiles = [...own].filter(
+    ([name, each]) => Object.keys(each).length > 0 || existsSync(join(path, hostFileOf(name))),
   );
-  // It comes last, so that an interrupted run leaves a directory that is still refused as stale.
-  files.set(APPLIED_FILE, appliedText(taken.applied));
-  const replaced = exists ? replaceFiles(path, files) : [];
-  if (!exists) createDirectory(path, files);
+  return {
+    files: new Map([
+      [SETTINGS_FILE, settingsText(clusterId, hosts, common)],
+      ...hostFiles.map(([name, each]) => [hostFileOf(name), envFileText(each)] as const),
+    ]),
+    notes: [
+      ...differing.map(
+        ([name, each]) =>
+          `${hostFileOf(name)} has the settings in which that host differs: ${Object.keys(each).join(', ')}.`,
+      ),
+      ...(before === undefined
+        ? []
+        : [
+            `The hosts have other values for ${[...changed].join(', ')}. If you had changed these, do it again.`,
+          ]),
+    ],
+  };
+}
+
+/** A token that was revoked in this directory, but not yet on the hosts, comes back with their file. */
+function tokenDifferences(path: string, access: string): readonly string[] {
+  const ours =
+    tryDecode(() => parseAccessRules(decodeText(readFileSync(join(path, ACCESS_FILE))))) ??
+    parseAccessRules('{}');
+  const theirs = parseAccessRules(access);
+  const only = (some: AccessRules, others: AccessRules): string =>
+    [...some.tokens]
+      .flatMap(([id, { principal }]) => (others.tokens.has(id) ? [] : `${principal.name} (${id})`))
+      .join(', ');
+  const [added, gone] = [only(theirs, ours), only(ours, theirs)];
   return [
-    `The cluster is ${clusterId}, on ${hostNames.join(', ')}.`,
-    ...down.map(
-      ({ name }) =>
-        `${name} cannot be reached, so repeat this command when it is back: ${ssh.failureOf(name)}`,
-    ),
-    ...ownFiles.map(
-      ([name, own]) =>
-        `${hostFileOf(name)} has the settings in which that host differs: ${Object.keys(own).join(', ')}.`,
-    ),
-    ...(changed.length > 0
-      ? [`The directory had other values for ${[...new Set(changed)].join(', ')}.`]
-      : []),
-    ...replaced.map(
-      (name) => `Your ${name} is kept as ${name}.before. Repeat the changes that you had not applied.`,
-    ),
-    ...admin.notes,
-    ...(existsSync(join(path, AUTHORITY_KEY_FILE))
+    ...(added === ''
       ? []
       : [
-          'The directory has no ca.key, so it can neither renew certificates nor prepare a new host. If you have that key, copy it there.',
+          `The hosts accept tokens that this directory lacked. If you had revoked one, do it again: ${added}.`,
         ]),
+    ...(gone === '' ? [] : [`These tokens are revoked, or were never applied: ${gone}.`]),
   ];
 }
 
@@ -139,31 +207,23 @@ function withoutRevoked({ access, applied }: TakenOver): string {
   return revoked.reduce((text, id) => removeTokens(text, id).text, access);
 }
 
+interface AdminToken extends Pick<TakeOverReport, 'earlierTokenIds'> {
+  readonly access: string;
+  readonly token: string;
+}
+
 /** Hosts have only the hashes of tokens. Whoever is root on them may give itself a new one. */
-function withAdminToken(
-  path: string,
-  access: string,
-): { readonly access: string; readonly token: string; readonly notes: readonly string[] } {
+function withAdminToken(path: string, access: string): AdminToken {
   const kept = tryDecode(() => parseTokenFile(readFileSync(join(path, ADMIN_TOKEN_FILE))));
-  if (kept !== undefined && admitsAdmin(access, kept)) return { access, token: kept, notes: [] };
+  if (kept !== undefined && admitsAdmin(access, kept)) return { access, token: kept, earlierTokenIds: [] };
   const { token, hash } = createToken();
-  const notes = [`${ADMIN_TOKEN_FILE} is a new token, and works after 'sexton cluster apply'.`];
-  const rotated = tryDecode(() => addTokenTo(access, ADMIN, ADMIN, hash).text);
-  if (rotated === undefined || !admitsAdmin(rotated, token)) {
-    const entry = { role: ADMIN, tokens: [hash] };
-    // The name may belong to a principal with fewer rights.
-    const added = tryDecode(() => addPrincipal(access, { name: ADMIN, ...entry }));
-    return {
-      access: added ?? addPrincipal(access, { name: `${ADMIN}-${hash.slice(0, 6)}`, ...entry }),
-      token,
-      notes,
-    };
-  }
-  const old = [...parseAccessRules(access).tokens].filter(([, { principal }]) => principal.name === ADMIN);
-  const advice = old.map(
-    ([id]) => `If the earlier token of ${ADMIN} is lost, revoke it: sexton token revoke ${id}`,
-  );
-  return { access: rotated, token, notes: [...notes, ...advice] };
+  const rotated = tryDecode(() => addTokenTo(access, ADMIN, ADMIN, hash));
+  if (rotated !== undefined && admitsAdmin(rotated.text, token))
+    return { access: rotated.text, token, earlierTokenIds: idsOf(rotated.before) };
+  // The name may belong to a principal with fewer rights.
+  const isTaken = listPrincipals(access).some(({ name }) => name === ADMIN);
+  const name = isTaken ? `${ADMIN}-${hash.slice(0, 6)}` : ADMIN;
+  return { access: addPrincipal(access, { name, role: ADMIN, tokens: [hash] }), token, earlierTokenIds: [] };
 }
 
 /** Returns the names of the files that a person may have edited, and that had another content. */

@@ -3,7 +3,7 @@ import { hostOf } from '../../../shared/host-port.js';
 import { refusal } from '../failure.js';
 import { generationOf } from '../names.js';
 import { nextApplied } from './marks.js';
-import { isRestoreUnfinished, memberAt, newestClusterId } from './members.js';
+import { isRestoreUnfinished, memberAt, newestClusterId, pendingChanges } from './members.js';
 import { planRunning } from './plan-running.js';
 import { planFirstStart, planStartOfAll } from './plan-start.js';
 import { fileSteps, mayServeUnseen, silenceText, unreachableProblems } from './preparation.js';
@@ -31,8 +31,15 @@ export function withFiles(facts: Facts, wanted: Wanted, part: Part): Plan {
 
 /** A new token or certificate may be all that the silent members lack. */
 export function planForSilence(facts: Facts, wanted: Wanted): Part {
-  if (fileSteps(facts, wanted).length > 0) return { looksAgain: true };
-  return { problems: [{ message: silenceText(facts), next: 'sexton doctor' }] };
+  if (fileSteps(facts, wanted).length === 0)
+    return { problems: [{ message: silenceText(facts), next: 'sexton doctor' }] };
+  const notes = facts.hosts.flatMap((host) => {
+    const changes = pendingChanges(host, wanted);
+    return changes.length === 0
+      ? []
+      : [`${host.name} will then restart in its turn, to change ${changes.join(', ')}.`];
+  });
+  return { looksAgain: true, notes };
 }
 
 function planMembers(facts: Facts, wanted: Wanted): Part {
@@ -63,7 +70,8 @@ export function refuseOtherMembers(facts: Facts, leader: LeaderView, wanted: Wan
   const newcomer =
     wanted.hosts.find(({ name }) => memberAt(leader, name)?.isVoter !== true) ?? wanted.hosts.at(-1);
   throw refusal(
-    `member ${unlisted.id} at ${unlisted.address} is not in HOSTS, and only a person removes a member. If it should stay, add ${host} to HOSTS. ` +
+    `member ${unlisted.id} at ${unlisted.address} is not in HOSTS, and only a person removes a member. If you have taken it out by mistake, put it back. ` +
+      `If this directory is stale, run 'sexton cluster init --from ${host}'. ` +
       `To give its place to ${newcomer?.name}, run 'sexton cluster replace ${host} ${newcomer?.name}'. ` +
       `To have fewer members, run 'sexton member remove ${unlisted.id}'`,
   );

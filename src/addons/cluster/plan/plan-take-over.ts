@@ -19,6 +19,8 @@ export interface Origin {
   readonly clusterId: string;
   readonly authority: string;
   readonly hostNames: readonly string[];
+  /** The operator may know the named host by another name than the members do. */
+  readonly ownName: string;
 }
 
 /** What the named host says about its cluster. Throws ClusterFailure. */
@@ -39,7 +41,9 @@ export function originOf(host: HostFacts): Origin {
     throw refusal(
       `${name} lists the member ${other}, and 'sexton cluster' manages only members on port 7401`,
     );
-  return { clusterId, authority, hostNames: addresses.map(hostOf) };
+  const own = listedMembers(env).find(({ id }) => String(id) === env?.['SEXTON_MEMBER_ID']);
+  if (own === undefined) throw refusal(`${name} is not in its own SEXTON_MEMBERS. Name another host`);
+  return { clusterId, authority, hostNames: addresses.map(hostOf), ownName: hostOf(own.address) };
 }
 
 function refuseOtherLayout({ name, env = {} }: HostFacts): void {

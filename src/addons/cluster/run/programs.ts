@@ -71,8 +71,8 @@ export class Programs {
     mkdirSync(folder, { recursive: true });
     this.#say('pack this program for the hosts');
     const archive = await ownArchive(folder);
-    for (const name of readdirSync(folder))
-      if (join(folder, name) !== archive.path) rmSync(join(folder, name), { recursive: true });
+    for (const name of readdirSync(folder).filter((each) => each.endsWith('.tar.gz')))
+      if (join(folder, name) !== archive.path) rmSync(join(folder, name));
     return archive;
   }
 }
