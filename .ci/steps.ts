@@ -116,6 +116,11 @@ export const STEPS: readonly Step[] = [
     needs: `${BESIDE_PARSEABLE} grpcurl curl mount`,
     files: ['test/system/readme', 'README.md', '.gitignore', 'src', 'deploy', 'docs/example'],
   }),
+  system('hosts', 'last', 'hosts', {
+    seesVersion: true,
+    needs: `debootstrap findmnt minio ssh ssh-keygen ${NAMESPACES}`,
+    files: ['src', 'deploy'],
+  }),
   step('properties', 'last', `SEXTON_TEST_CASES=1 ${RUN_RANDOM_TESTS}`, {
     isRandom: true,
     maySkip: /\d skipped/,

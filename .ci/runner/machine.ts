@@ -20,9 +20,9 @@ const CHECKS: Readonly<Record<string, string>> = {
   SEXTON_TEST_PARSEABLE_2: '[[ $("$SEXTON_TEST_PARSEABLE_2" --version) == "parseable 2."* ]]',
 };
 
-/** Any setting of Sexton, of its tests or of Parseable could narrow a check without a word about it. Only paths of programs pass. */
+/** Any setting of Sexton, of its tests or of Parseable could narrow a check without a word about it. Only the places of programs pass. */
 const HIDDEN =
-  /^(?!SEXTON_TEST_(PARSEABLE(_2)?|CHROMIUM|SYSLOG_NG|FLUENTD|OTELCOL|FLUENT_BIT)$)(SEXTON_|P_|UPDATE_)/;
+  /^(?!SEXTON_TEST_(PARSEABLE(_2)?|CHROMIUM|SYSLOG_NG|FLUENTD|OTELCOL|FLUENT_BIT|DEBIAN_MIRROR)$)(SEXTON_|P_|UPDATE_)/;
 const ENV = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HIDDEN.test(name)));
 
 /** The trap lets the command clean up after a signal. The standard error gets only the processor times. */
