@@ -223,6 +223,6 @@ async function write(flag: string, file: string, text: string, options: object =
   try {
     await writeFile(file, text, options);
   } catch (error) {
-    throw invalidArgument(flag, `cannot write ${file}: ${errorText(error)}`);
+    throw invalidArgument(flag, `cannot write ${file}: ${errorText(error)}`, error);
   }
 }
