@@ -74,6 +74,20 @@ export const LAST_LOOK_MUTANTS: readonly Mutant[] = [
     find: 'if (await extendAfterOutage(this.#env, stream)) return false;',
     replace: '',
   }),
+  mutant('outage-stored-as-a-wrong-clock', 'The extension after an outage is blamed on a clock.', {
+    file: 'src/service/purge/streams/after-outage.ts',
+    find: "cluster.hasFeature('extendedGrace')",
+    replace: "!cluster.hasFeature('extendedGrace')",
+  }),
+  mutant(
+    'extension-shown-as-the-grace-period',
+    'The leader does not say that a purge waits for an extension.',
+    {
+      file: 'src/service/node/status/waits-for.ts',
+      find: 'postponedByLeaderMs(stream) > 0',
+      replace: '(stream.deleteLagMs ?? 0) > 0',
+    },
+  ),
   mutant('outage-seen-only-at-a-start', 'A member that has kept running does not notice an outage.', {
     file: OUTAGES,
     find: 'gapMs > ELECTION_MS_MAX',

@@ -6,6 +6,7 @@ function mutant(name: string, about: string, ...edits: Edit[]): Mutant {
 }
 
 const RECOVERY = 'src/service/catalog/cluster/recovery.ts';
+const PURGE_COMMANDS = 'src/service/catalog/purges/commands.ts';
 const WRITERS = 'src/service/server/recovery/writers.ts';
 const WITNESSES = 'src/service/backup/witnesses.ts';
 const HISTORY = 'src/service/purge/rollback/history-check.ts';
@@ -17,6 +18,16 @@ export const OUTDATED_MUTANTS: readonly Mutant[] = [
     file: 'src/service/node/monitoring/lost-entries.ts',
     find: '      markOutdated(',
     replace: '      ((reason) => ({ ...markOutdated(reason), isOutdated: undefined }))(',
+  }),
+  mutant('later-pause-dropped', "A person's pause is not stored beside that of a recovery.", {
+    file: PURGE_COMMANDS,
+    find: 'personsPauseOf(stream) === undefined',
+    replace: 'pauseCauseOf(stream) === undefined',
+  }),
+  mutant('resume-ends-every-pause', "The resume that a recovery asks for also ends a person's pause.", {
+    file: PURGE_COMMANDS,
+    find: "onlyPause(purge.laterPause, purge.laterPause && 'PERSON')",
+    replace: 'onlyPause(undefined)',
   }),
   mutant('overtaken-backup-ignored', 'A rollback stays hidden once the catalog has made enough changes.', {
     file: WITNESSES,

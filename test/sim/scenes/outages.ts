@@ -9,6 +9,7 @@ const STREAM = { name: NAME };
 const GRACE_MS = 3 * MINUTE_MS;
 const SECOND_CHANCE = 'an outage leaves time for an undelete';
 const REPORTS_DELAY = 'an extension raises an alarm exactly if the purge is an hour late';
+const NAMES_OUTAGE = 'an extension is shown with its end, and not as a wrong clock';
 const KEEPS_DEADLINE = 'an ordinary election moves no deadline';
 
 /** Each of them lasts beyond the deadline. */
@@ -100,7 +101,11 @@ async function secondChance(stage: Stage, oracle: SceneOracle): Promise<void> {
   const reason = purges[0]?.stream.purge?.lastError ?? '';
   const until = new Date(await deadlineMs(stage)).toISOString();
   stage.demand(reason.includes(`extended until ${until}`), SECOND_CHANCE, `the list says "${reason}"`);
-  const { deleteTimeMs } = purges[0]!.stream;
+  const { deleteTimeMs, purgeAfterMs, purge } = purges[0]!.stream;
+  const [wait] = purge!.waitsFor;
+  const isOutage =
+    wait?.kind === 'EXTENSION' && wait.endTimeMs === purgeAfterMs && !reason.includes('a clock was wrong');
+  stage.demand(isOutage, NAMES_OUTAGE, `the purge waits for ${JSON.stringify(wait)}`);
   const lateMs = stage.bucket.wallMs() - deleteTimeMs! - GRACE_MS;
   const { alarms } = await client.leaderStatus();
   const isRaised = alarms.some(({ kind }) => kind === 'PURGE_OVERDUE');

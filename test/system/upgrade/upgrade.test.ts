@@ -2,12 +2,14 @@
  * Upgrades from a release, with real processes, while the release's own client library writes and reads. No call may fail, nothing
  * that was acknowledged may be missing, and no member may end. Only the last release is upgraded one member at a time.
  */
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { FLOOR_LEVEL, NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SextonClient } from '../../../src/client/index.js';
 import type { MemberProcess } from '../../../src/addons/demo/local-cluster.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { HOUR_MS } from '../../../src/shared/time-units.js';
 import { buildRelease, isInHistory } from '../../released/build.js';
 import { chosenReleases, OLDEST_AND_NEWEST } from '../../released/chosen.js';
 import { command, isReady, load as loadModule, programOf } from '../../released/program.js';
@@ -18,6 +20,8 @@ import { Load } from './load.js';
 
 const IDS = [1, 2, 3];
 const NO_WINDOW = '--rollback-window=0s';
+/** A leader of 3.0.0 stored a pause with these words below level 46, and later ended it by them. Now only a person ends it. */
+const FORMER_LEADERS_REASON = 'it has received events since its delete, and a purge would remove those too';
 
 let running: TestCluster;
 let load: Load;
@@ -136,6 +140,71 @@ for (const release of chosenReleases(OLDEST_AND_NEWEST)) {
       });
 
     if (release !== RELEASES.at(-1)) return;
+
+    it('keeps every pause and deadline, and each resume ends only one pause', async () => {
+      const { client, cluster, directory } = running;
+      await load.stop();
+      const backup = join(directory, 'backup');
+      const reasons = { reviewed: 'legal review', worded: FORMER_LEADERS_REASON };
+      for (const name of ['reviewed', 'worded', 'waiting', 'refilled']) await client.createStream({ name });
+      await client.deleteStream({ name: 'waiting', gracePeriodMs: HOUR_MS });
+      for (const [name, reason] of Object.entries(reasons)) {
+        await client.deleteStream({ name, gracePeriodMs: HOUR_MS });
+        await client.pausePurges({ name }, { reason });
+      }
+      await client.pausePurges('cluster', { reason: 'audit' });
+
+      // Only a delete during a recovery gets a pause with another cause.
+      await command(checkout, ['backup', 'save', backup, `--endpoints=${cluster.endpoints.join()}`]);
+      for (const id of IDS) await stop(id);
+      const successor = ['--cluster-id=restored', '--take-over-bucket-from=integration'];
+      const peers = `--members=${cluster.endpoints.map((endpoint, at) => `${at + 1}=${endpoint}`).join()}`;
+      for (const id of IDS) {
+        const { dataDirectory } = cluster.member(id).options;
+        await rm(dataDirectory, { recursive: true });
+        const identity = ['--cluster-id=restored', `--member-id=${id}`, `--data-dir=${dataDirectory}`];
+        await command(checkout, ['restore', backup, peers, ...identity]);
+        start(id, old, ...successor);
+      }
+      const restored = new SextonClient({ endpoints: cluster.endpoints, requestTimeoutMs: 60_000 });
+      onTestFinished(() => restored.close());
+      await restored.resumePurges('cluster');
+      await restored.deleteStream({ name: 'refilled', gracePeriodMs: 0 });
+      await expect
+        .poll(async () => {
+          const ignore = (await restored.finishRecovery()).objections.map(({ name }) => name);
+          return (await restored.finishRecovery({ ignore })).outdated;
+        })
+        .toBe(false);
+
+      const guards = async () => {
+        const { purges, summary } = await restored.listPurgesPage();
+        const streams = purges.map(({ stream }) => [stream.name, stream.purgeAfterMs, stream.purge?.pause]);
+        return { streams, clusterPause: summary.clusterPause };
+      };
+      const before = await guards();
+      expect(before.streams).toHaveLength(4);
+      for (const id of IDS) {
+        await replace(id, PROGRAM, NO_WINDOW, ...successor);
+        expect(await guards()).toEqual(before);
+      }
+      await expect.poll(async () => (await restored.leaderStatus()).featureLevel).toBe(NEWEST_LEVEL);
+      expect(await guards()).toEqual(before);
+
+      const waitsOf = async (name: string) => {
+        const [purge] = (await restored.listPurgesPage({ tenant: '', name })).purges;
+        return purge?.stream.purge?.waitsFor.filter((wait) => wait.needsDecision).map(({ kind }) => kind);
+      };
+      await restored.pausePurges({ name: 'refilled' }, { reason: 'legal review' });
+      expect(await waitsOf('refilled')).toEqual(['DELETED_IN_RECOVERY', 'PAUSE', 'CLUSTER_PAUSE']);
+      await restored.resumePurges({ name: 'refilled' });
+      await restored.resumePurges('cluster');
+      for (const name of ['refilled', 'reviewed', 'worded']) expect(await waitsOf(name)).toEqual(['PAUSE']);
+      await restored.resumePurges({ name: 'refilled' });
+      await expect
+        .poll(async () => (await restored.getStream({ name: 'refilled' })).stream.state)
+        .toBe('PURGED');
+    });
 
     it('one member after the other, back again, and for good once the level has risen', async () => {
       const all = async (program: string, ...flags: string[]): Promise<void> => {

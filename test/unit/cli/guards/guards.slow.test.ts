@@ -59,7 +59,7 @@ describe('purge now', () => {
       ask: () => Promise.resolve('y'),
     });
     expect(stderr).toMatch(/purge now +web.*ends now instead.*purge now +test-a.*bucket without a session/s);
-    expect(stdout).toMatch(/waits for +the end of the pause of all purges.*\nname is free +now/);
+    expect(stdout).toMatch(/delay +all purges are paused.*\nname is free +now/);
     expect([status, graceEndOf('web'), graceEndOf('test-a')]).toEqual([
       0,
       expect.anything(),
@@ -97,12 +97,12 @@ describe('purge now', () => {
 
   it('says what only a person can lift before --wait waits', async () => {
     await sexton('purge pause --all');
-    expect((await sexton('purge now web --dry-run')).stdout).not.toMatch(/waits for +nothing/);
+    expect((await sexton('purge now web --dry-run')).stdout).toMatch(/^delay +all purges are paused/m);
     const { status, stderr } = await sexton('purge now web -y --wait 1s');
     expect([status, stderr]).toEqual([
       2,
       expect.stringMatching(
-        /waits for .*'sexton purge resume --all'.*but not purged yet.*: --endpoints \S+\n$/s,
+        /waits: .*'sexton purge resume --all'.*but not purged yet.*: --endpoints \S+\n$/s,
       ),
     ]);
   });
