@@ -1,14 +1,15 @@
-/** The procedures of docs/operating/upgrade.md, between the last release and this checkout. */
+/** The procedures of docs/operating/upgrade.md, by hand, between the last release and this checkout. */
 import assert from 'node:assert/strict';
 import { NEWEST_LEVEL } from '../../../../src/service/catalog/features.js';
 import { eventually } from '../eventually.js';
-import { adapt, blocks, inlineScript, lines, section, settingScript } from '../page.js';
+import { adapt, blocks, byHand, inlineScript, lines, section, settingScript } from '../page.js';
 import type { Version } from '../site.js';
 import { onEach, type Stage } from './stage.js';
 
 const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
-const CHECK = lines(inlineScript(TEXT), 'cluster', 'store');
-const BLOCKS = blocks(TEXT, 'save', 'roll');
+const BY_HAND = byHand('Upgrade');
+const CHECK = { ...lines(inlineScript(TEXT), 'cluster'), ...lines(inlineScript(BY_HAND), 'store') };
+const BLOCKS = { ...blocks(TEXT, 'save', 'apply'), ...blocks(BY_HAND, 'roll') };
 const ROLL = lines(BLOCKS.roll, 'restart', 'health');
 
 export function upgrade(stage: Stage): Promise<void> {
