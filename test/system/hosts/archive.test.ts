@@ -4,15 +4,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { ownArchive } from '../../../src/addons/cluster/archive/own-archive.js';
 import { quoted } from '../../../src/shared/text.js';
 import { AzureEndpoint } from '../../support/azure-endpoint.js';
 import { FakeParseable } from '../../support/parseable/fake-parseable.js';
 import { USER } from '../../support/parseable/parseable-model.js';
 import { eventually } from '../runbooks/eventually.js';
+import { builtProgram } from './archives.js';
 import type { Host } from './host.js';
 import { type Operator, STORE_KEYS } from './operator.js';
-import { RUN } from './places.js';
 import { startSite, STORE } from './site.js';
 
 const RARE_PACKAGES = [
@@ -138,7 +137,7 @@ it('runs everything from the archive', async () => {
   const [host] = hosts;
   expect(await host.run('find / -xdev -name node -o -name "libatomic*"')).toBe('');
 
-  const { path, id, version } = await ownArchive(RUN);
+  const { path, id, version } = await builtProgram();
   const copy = `ssh ${host.name} tar -xzf - -C /opt <"$0"`;
   expect(await operator.start('sh', ['-c', copy, path]).ran).toMatchObject({ code: 0, stderr: '' });
   await host.run(

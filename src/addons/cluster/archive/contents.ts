@@ -35,5 +35,5 @@ function packageList(packages: readonly Package[]): string {
     ({ target, manifest: { version, license } }) =>
       `${target} ${version}: ${typeof license === 'string' ? license : 'see its folder'}\n`,
   );
-  return `The folder of each package has its licence. dist/program/ contains copies of some of these packages.\n\n${lines.toSorted().join('')}`;
+  return `The texts of the licences are in the folders of the packages, as far as their authors supply them.\ndist/program/ contains copies of some of these packages.\n\n${lines.toSorted().join('')}`;
 }
