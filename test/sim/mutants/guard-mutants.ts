@@ -33,11 +33,15 @@ export const GUARD_MUTANTS: readonly Mutant[] = [
   mutant(
     'limited-principal-resumes-anything',
     "A limited principal pauses and resumes other tenants' purges.",
-    {
-      file: 'src/service/server/methods.ts',
-      find: 'target ? requireStream(principal, target) :',
-      replace: 'target ? undefined :',
-    },
+    // `streamOrCluster` runs while the module loads, before any switch is set, so its callers are edited.
+    ...['PausePurges', 'ResumePurges'].map((method) => {
+      const row = `${method}: {\n    permission: 'operate',\n    limits: `;
+      return {
+        file: 'src/service/server/methods.ts',
+        find: row,
+        replace: `${row}(principal, { target }) => target || requireWholeCluster(principal, ''), unused: `,
+      };
+    }),
   ),
   mutant('resumed-purge-names-a-pause', 'A purge that was resumed still shows a pause.', {
     file: 'src/service/catalog/purges/commands.ts',
