@@ -14,7 +14,7 @@ let isSameTurn = false;
 /** It is the same in each attempt, although a restore chooses another name and another backup. */
 function nameOf(line) {
   const step = line.replaceAll(/sexton-[0-9a-f]{6}-\d+/g, 'CLUSTER').replace(/^(the backup is) .*/, '$1');
-  counts.set(step, (counts.get(step) ?? 0) + 1);
+  counts.set(step, Number(counts.get(step) ?? 0) + 1);
   return `${step} (${counts.get(step)})`;
 }
 
