@@ -116,7 +116,10 @@ export class HistoryWorld {
     const kind = stage.random.pick(['leader dies', 'leader freezes'] as const);
     this.#count(kind);
     stage.note(kind);
-    if (kind === 'leader dies') return restart(leader);
+    if (kind === 'leader dies') {
+      restart(leader);
+      return;
+    }
     leader.pause();
     await stage.wait(stage.random.between(0, FREEZE_MS_MAX));
     leader.resume();
