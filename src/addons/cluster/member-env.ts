@@ -38,12 +38,18 @@ export function chosenOf(variables: Variables): Variables {
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !isGenerated(name)));
 }
 
+export function membersText(members: readonly ListedMember[]): string {
+  return members
+    .toSorted((a, b) => a.id - b.id)
+    .map(({ id, address }) => `${id}=${address}`)
+    .join(',');
+}
+
 export function memberEnv(chosen: Variables, place: Place): Variables {
-  const members = place.members.toSorted((a, b) => a.id - b.id);
   return {
     SEXTON_CLUSTER_ID: place.clusterId,
     SEXTON_MEMBER_ID: String(place.memberId),
-    SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
+    SEXTON_MEMBERS: membersText(place.members),
     SEXTON_DATA_DIR: place.dataDirectory,
     ...(place.joins && { SEXTON_JOIN: 'true' }),
     ...(place.takeOverFrom !== undefined && { [TAKE_OVER]: place.takeOverFrom }),

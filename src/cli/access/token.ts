@@ -37,7 +37,7 @@ Examples:
 
 const LIST_HELP = `
 It shows the file, which the nodes may not have yet. A principal without a token, a certificate or a JWT has no access.
-The id of a token is no secret; 'sexton token revoke' takes it.
+The id of a token is no secret; 'sexton token revoke ID' takes it.
 
 Examples:
   sexton token list
@@ -202,7 +202,13 @@ function accessFileOf(
   flags: { readonly accessFile: string | undefined; readonly cluster: string | undefined },
 ): string {
   const path = flags.accessFile ?? defaultAccessFile(flags.cluster, io.env);
-  if (path === undefined) throw invalidArgument('--access-file', 'is required without a cluster directory');
+  if (path === undefined)
+    throw invalidArgument(
+      '--access-file',
+      io.env['SEXTON_ENDPOINTS']
+        ? 'is required while SEXTON_ENDPOINTS is set, unless --cluster names a cluster directory'
+        : 'is required without a cluster directory',
+    );
   return path;
 }
 
@@ -211,7 +217,8 @@ function distributeAdvice({ env }: CliIo, path: string): string {
   if (!isClusterDirectory(directory) || resolve(path) !== resolve(directory, ACCESS_FILE))
     return DISTRIBUTE_ADVICE;
   const isUsual = directory === clusterDirectoryPath(env['SEXTON_CLUSTER'] || undefined, env);
-  return `The members know nothing of this change until you run:\n  sexton cluster apply${isUsual ? '' : ` --cluster ${shellWord(directory)}`}\n`;
+  const apply = isUsual ? 'sexton cluster apply' : `sexton cluster apply --cluster ${shellWord(directory)}`;
+  return `The members know nothing of this change until you run:\n  ${apply}\n`;
 }
 
 function read(field: string, path: string): string {

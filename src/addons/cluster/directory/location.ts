@@ -13,6 +13,7 @@ export const AUTHORITY_KEY_FILE = 'ca.key';
 export const ACCESS_FILE = 'access.json';
 export const ADMIN_TOKEN_FILE = 'admin.token';
 export const APPLIED_FILE = 'applied.json';
+export const BACKUPS_FOLDER = 'backups';
 
 /** `named`: the value of --cluster. Undefined: none is named, and the user has no home. */
 export function clusterDirectoryPath(named: string | undefined, env: NodeJS.ProcessEnv): string | undefined {

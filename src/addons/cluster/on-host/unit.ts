@@ -91,7 +91,8 @@ function settingsText(env: Variables): string {
 
 function filesFor(env: Variables): Files {
   const program = ownProgramDirectory();
-  const dropIn = `# 'sexton cluster apply' writes this file.\n[Service]\nExecStart=\nExecStart=${program}/bin/sexton serve\nWorkingDirectory=${program}\n`;
+  const launcher = join(program, 'bin', 'sexton');
+  const dropIn = `# 'sexton cluster apply' writes this file.\n[Service]\nExecStart=\nExecStart=${launcher} serve\nWorkingDirectory=${program}\n`;
   return new Map([
     [UNIT_FILE, readFileSync(join(program, 'deploy', 'systemd', UNIT), 'utf8')],
     [DROP_IN_FILE, dropIn],

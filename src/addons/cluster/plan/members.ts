@@ -131,20 +131,24 @@ export function placeIn(
   };
 }
 
+export function runsProgram(host: HostFacts, wanted: Wanted): boolean {
+  const { id } = programFor(host, wanted);
+  return (
+    host.program?.id === id && (host.process?.executable.startsWith(`${programDirectoryOf(id)}/`) ?? true)
+  );
+}
+
 /** What a restart would change: 'the program', and the names of settings. */
 export function pendingChanges(host: HostFacts, wanted: Wanted): readonly string[] {
   const { process, env = {} } = host;
-  const { id } = programFor(host, wanted);
   const chosen = wanted.chosenFor(host.name);
-  const hasProgram =
-    host.program?.id === id && (process?.executable.startsWith(`${programDirectoryOf(id)}/`) ?? true);
   // Somebody may have edited the file without a restart.
   const unread = Object.keys(chosen).filter(
     (name) =>
       process !== undefined && READ_BY_MEMBER.test(name) && process.environment[name] !== chosen[name],
   );
   return [
-    ...(hasProgram ? [] : ['the program']),
+    ...(runsProgram(host, wanted) ? [] : ['the program']),
     ...new Set([...differingNames(chosenOf(env), chosen), ...unread]),
   ];
 }

@@ -50,6 +50,12 @@ export function planRestore(facts: Facts, wanted: Wanted, backup: string | undef
         owners: expectedOwners(facts),
         needsStore: true,
       })),
+      // A mistyped name must not stop a cluster.
+      ...hosts
+        .slice(0, 1)
+        .flatMap(({ name }): Step[] =>
+          backup === undefined ? [] : [{ kind: 'verifyBackup', host: name, backup }],
+        ),
       ...hosts.map(({ name }): Step => ({ kind: 'stop', host: name })),
       { kind: 'restore', backup },
     ],

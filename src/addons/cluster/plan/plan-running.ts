@@ -9,6 +9,7 @@ import {
   memberAt,
   pendingChanges,
   placeIn,
+  runsProgram,
   takeOverIn,
 } from './members.js';
 import { programSteps } from './preparation.js';
@@ -65,7 +66,11 @@ export function planRunning(
     need.kind === 'join' && (isWhole || host.name === replacement?.joiner) ? need.steps : [],
   );
   const memberChanges = [...(replacement?.beforeJoin ?? []), ...joins, ...(replacement?.afterJoin ?? [])];
-  const starts = [...down.map(restartOf), ...memberChanges, ...rolled.map(restartOf)];
+  // Once the feature level has risen, that backup is the only way back.
+  const backup: Step[] = rolled.some(({ host }) => !runsProgram(host, wanted))
+    ? [{ kind: 'saveBackup' }]
+    : [];
+  const starts = [...down.map(restartOf), ...memberChanges, ...backup, ...rolled.map(restartOf)];
   const started = facts.hosts.filter(({ name }) =>
     starts.some((step) => step.kind === 'restart' && step.host === name),
   );

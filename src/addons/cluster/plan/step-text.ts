@@ -35,6 +35,10 @@ export function stepText(step: Step, program: string): string {
       return `set HOSTS to ${step.hosts.map(({ name }) => name).join(', ')}`;
     case 'stop':
       return `${step.host}: stop its member, and keep its data`;
+    case 'saveBackup':
+      return 'save a backup in the cluster directory, as the way back';
+    case 'verifyBackup':
+      return `${step.host}: check the backup ${step.backup}`;
     case 'restore':
       return `restore ${step.backup ?? "the best of the scheduled backups and the members' directories"} into new directories, and start all members`;
     case 'setFirstPolicy':

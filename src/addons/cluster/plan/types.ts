@@ -149,6 +149,8 @@ export type Step =
   | { readonly kind: 'removeMember'; readonly host: string; readonly memberId: number }
   | { readonly kind: 'writeHosts'; readonly hosts: readonly Host[] }
   | { readonly kind: 'stop'; readonly host: string }
+  | { readonly kind: 'saveBackup' }
+  | { readonly kind: 'verifyBackup'; readonly host: string; readonly backup: string }
   | { readonly kind: 'restore'; readonly backup: string | undefined }
   | { readonly kind: 'setFirstPolicy' };
 

@@ -9,11 +9,12 @@ import { SextonError } from '../../../shared/errors.js';
 import { EXIT_STATUS } from '../../../shared/fatal.js';
 import { counted, shellWord } from '../../../shared/text.js';
 import { tryDecode } from '../../../shared/try-decode.js';
+import { BACKUPS_FOLDER } from '../directory/location.js';
 import { ClusterFailure } from '../failure.js';
 import { readHostFacts } from '../hosts/facts.js';
 import { PREPARE_RESTORE, READ_BACKUP, WRITE_BACKUP } from '../hosts/scripts.js';
 import { RESTORE_DIRECTORY } from '../layout.js';
-import { memberEnv } from '../member-env.js';
+import { membersText } from '../member-env.js';
 import type { CommandResult } from '../on-host/protocol.js';
 import { neverAgainText, restoredCluster, unlistedAddresses } from '../plan/plan-restore.js';
 import { foundingPlaces } from '../plan/plan-start.js';
@@ -23,8 +24,6 @@ import { askHost } from './host-calls.js';
 import { callFailure, withAdmin } from './leader-view.js';
 import { check, startTogether } from './member-steps.js';
 
-/** In the cluster directory: the backups that the last restore has saved from data directories. */
-const SAVED_FOLDER = 'backups';
 const GIVEN_FILE = 'given.backup';
 const UNREADABLE_DIRECTORY: readonly (number | null)[] = [
   EXIT_STATUS.STORAGE_DAMAGED,
@@ -82,7 +81,7 @@ export async function restore(context: Context, named: string | undefined): Prom
     [...places].map(async ([host, place]) => {
       say(`${host}: restore member ${place.memberId} of ${clusterId} into ${place.dataDirectory}`);
       if (file !== undefined && host !== first) await send(context, host, file);
-      const members = memberEnv({}, place)['SEXTON_MEMBERS'] ?? '';
+      const members = membersText(place.members);
       const identity = [
         '--cluster-id',
         clusterId,
@@ -109,6 +108,27 @@ export async function restore(context: Context, named: string | undefined): Prom
   await startTogether(context, places);
 }
 
+/** It runs before any member is stopped. `named`: the value of --backup. */
+export async function verifyNamed(context: Context, host: string, named: string): Promise<void> {
+  const [file] = givenFile(named);
+  await context.ssh.run(host, { text: PREPARE_RESTORE });
+  if (file !== undefined) await send(context, host, file);
+  const { status, stderr } = await sexton(
+    context,
+    host,
+    'backup',
+    'verify',
+    '--',
+    file === undefined ? named : pathOnHost(file),
+  );
+  if (status === 0) return;
+  const kind =
+    file === undefined
+      ? `${named} is no file on this machine, and ${host} cannot read it`
+      : `${named} is not an intact backup`;
+  throw new ClusterFailure(`${kind}, so no member was stopped: ${stderr.split('\n', 1)[0]}`);
+}
+
 function pathOnHost({ name }: LocalBackup): string {
   return `${RESTORE_DIRECTORY}/${name}`;
 }
@@ -129,7 +149,7 @@ async function saveDirectories(
   context: Context,
   hosts: readonly HostFacts[],
 ): Promise<readonly LocalBackup[]> {
-  mkdirSync(join(context.directory.path, SAVED_FOLDER), { recursive: true });
+  mkdirSync(join(context.directory.path, BACKUPS_FOLDER), { recursive: true });
   const saveAll = async ({ name, directories }: HostFacts, at: number): Promise<LocalBackup[]> => {
     const saved = [];
     for (const [number, each] of directories.filter(({ isInitialized }) => isInitialized).entries())
@@ -147,7 +167,7 @@ async function saveDirectory(
   name: string,
 ): Promise<LocalBackup | undefined> {
   const { ssh, directory, say } = context;
-  const file = { path: join(directory.path, SAVED_FOLDER, name), name };
+  const file = { path: join(directory.path, BACKUPS_FOLDER, name), name };
   say(`${host}: save a backup from ${path}`);
   const { status, stderr } = await sexton(
     context,

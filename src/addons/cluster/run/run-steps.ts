@@ -1,11 +1,15 @@
 /** Carries out the steps of a plan. Each can be repeated, so the command can be interrupted anywhere. */
-import { createReadStream } from 'node:fs';
+import { createReadStream, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeBackup } from '../../../service/backup/backup-file.js';
+import { BackupDirectory } from '../../../service/backup/backup-place.js';
+import { BackupVerifier } from '../../../service/backup/backup-verifier.js';
 import { allInOrder } from '../../../shared/all-in-order.js';
 import { assert } from '../../../shared/assert.js';
 import { SextonError } from '../../../shared/errors.js';
 import { DAY_MS, MINUTE_MS } from '../../../shared/time-units.js';
 import { appliedText, readApplied, writeInDirectory } from '../directory/cluster-directory.js';
-import { APPLIED_FILE, SETTINGS_FILE } from '../directory/location.js';
+import { APPLIED_FILE, BACKUPS_FOLDER, SETTINGS_FILE } from '../directory/location.js';
 import { withHosts } from '../directory/settings.js';
 import { ClusterFailure } from '../failure.js';
 import { addressOf } from '../host.js';
@@ -16,7 +20,7 @@ import { stepText } from '../plan/step-text.js';
 import type { Step } from '../plan/types.js';
 import { archiveFor, type Context } from './context.js';
 import { check, leaderNow, restart, startTogether, updateMemberList, withCluster } from './member-steps.js';
-import { restore } from './restore-steps.js';
+import { restore, verifyNamed } from './restore-steps.js';
 
 const FIRST_POLICY = { defaultGracePeriodMs: 7 * DAY_MS, minGracePeriodMs: DAY_MS, purgesPerHourMax: 20 };
 const PROMOTION_MS_MAX = 10 * MINUTE_MS;
@@ -105,6 +109,10 @@ async function run(context: Context, step: Step): Promise<unknown> {
       return undefined;
     case 'stop':
       return ssh.run(step.host, { text: STOP_MEMBER });
+    case 'saveBackup':
+      return saveBackup(context);
+    case 'verifyBackup':
+      return verifyNamed(context, step.host, step.backup);
     case 'restore':
       return restore(context, step.backup);
     case 'setFirstPolicy':
@@ -134,6 +142,18 @@ async function sendFiles(
     return `${name} ${Buffer.from(text).toString('base64')}\n`;
   });
   await ssh.run(host, { text: WRITE_FILES, input: `${lines.join('')}end\n` });
+}
+
+async function saveBackup(context: Context): Promise<void> {
+  const { directory, facts, say, signal } = context;
+  const name = `before-upgrade-${new Date(facts.nowMs).toISOString().replace(/[-:]|\.\d+/g, '')}.backup`;
+  const folder = join(directory.path, BACKUPS_FOLDER);
+  mkdirSync(folder, { recursive: true });
+  await withCluster(context, (client) => {
+    const bytes = encodeBackup(client.backup({ signal }), new BackupVerifier({ mayBeNewer: true }));
+    return new BackupDirectory(folder).save(name, bytes, signal);
+  });
+  say(`the backup is ${join(folder, name)}`);
 }
 
 /** A cluster that was restored into a new directory keeps the policy of its backup. */

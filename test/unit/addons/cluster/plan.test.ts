@@ -85,7 +85,7 @@ describe('apply', () => {
     [
       'a new program',
       (w) => (w.wanted.programs = [NEWER]),
-      'installProgram a b c; check a b c; restart b c a',
+      'installProgram a b c; check a b c; saveBackup; restart b c a',
     ],
     ['a revoked token', (w) => w.revokeBob(), 'sendFiles a b c'],
     [
@@ -235,7 +235,7 @@ describe('apply', () => {
     [
       '--downgrade',
       (w) => ((w.host('b').program = NEWER), (w.wanted.downgrades = true)),
-      'check b; restart b',
+      'check b; saveBackup; restart b',
     ],
     ['a wiped disk', (w) => w.wipe('c').changeSetting(), 'LEFT: sexton cluster replace c'],
     ['a damaged disk', (w) => (w.stop('c'), (w.host('c').exitStatus = 80)), 'LEFT: sexton cluster replace c'],
@@ -260,7 +260,11 @@ describe('apply', () => {
       (w) => (w.host('b').directories = [directory('logs-1', 2), directory('logs-2', 2)]),
       /^REFUSED: the cluster logs-1 runs, although/,
     ],
-    ['a cluster that was set up by hand', setUpByHand, 'installProgram a b c; check a b c; restart b c a'],
+    [
+      'a cluster that was set up by hand',
+      setUpByHand,
+      'installProgram a b c; check a b c; saveBackup; restart b c a',
+    ],
     [
       'a release before 3.0.0',
       (w) => (setUpByHand(w), (w.leader!.featureLevelMax = 45)),
@@ -453,6 +457,7 @@ describe('replace', () => {
 
 describe('restore', () => {
   const RESTORES = 'check a b c; stop a b c; restore; look again';
+  const RESTORES_NAMED = RESTORES.replace('stop', 'verifyBackup a; stop');
 
   it.each<[...Row, backup?: string]>([
     ['three wiped disks', (w) => w.wipe('a', 'b', 'c'), RESTORES],
@@ -469,14 +474,14 @@ describe('restore', () => {
     ['a running cluster', () => undefined, ''],
     ['a running cluster, with --backup', () => undefined, '', 'x.backup'],
     ['a cluster that was just restored', (w) => (w.leader!.isOutdated = true), ''],
-    ['the same, with a newer backup', (w) => (w.leader!.isOutdated = true), RESTORES, 'x.backup'],
+    ['the same, with a newer backup', (w) => (w.leader!.isOutdated = true), RESTORES_NAMED, 'x.backup'],
     ['a cluster behind a firewall', hideMembers, 'LEFT: sexton doctor', 'x.backup'],
     [
       'a cluster that is only stopped',
       (w) => w.stop('a', 'b', 'c'),
       /^REFUSED: most members.*NEXT: sexton cluster apply$/,
     ],
-    ['the same, with --backup', (w) => w.stop('a', 'b', 'c'), RESTORES, 'x.backup'],
+    ['the same, with --backup', (w) => w.stop('a', 'b', 'c'), RESTORES_NAMED, 'x.backup'],
     [
       'a host that is down',
       (w) => w.wipe('b').powerOff('c'),
