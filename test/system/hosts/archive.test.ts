@@ -27,6 +27,21 @@ const MEMBER = {
   SEXTON_HTTP_LISTEN: '127.0.0.1:7411',
 };
 
+async function hostWithArchive(name: string): Promise<{ operator: Operator; host: Host }> {
+  const { operator, hosts } = await startSite(name, 1);
+  const [host] = hosts;
+  expect(await host.run('find / -xdev -name node -o -name "libatomic*"')).toBe('');
+  const copy = `ssh ${host.name} tar -xzf - -C /opt <"$0"`;
+  expect(await operator.start('sh', ['-c', copy, (await builtProgram()).path]).ran).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
+  await host.run(
+    'ln -s /opt/sexton/bin/sexton /usr/local/bin/; useradd --system sexton; mkdir /etc/sexton; chown sexton: /var/lib/sexton',
+  );
+  return { operator, host };
+}
+
 /** Makes a server on this machine's loopback reachable at the same port of the host's. */
 async function forward(operator: Operator, host: Host, url: string): Promise<void> {
   const { port } = new URL(url);
@@ -57,7 +72,8 @@ function get(host: Host, port: number, path: string): Promise<string> {
   return host.run(`/opt/sexton/bin/node -e ${quoted(script)}`);
 }
 
-async function expectMemberOnS3(operator: Operator, host: Host): Promise<void> {
+it('runs a member on S3, with its page, pretty logs and tracing', async () => {
+  const { operator, host } = await hostWithArchive('s3');
   let spans = '';
   const collector = createServer((request, response) => {
     void buffer(request).then((body) => {
@@ -72,7 +88,7 @@ async function expectMemberOnS3(operator: Operator, host: Host): Promise<void> {
   await startUnit(host, 'sexton', '/etc/sexton/sexton.env', {
     ...MEMBER,
     ...STORE_KEYS,
-    SEXTON_DATA_DIR: '/var/lib/sexton/s3',
+    SEXTON_DATA_DIR: '/var/lib/sexton',
     SEXTON_OBJECT_STORE: STORE,
     SEXTON_LOG_FORMAT: 'pretty',
     OTEL_EXPORTER_OTLP_ENDPOINT: collectorUrl,
@@ -81,11 +97,11 @@ async function expectMemberOnS3(operator: Operator, host: Host): Promise<void> {
   expect(await host.run('journalctl --output=cat --unit=sexton')).toMatch(/^\S.* INFO\b.* tracing/m);
   expect(await get(host, 7411, '/')).toContain('<html');
   await expect.poll(() => spans).toContain('CreateStream');
-  await host.run('systemctl stop sexton');
-}
+});
 
 /** Only the parser's process can call a file corrupt. */
-async function expectScanOnAzure(operator: Operator, host: Host): Promise<void> {
+it('scans a container on Azure', async () => {
+  const { operator, host } = await hostWithArchive('azure');
   const azure = new AzureEndpoint();
   onTestFinished(() => azure.close());
   const variables = await azure.start();
@@ -93,16 +109,16 @@ async function expectScanOnAzure(operator: Operator, host: Host): Promise<void> 
   await startUnit(host, 'sexton', '/etc/sexton/sexton.env', {
     ...MEMBER,
     ...variables,
-    SEXTON_DATA_DIR: '/var/lib/sexton/azure',
+    SEXTON_DATA_DIR: '/var/lib/sexton',
     SEXTON_BACKUP_TO: 'off',
   });
-  await host.run('sexton stream create web');
+  await host.run('sexton stream create web --prefix web/');
   azure.put('web/.stream/.stream.json', '{ not JSON', Date.parse('2020-01-01'));
   expect(await host.run('sexton usage web --scan || true')).toContain('CORRUPT_METADATA');
-  await host.run('systemctl stop sexton');
-}
+});
 
-async function expectParseableRun(operator: Operator, host: Host): Promise<void> {
+it('runs beside Parseable', async () => {
+  const { operator, host } = await hostWithArchive('parseable');
   const parseable = await FakeParseable.start('Standalone');
   onTestFinished(() => parseable.stop());
   await forward(operator, host, parseable.url);
@@ -115,11 +131,12 @@ async function expectParseableRun(operator: Operator, host: Host): Promise<void>
     P_PASSWORD: USER.password,
   });
   await eventually(() => get(host, 8080, '/sexton/readyz'), 60_000);
-  await host.run('systemctl stop sexton-parseable-run');
-}
+  expect(await host.run('sexton policy get')).toContain('7d');
+});
 
 /** systemd signals the main process, so that must be the member itself. */
-async function expectLauncherToBecomeMember(host: Host): Promise<void> {
+it('has a launcher that becomes the member', async () => {
+  const { host } = await hostWithArchive('launcher');
   const settings = Object.entries(MEMBER).map(([name, value]) => `--setenv=${name}=${value}`);
   await host.run(
     `mkdir /tmp/bucket; systemd-run --unit=launched ${settings.join(' ')} sexton serve --data-dir /tmp/data --object-store local:/tmp/bucket`,
@@ -129,34 +146,20 @@ async function expectLauncherToBecomeMember(host: Host): Promise<void> {
   expect(main).toMatch(
     /^\/opt\/sexton\/lib\/node\0--no-memory-reducer\0.*\0NODE_OPTIONS=--max-semi-space-size=16/s,
   );
-  await host.run('systemctl stop launched');
-}
+});
 
-it('runs everything from the archive', async () => {
-  const { operator, hosts } = await startSite('archive', 1);
-  const [host] = hosts;
-  expect(await host.run('find / -xdev -name node -o -name "libatomic*"')).toBe('');
-
-  const { path, id, version } = await builtProgram();
-  const copy = `ssh ${host.name} tar -xzf - -C /opt <"$0"`;
-  expect(await operator.start('sh', ['-c', copy, path]).ran).toMatchObject({ code: 0, stderr: '' });
-  await host.run(
-    'ln -s /opt/sexton/bin/sexton /usr/local/bin/; useradd --system sexton; mkdir /etc/sexton; chown sexton: /var/lib/sexton',
-  );
-  expect(await host.run('sexton --version')).toBe(`${version}\n`);
-
-  // These are loaded only with rare settings.
+it('runs the demo, and finds the packages of rare settings', async () => {
+  const { host } = await hostWithArchive('demo');
+  expect(await host.run('sexton --version')).toBe(`${(await builtProgram()).version}\n`);
+  await host.run('sexton demo --objects 2000');
   const imports = RARE_PACKAGES.map((name) => `await import('${name}');`).join('');
   await host.run(`cd /opt/sexton; bin/node -e ${quoted(imports)}`);
+});
 
-  await expectMemberOnS3(operator, host);
-  await expectScanOnAzure(operator, host);
-  await expectParseableRun(operator, host);
-  await expectLauncherToBecomeMember(host);
-  await host.run('sexton demo --objects 2000');
-
+it('makes certificates, and the same archive again', async () => {
+  const { host } = await hostWithArchive('again');
   await host.run(`sexton cluster init sexton-1 sexton-2 sexton-3 --object-store ${quoted(STORE)}`);
   const again = `const { ownArchive } = await import('/opt/sexton/dist/addons/cluster/archive/own-archive.js');
     console.log((await ownArchive('/tmp/again')).id);`;
-  expect(await host.run(`/opt/sexton/bin/node -e ${quoted(again)}`)).toBe(`${id}\n`);
+  expect(await host.run(`/opt/sexton/bin/node -e ${quoted(again)}`)).toBe(`${(await builtProgram()).id}\n`);
 });

@@ -48,7 +48,7 @@ async function runTests(): Promise<number> {
     const config = join(import.meta.dirname, 'vitest.config.ts');
     const vitest = [join(ROOT, 'node_modules/.bin/vitest'), 'run', '--config', config, '--root', ROOT];
     const inside = ['sh', join(import.meta.dirname, 'network.sh'), RUN, ...vitest, ...process.argv.slice(2)];
-    const env = { ...process.env, SEXTON_TEST_CGROUP: cgroup };
+    const env = { ...process.env, SEXTON_TEST_CGROUP: cgroup, SEXTON_TEST_RUN: RUN };
     const tests = spawn('unshare', [...NAMESPACES, ...inside], { stdio: 'inherit', env });
     for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => tests.kill('SIGKILL'));
     await once(tests, 'exit');

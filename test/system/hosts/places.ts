@@ -4,4 +4,5 @@ import { join } from 'node:path';
 export const ROOT = join(import.meta.dirname, '..', '..', '..');
 /** What later runs use again. */
 export const CACHE = join(ROOT, '.tmp', 'hosts');
-export const RUN = join(CACHE, 'run');
+/** Each run has its own folder. main.ts passes it on to the tests. */
+export const RUN = process.env['SEXTON_TEST_RUN'] ?? join(CACHE, `run-${process.pid}`);
