@@ -1,5 +1,5 @@
 /** Reads and writes `settings.env` and the files `HOST.env` of a cluster directory. No message quotes a value. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseVariables } from '../../../shared/env-file.js';
 import { invalidArgument } from '../../../shared/errors.js';
@@ -29,6 +29,14 @@ export interface Settings {
 
 export function hostFileOf(host: string): string {
   return `${host}.env`;
+}
+
+/** A mistyped name would lose the settings in the file without a word. */
+export function unusedFileNotes(directory: string, hosts: readonly Host[]): readonly string[] {
+  const used = [SETTINGS_FILE, ...hosts.map(({ name }) => hostFileOf(name))];
+  return readdirSync(directory)
+    .filter((name) => name.endsWith('.env') && !used.includes(name))
+    .map((name) => `${name} is not used, because HOSTS has no host of that name.`);
 }
 
 /** Throws INVALID_ARGUMENT. */

@@ -67,12 +67,12 @@ export function refuseOtherMembers(facts: Facts, leader: LeaderView, wanted: Wan
   const unlisted = leader.members.find((member) => !names.some((name) => memberAt(leader, name) === member));
   if (unlisted === undefined) return;
   const host = hostOf(unlisted.address);
-  const newcomer =
-    wanted.hosts.find(({ name }) => memberAt(leader, name)?.isVoter !== true) ?? wanted.hosts.at(-1);
+  const newcomer = wanted.hosts.find(({ name }) => memberAt(leader, name)?.isVoter !== true)?.name;
   throw refusal(
     `member ${unlisted.id} at ${unlisted.address} is not in HOSTS, and only a person removes a member. If you have taken it out by mistake, put it back. ` +
       `If this directory is stale, run 'sexton cluster init --from ${host}'. ` +
-      `To give its place to ${newcomer?.name}, run 'sexton cluster replace ${host} ${newcomer?.name}'. ` +
-      `To have fewer members, run 'sexton member remove ${unlisted.id}'`,
+      (newcomer === undefined
+        ? `To remove it for good, run 'sexton member remove ${unlisted.id}'`
+        : `To give its place to ${newcomer}, run 'sexton cluster replace ${host} ${newcomer}'`),
   );
 }

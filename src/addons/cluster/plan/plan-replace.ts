@@ -100,6 +100,13 @@ function byOtherHost(
   leaving: HostFacts | undefined,
 ): Decision {
   const member = memberAt(leader, old);
+  // An interrupted replacement leaves one voter too many, which is usually an even number.
+  const voterCount = leader.members.filter(({ isVoter }) => isVoter).length;
+  if (member?.isVoter === true && memberAt(leader, name)?.isVoter === true && voterCount % 2 === 1)
+    throw refusal(
+      `${name} has a member already, so only ${voterCount - 1} would be left. Name a new machine. ` +
+        `If you want fewer members, take ${old} out of HOSTS, and run 'sexton member remove ${member.id}'`,
+    );
   const removal: Step[] =
     member === undefined ? [] : [{ kind: 'removeMember', host: old, memberId: member.id }];
   const isOurs = leaving?.env !== undefined && !isOfOtherCluster(leaving, wanted);

@@ -11,6 +11,7 @@ import {
   writeInDirectory,
 } from '../directory/cluster-directory.js';
 import { APPLIED_FILE } from '../directory/location.js';
+import { unusedFileNotes } from '../directory/settings.js';
 import { ClusterFailure, refusal } from '../failure.js';
 import type { Host } from '../host.js';
 import { readHostFacts, tokenIdsOf } from '../hosts/facts.js';
@@ -73,7 +74,8 @@ export async function runClusterCommand(job: Job, options: CommandOptions): Prom
   for (let round = 1; ; round++) {
     const texts = plan.steps.map((step) => describeStep(context, step));
     const later = plan.looksAgain ? ['look at the cluster again, and do what is left'] : [];
-    const notes = [...(round === 1 ? programs.notes : []), ...plan.notes];
+    const firstNotes = [...programs.notes, ...unusedFileNotes(options.directory, context.wanted.hosts)];
+    const notes = [...(round === 1 ? firstNotes : []), ...plan.notes];
     const isAsked = plan.steps.some(needsConsent);
     // The progress shows the steps of a later round.
     options.show(round === 1 || isAsked ? [...texts, ...later] : [], notes);

@@ -429,6 +429,19 @@ describe('replace', () => {
     expect(outcomeOf(() => apply(world))).toContain("'sexton cluster replace c d'");
   });
 
+  it('does not shrink a cluster of three, but finishes a replacement that has four voters', () => {
+    const world = new World();
+    world.newMachine('d', 'c');
+    const outcome = (name: string) =>
+      outcomeOf(() =>
+        planReplace(world.facts, world.wanted, { old: 'c', successor: { name, user: undefined } }, undefined),
+      );
+    expect(outcome('b')).toMatch(/^REFUSED: b has a member already/);
+    world.members.push({ ...world.member('a'), id: 4, address: 'd:7401', directoryId: 'logs-1/4' });
+    world.host('d').directories = [directory('logs-1', 4)];
+    expect(outcome('d')).toContain('removeMember c');
+  });
+
   it('keeps the old member while its successor has lost its disk', () => {
     const world = new World();
     world.newMachine('d', 'c');
