@@ -90,10 +90,7 @@ function ownPurgeSection(details, status) {
           ? 'The name has been created again. This stream can return only after the new one is deleted.'
           : command(stream.undeleteCommand, 'command'),
       ],
-      commands.size > 0 && [
-        'To continue',
-        [...commands].map((text) => h('div', {}, command(text, 'command'))),
-      ],
+      commands.size > 0 && ['To purge', [...commands].map((text) => h('div', {}, command(text, 'command')))],
     ]),
   );
 }
