@@ -51,6 +51,11 @@ export function shellWord(text: string): string {
   return /^[\w@%+:,./-][\w@%+:,./=-]*$/.test(text) ? text : quoted(text);
 }
 
+/** A command within a message. Quotes of its own would look like its end, so it then gets backticks. */
+export function inQuotes(command: string): string {
+  return command.includes("'") ? `\`${command}\`` : `'${command}'`;
+}
+
 export function qualifiedName(stream: {
   readonly tenant?: string | undefined;
   readonly name: string;
@@ -82,4 +87,15 @@ export function joinNotes(notes: readonly (string | undefined)[]): string | unde
 
 export function counted(value: number, one: string, many = `${one}s`): string {
   return `${value.toLocaleString('en-US')} ${value === 1 ? one : many}`;
+}
+
+export function byteSize(value: number): string {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
+  let scaled = value;
+  let unit = 0;
+  while (scaled >= 1024 && unit < units.length - 1) {
+    scaled /= 1024;
+    unit++;
+  }
+  return `${unit === 0 ? scaled : scaled.toFixed(1)} ${units[unit] ?? ''}`;
 }

@@ -55,6 +55,8 @@ accessSecret: ''
 # An existing Secret whose key `url` has the URL to which alarms are posted, such as an incoming webhook of Slack or Mattermost.
 # A changed Secret needs no restart. Empty: no webhook.
 alarmWebhookSecret: ''
+# The same for notices of deletes. It may name the same Secret.
+noticeWebhookSecret: ''
 
 # The policy of a cluster that has none. A Job sets it after `helm install`, which waits for that. The chart never changes
 # an existing policy: use `sexton policy set`. Write the values as strings.

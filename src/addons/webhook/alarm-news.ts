@@ -2,9 +2,11 @@
  * Decides what the webhook has to say. There is no queue: the news is the difference between the alarms and what the receiver has
  * accepted, so a storm and a long outage of the receiver both end in one message. Pure: the monotonic time is an argument.
  */
-import type { AlarmSubject, AlarmView } from '../../service/node/api/alarm.js';
-import { describeAlarm, NO_LEADER, OVERDUE_FOUND_AFTER_MS } from '../../shared/vocabulary/alarm-table.js';
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import type { AlarmSubject } from '../../service/node/api/alarm.js';
+import { OVERDUE_FOUND_AFTER_MS } from '../../shared/vocabulary/alarm-table.js';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
+import { describeFault, type Fault, faultsIn, keyOf, type Observation } from './faults.js';
+import { Recurrences } from './recurrences.js';
 
 /** News waits this long for the other alarms of the same incident. */
 const GATHER_MS = 15 * SECOND_MS;
@@ -12,47 +14,45 @@ const GATHER_MS = 15 * SECOND_MS;
 const JOINS_AFTER_MS = MINUTE_MS;
 /** An alarm that returns within this time has not ended. */
 const ENDED_AFTER_MS = MINUTE_MS;
+/** The same for one that comes and goes. */
+const RECURRING_ENDED_AFTER_MS = 10 * MINUTE_MS;
 const REMIND_EVERY_MS = DAY_MS;
+/** Another leader may have posted the end of an alarm that is back now, so a member that leads again reminds sooner. */
+const REMIND_AFTER_ELECTION_MS = 30 * MINUTE_MS;
+/** A follower keeps the alarms that it saw as the leader for this long, in case it leads again. */
+const FOLLOWER_KEEPS_MS = HOUR_MS;
+/** Of one alarm, whose recurrences are counted. */
+const COUNTED_SUBJECTS_MAX = 100;
 const NO_SUBJECTS: ReadonlySet<AlarmSubject> = new Set();
 
-/** What a member knows at one moment. */
-export type Observation =
-  | { readonly role: 'leader'; readonly term: number; readonly alarms: readonly AlarmView[] }
-  | { readonly role: 'follower' | 'leaderless' };
-
-export interface NewsItem {
-  readonly kind: string;
-  /** Undefined: the whole cluster. */
-  readonly memberId: number | undefined;
+export interface NewsItem extends Pick<Fault, 'kind' | 'memberId' | 'causes'> {
   readonly state: 'raised' | 'lasting' | 'ended';
-  /** The last messages of the alarms that have this kind and member. */
-  readonly causes: readonly string[];
+  /** It comes and goes, and may be absent at this moment. */
+  readonly recurs?: boolean;
 }
 
-interface Found extends Omit<NewsItem, 'state'> {
-  /** An alarm that names none is one subject itself, known by its position. */
-  readonly subjects: ReadonlySet<AlarmSubject>;
-}
-
-interface Tracked extends Found {
-  /** When it began. After a post: when it got a further subject, and undefined until then. */
-  readonly sinceMs: number | undefined;
-  /** The subjects of its last post that it still has. */
+interface Tracked extends Fault {
+  /** For how long this member has seen it. After a post: with a further subject, and undefined until then. */
+  readonly lastedMs: number | undefined;
+  /** The subjects of its posts that it still has, or that come and go. */
   readonly postedSubjects: ReadonlySet<AlarmSubject>;
+  /** At the last observation. unknown: the member did not lead, or needs more time to find the alarm again. */
+  readonly presence: 'seen' | 'gone' | 'unknown';
+  readonly seenMs: number;
   readonly endsAtMs: number;
+  readonly recurs: boolean;
   /** waiting: it has not lasted yet. due: it has, and is posted even if it ends first. */
   readonly stage: 'waiting' | 'due' | 'posted';
 }
 
-const keyOf = ({ kind, memberId }: Pick<Found, 'kind' | 'memberId'>): string => `${kind} ${memberId}`;
-
 export class AlarmNews {
   readonly #memberId: number;
   readonly #tracked = new Map<string, Tracked>();
-  /** Of the last observation. Undefined: this member did not lead. */
-  #term: number | undefined;
+  readonly #recurrences = new Recurrences();
+  #before: Observation | undefined;
   #newsSinceMs: number | undefined;
   #postedMs = -Infinity;
+  #remindAfterMs = REMIND_EVERY_MS;
 
   constructor(memberId: number) {
     this.#memberId = memberId;
@@ -60,30 +60,27 @@ export class AlarmNews {
 
   /** Returns the items of the message that is due now, with the alarms that last. Empty: there is nothing to say. */
   observe(seen: Observation, nowMs: number): readonly NewsItem[] {
-    const term = seen.role === 'leader' ? seen.term : undefined;
-    this.#track(this.#foundIn(seen), seen.role, term === undefined || term !== this.#term, nowMs);
-    this.#term = term;
+    this.#track(seen, nowMs);
     // Only a leader knows whether the alarms of the cluster last.
     const known = [...this.#tracked.values()].filter(
-      ({ kind }) => seen.role === 'leader' || kind === NO_LEADER.kind,
+      ({ kind, presence }) => presence !== 'unknown' && (seen.role === 'leader' || kind === 'NO_LEADER'),
     );
     // An alarm that has not lasted yet joins a new one, so that it needs no message of its own a little later.
     const hasRaised = known.some(({ stage }) => stage === 'due');
     const items = known
-      .filter(
-        ({ stage, sinceMs = nowMs }) =>
-          stage !== 'waiting' || (hasRaised && nowMs - sinceMs >= JOINS_AFTER_MS),
-      )
-      .map(({ kind, memberId, causes, stage, endsAtMs }): NewsItem => {
+      .filter(({ stage, lastedMs = 0 }) => stage !== 'waiting' || (hasRaised && lastedMs >= JOINS_AFTER_MS))
+      .map(({ kind, memberId, causes, stage, endsAtMs, recurs }): NewsItem => {
         const state = nowMs >= endsAtMs ? 'ended' : stage === 'posted' ? 'lasting' : 'raised';
-        return { kind, memberId, causes, state };
+        return { kind, memberId, causes, state, recurs };
       });
     if (items.every(({ state }) => state === 'lasting')) {
-      this.#newsSinceMs = undefined;
-      return nowMs - this.#postedMs >= REMIND_EVERY_MS ? items : [];
+      // News that an election has interrupted keeps its time, because the next term may be short too.
+      if (!this.#tracked.values().some(({ stage }) => stage === 'due')) this.#newsSinceMs = undefined;
+      return nowMs - this.#postedMs >= this.#remindAfterMs ? items : [];
     }
     this.#newsSinceMs ??= nowMs;
-    return nowMs - this.#newsSinceMs >= GATHER_MS ? items : [];
+    const cannotWait = known.some(({ stage, hasLasted }) => stage === 'due' && hasLasted === true);
+    return cannotWait || nowMs - this.#newsSinceMs >= GATHER_MS ? items : [];
   }
 
   /** `items`: the result of the last {@link observe}. */
@@ -96,68 +93,79 @@ export class AlarmNews {
         this.#tracked.set(key, {
           ...tracked,
           stage: 'posted',
-          postedSubjects: tracked.subjects,
-          sinceMs: undefined,
+          postedSubjects: tracked.postedSubjects.union(tracked.subjects),
+          lastedMs: undefined,
         });
     }
     this.#newsSinceMs = undefined;
     this.#postedMs = nowMs;
+    this.#remindAfterMs = REMIND_EVERY_MS;
   }
 
-  #foundIn(seen: Observation): ReadonlyMap<string, Found> {
-    if (seen.role === 'leader') {
-      const serious = seen.alarms.filter(({ kind }) => describeAlarm(kind).severity !== 'info');
-      const found = new Map<string, Found>();
-      for (const { kind, memberId, message, subjects } of serious) {
-        const key = keyOf({ kind, memberId });
-        const { causes = [], subjects: others = [] } = found.get(key) ?? {};
-        const all = new Set([...others, ...(subjects ?? [`cause ${causes.length}`])]);
-        found.set(key, { kind, memberId, causes: [...causes, message], subjects: all });
-      }
-      return found;
-    }
-    if (seen.role === 'follower') return new Map();
-    const memberId = this.#memberId;
-    const cause = `member ${memberId} knows no leader: most members are down, or it cannot reach them. Start the missing members, or check the network`;
-    const alarm = { kind: NO_LEADER.kind, memberId, causes: [cause], subjects: NO_SUBJECTS };
-    return new Map([[keyOf(alarm), alarm]]);
-  }
-
-  /** `mayMissAlarms`: the member does not lead, or has just begun to, and needs time to find the alarms of the cluster again. */
-  #track(
-    found: ReadonlyMap<string, Found>,
-    role: Observation['role'],
-    mayMissAlarms: boolean,
-    nowMs: number,
-  ): void {
+  #track(seen: Observation, nowMs: number): void {
+    const before = this.#before;
+    this.#before = seen;
+    this.#recurrences.expire(nowMs);
+    if (seen.role === 'follower') this.#remindAfterMs = REMIND_AFTER_ELECTION_MS;
+    const found = new Map(faultsIn(seen, before, this.#memberId).map((fault) => [keyOf(fault), fault]));
+    const isSettledLeader = seen.role === 'leader' && before?.role === 'leader' && seen.term === before.term;
     for (const [key, tracked] of this.#tracked) {
       if (found.has(key)) continue;
-      const isOfCluster = tracked.kind !== NO_LEADER.kind;
-      // Another leader finds the alarms of the cluster itself.
-      if (tracked.stage === 'waiting' || (isOfCluster && role === 'follower')) this.#tracked.delete(key);
-      else if (isOfCluster && mayMissAlarms && nowMs < tracked.endsAtMs)
-        this.#tracked.set(key, { ...tracked, endsAtMs: nowMs + OVERDUE_FOUND_AFTER_MS });
+      const isOfCluster = tracked.kind !== 'NO_LEADER';
+      const keptUntilMs = tracked.isEvent === true ? tracked.endsAtMs : tracked.seenMs + FOLLOWER_KEEPS_MS;
+      const isForgotten = isOfCluster && seen.role === 'follower' && nowMs >= keptUntilMs;
+      const mayBeMissed = isOfCluster && tracked.isEvent !== true && !isSettledLeader;
+      const next = isForgotten ? undefined : withoutSighting(tracked, mayBeMissed, nowMs);
+      if (next === undefined) this.#tracked.delete(key);
+      else this.#tracked.set(key, next);
     }
-    for (const [key, alarm] of found) {
-      const {
-        sinceMs = nowMs,
-        stage = 'waiting',
-        postedSubjects = NO_SUBJECTS,
-      } = this.#tracked.get(key) ?? {};
-      const { waitMs = 0 } = describeNews(alarm.kind);
-      // A further stream is news too, because its purge may come long before the next reminder.
-      const isNews = stage === 'waiting' || !alarm.subjects.isSubsetOf(postedSubjects);
-      this.#tracked.set(key, {
-        ...alarm,
-        sinceMs: isNews ? sinceMs : undefined,
-        postedSubjects: postedSubjects.intersection(alarm.subjects),
-        endsAtMs: nowMs + ENDED_AFTER_MS,
-        stage: isNews && nowMs - sinceMs >= waitMs ? 'due' : stage,
-      });
-    }
+    for (const [key, fault] of found) this.#tracked.set(key, this.#withSighting(key, fault, nowMs));
+  }
+
+  #withSighting(key: string, fault: Fault, nowMs: number): Tracked {
+    const tracked = this.#tracked.get(key);
+    const { stage = 'waiting', postedSubjects = NO_SUBJECTS } = tracked ?? {};
+    const continued = tracked?.presence === 'seen' && fault.isEvent !== true ? tracked : undefined;
+    const counted = [...fault.subjects.values().take(COUNTED_SUBJECTS_MAX)];
+    for (const subject of counted)
+      if (continued?.subjects.has(subject) !== true) this.#recurrences.add(`${key} ${subject}`, nowMs);
+    const recursSinceMs = (subject: AlarmSubject): number | undefined =>
+      this.#recurrences.sinceMs(`${key} ${subject}`);
+    const recurs = (subject: AlarmSubject): boolean => recursSinceMs(subject) !== undefined;
+
+    // A further stream is news too, because its purge may come long before the next reminder.
+    const isNews = stage === 'waiting' || !fault.subjects.isSubsetOf(postedSubjects);
+    // Only observed time counts, so the short terms of this member add up.
+    const lastedMs =
+      tracked?.lastedMs === undefined ? 0 : tracked.lastedMs + nowMs - (continued?.seenMs ?? nowMs);
+    const { waitMs = 0 } = describeFault(fault.kind);
+    const hasRecurred = counted.some(
+      (subject) => !postedSubjects.has(subject) && nowMs - (recursSinceMs(subject) ?? Infinity) >= waitMs,
+    );
+    const isDue = isNews && (lastedMs >= waitMs || hasRecurred || fault.hasLasted === true);
+    const comesAndGoes = counted.some(recurs);
+    return {
+      ...fault,
+      lastedMs: isNews ? lastedMs : undefined,
+      postedSubjects: new Set(
+        postedSubjects.values().filter((each) => fault.subjects.has(each) || recurs(each)),
+      ),
+      presence: 'seen',
+      seenMs: nowMs,
+      endsAtMs: nowMs + (comesAndGoes ? RECURRING_ENDED_AFTER_MS : ENDED_AFTER_MS),
+      recurs: comesAndGoes,
+      stage: isDue ? 'due' : stage,
+    };
   }
 }
 
-export function describeNews(kind: string): ReturnType<typeof describeAlarm> {
-  return kind === NO_LEADER.kind ? NO_LEADER : describeAlarm(kind);
+/** `mayBeMissed`: the member does not lead, or has just begun to. Undefined: there is nothing to say about the alarm. */
+function withoutSighting(tracked: Tracked, mayBeMissed: boolean, nowMs: number): Tracked | undefined {
+  const { presence, stage, endsAtMs, recurs } = tracked;
+  if (mayBeMissed && (presence === 'unknown' || nowMs < endsAtMs))
+    return { ...tracked, presence: 'unknown', endsAtMs: Math.max(endsAtMs, nowMs + OVERDUE_FOUND_AFTER_MS) };
+  if (presence === 'unknown' && nowMs < endsAtMs) return tracked;
+  if (stage === 'waiting') return undefined;
+  // An alarm that ends before its post must not arrive as a raised one.
+  return { ...tracked, presence: 'gone', endsAtMs: stage === 'due' && !recurs ? nowMs : endsAtMs };
 }

@@ -4,11 +4,12 @@
  */
 import { type AlarmSeverity, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { counted, cutMessage, printable } from '../../shared/text.js';
-import { describeNews, type NewsItem } from './alarm-news.js';
+import { MINUTE_MS } from '../../shared/time-units.js';
+import type { NewsItem } from './alarm-news.js';
+import { codeBlock, fitted, heading, inertMessage } from './chat-text.js';
+import { describeFault } from './faults.js';
+import { RECURRENCE_WINDOW_MS, RECURRENCES_MIN } from './recurrences.js';
 
-/** Slack splits a longer text, which would tear a code block. Mattermost allows 16,383 characters. */
-const TEXT_CHARACTERS_MAX = 4_000;
-const LAST_LINE_CHARACTERS_MAX = 100;
 /** For all causes of one alarm in the text, and for each cause in the fields. */
 const CAUSE_CHARACTERS_MAX = 1_500;
 const ALARMS_MAX = 100;
@@ -31,6 +32,13 @@ interface PostedAlarm {
   readonly next: string;
 }
 
+export interface PostedNotices {
+  readonly kind: string;
+  readonly count: number;
+  /** The first ones. */
+  readonly streams: readonly string[];
+}
+
 export interface WebhookMessage extends Sender {
   readonly text: string;
   /** Slack then makes no links of its own. */
@@ -38,27 +46,32 @@ export interface WebhookMessage extends Sender {
   readonly time: string;
   readonly test: boolean;
   readonly alarms: readonly PostedAlarm[];
+  readonly notices?: readonly PostedNotices[];
 }
 
-export function testMessage(sender: Sender, wallMs: number): WebhookMessage {
-  const text = `${heading(sender)} this is a test message from member ${sender.memberId}. Alarms will appear here.`;
-  return { text, parse: 'none', ...sender, time: new Date(wallMs).toISOString(), test: true, alarms: [] };
+/** What a webhook is for. */
+export type Topic = 'alarm' | 'notice';
+
+export function envelope(sender: Sender, text: string, wallMs: number): WebhookMessage {
+  return { text, parse: 'none', ...sender, time: new Date(wallMs).toISOString(), test: false, alarms: [] };
+}
+
+export function testMessage(sender: Sender, topic: Topic, wallMs: number): WebhookMessage {
+  const what = topic === 'alarm' ? 'Alarms' : 'Notices of deletes';
+  const text = `${heading(sender.clusterId)} this is a test message from member ${sender.memberId}. ${what} will appear here.`;
+  return { ...envelope(sender, text, wallMs), test: true };
 }
 
 export function alarmMessage(sender: Sender, items: readonly NewsItem[], wallMs: number): WebhookMessage {
   const sorted = STATES.flatMap((state) => worstFirst(items.filter((item) => item.state === state)));
   return {
-    text: textOf(sender, sorted),
-    parse: 'none',
-    ...sender,
-    time: new Date(wallMs).toISOString(),
-    test: false,
+    ...envelope(sender, textOf(sender, sorted), wallMs),
     alarms: sorted.flatMap(fieldsOf).slice(0, ALARMS_MAX),
   };
 }
 
 function fieldsOf({ kind, state, memberId = 0, causes }: NewsItem): readonly PostedAlarm[] {
-  const { severity, title, advice: adviceFor, next } = describeNews(kind);
+  const { severity, title, advice: adviceFor, next } = describeFault(kind);
   const advice = adviceFor?.(`member ${memberId}`) ?? '';
   return causes
     .map((cause) => cutMessage(cause, CAUSE_CHARACTERS_MAX))
@@ -70,48 +83,25 @@ function textOf(sender: Sender, items: readonly NewsItem[]): string {
     const { length } = items.filter((item) => item.state === state);
     return length === 0 ? [] : `${counted(length, 'alarm')} ${state}`;
   });
-  let text = `${heading(sender)} ${counts.join(', ')}`;
-  for (const [at, item] of items.entries()) {
-    const longer = `${text}\n\n${paragraphOf(item)}`;
-    if (longer.length > TEXT_CHARACTERS_MAX - LAST_LINE_CHARACTERS_MAX)
-      return `${text}\n\nAnd ${items.length - at} more. \`sexton status\` shows every alarm that lasts.`;
-    text = longer;
-  }
-  return text;
-}
-
-function heading({ clusterId }: Sender): string {
-  return `Sexton cluster \`${inert(clusterId)}\`:`;
+  return fitted(
+    `${heading(sender.clusterId)} ${counts.join(', ')}`,
+    items.map(paragraphOf),
+    (count) => `And ${count} more. \`sexton status\` shows every alarm that lasts.`,
+  );
 }
 
 /** An end has its last cause too: the receiver may have missed the alarm, and an end does not always mean a repair. */
-function paragraphOf({ kind, state, memberId, causes }: NewsItem): string {
-  const { severity, title, advice, next } = describeNews(kind);
-  const shown = cutMessage(causes.map(inert).join('\n'), CAUSE_CHARACTERS_MAX);
-  const block = (...lines: readonly string[]): string => ['```', ...lines, '```'].join('\n');
-  if (state === 'ended') return `ENDED \`${kind}\`. Its last message was:\n${block(shown)}`;
+function paragraphOf({ kind, state, memberId, causes, recurs = false }: NewsItem): string {
+  const { severity, title, advice, next } = describeFault(kind);
+  const shown = cutMessage(causes.map(inertMessage).join('\n'), CAUSE_CHARACTERS_MAX);
+  if (state === 'ended') return `ENDED \`${kind}\`. Its last message was:\n${codeBlock([shown])}`;
   const lines = advice === undefined ? [shown] : [shown, advice(`member ${memberId}`)];
   const label = `${severity.toUpperCase()}${state === 'lasting' ? ', still' : ''}`;
-  const isChanged = causes.some((cause) => inert(cause) !== printable(cause));
-  const note = isChanged ? 'Some signs were replaced above, so copy commands from `sexton status`.\n' : '';
-  return `${label} \`${kind}\`: ${title}\n${block(...lines)}\n${note}Next: \`${next}\``;
-}
-
-/** Both services read `<…>` even in code. Mattermost would show Slack's entities there as they are written, so none is used. */
-const REPLACEMENTS: Readonly<Record<string, string>> = {
-  // A command between backticks has single quotes of its own.
-  '`': '"',
-  '<': '‹',
-  '>': '›',
-  '&': '＆',
-  '@': '[@]',
-  '://': '[:]//',
-  '.': '[.]',
-};
-/** The first alternative keeps the pages of the manual readable. The last one is the dot of a host name. */
-const ACTIVE = /\bdocs\/[a-z/-]+\.md\b|[`<>&@]|:\/\/|(?<=[\p{L}\p{N}])\.(?=\p{L})/gu;
-
-/** One line that cannot leave its code block, mention anybody or become a link. */
-function inert(text: string): string {
-  return printable(text).replace(ACTIVE, (found) => REPLACEMENTS[found] ?? found);
+  const notes = [
+    recurs &&
+      `It has happened ${RECURRENCES_MIN} times or more in ${RECURRENCE_WINDOW_MS / MINUTE_MS} minutes, so all may look well in between.`,
+    causes.some((cause) => inertMessage(cause) !== printable(cause)) &&
+      'Some signs were replaced above. `sexton status` has the original.',
+  ].filter((note) => note !== false);
+  return [`${label} \`${kind}\`: ${title}`, codeBlock(lines), ...notes, `Next: \`${next}\``].join('\n');
 }

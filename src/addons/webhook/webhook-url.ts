@@ -1,11 +1,11 @@
-/** The value of `--alarm-webhook`: a URL, or a file that contains one. The URL is a secret, so no message quotes any part of it. */
+/** The value of `--alarm-webhook` or `--notice-webhook`: a URL, or a file that contains one. The URL is a secret, so no message quotes any part of it. */
 import type { Clock } from '../../shared/clock.js';
 import { invalidArgument } from '../../shared/errors.js';
 import type { Logger } from '../../shared/logger.js';
 import { FileProblem, linesOf } from '../../shared/user-file.js';
 import { WatchedFiles } from '../../shared/watched-files.js';
+import type { Topic } from './message.js';
 
-const FIELD = '--alarm-webhook';
 const FILE = 'file:';
 
 export class WebhookUrl {
@@ -13,21 +13,22 @@ export class WebhookUrl {
   readonly #file: WatchedFiles | undefined;
 
   /** Throws INVALID_ARGUMENT. */
-  constructor(setting: string, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(topic: Topic, setting: string, deps: { readonly clock: Clock; readonly logger: Logger }) {
+    const field = `--${topic}-webhook`;
     if (!setting.startsWith(FILE)) {
-      const problem = problemOf(setting);
-      if (problem !== undefined) throw invalidArgument(FIELD, `${problem}; for a file, write file:PATH`);
-      this.#current = setting;
+      this.#current = unwrapped(setting);
+      const problem = problemOf(this.#current);
+      if (problem !== undefined) throw invalidArgument(field, `${problem}; for a file, write file:PATH`);
       return;
     }
     const path = setting.slice(FILE.length);
     // The errors about a file name its path.
-    if (/https?:/i.test(path)) throw invalidArgument(FIELD, "needs a path after 'file:', not a URL");
+    if (/https?:/i.test(path)) throw invalidArgument(field, "needs a path after 'file:', not a URL");
     this.#file = new WatchedFiles({
       ...deps,
       name: "the webhook's URL",
       subject: 'secret',
-      paths: [{ field: FIELD, path }],
+      paths: [{ field, path }],
       accept: ([content = Buffer.alloc(0)]) => (this.#current = urlIn(content)),
     });
   }
@@ -50,16 +51,22 @@ function urlIn(content: Buffer): string {
   const [first, second] = linesOf(content);
   if (first === undefined || second !== undefined)
     throw new FileProblem('must have one line, with the URL and nothing else');
-  const problem = problemOf(first.text);
+  const url = unwrapped(first.text);
+  const problem = problemOf(url);
   if (problem !== undefined) throw new FileProblem(problem);
-  return first.text;
+  return url;
+}
+
+/** Mails put angle brackets around a URL, and Docker keeps the quotes of an env file. */
+function unwrapped(text: string): string {
+  return text.trim().replace(/^(?:<(.*)>|"(.*)"|'(.*)')$/, '$1$2$3');
 }
 
 function problemOf(text: string): string | undefined {
+  if (!/^https?:/i.test(text)) return 'must be a URL that begins with https:// or http://';
+  if (/\s/.test(text)) return 'must be a URL without spaces, and without a comment after it';
   const url = URL.parse(text);
-  if (url?.protocol !== 'https:' && url?.protocol !== 'http:')
-    return 'must be a URL that begins with https:// or http://';
-  if (/\s/.test(text.trim())) return 'must be a URL without spaces, and without a comment after it';
-  if (url.username !== '' || url.password !== '') return 'must be a URL without a user and a password';
+  if (url === null || url.hash.includes('@'))
+    return 'must be a URL with a valid host and port, whose password has %23, %2F and %3F in place of #, / and ?';
   return undefined;
 }

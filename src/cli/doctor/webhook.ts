@@ -47,14 +47,16 @@ async function testMember(
     if (!configured)
       return warning(
         `${member} has no webhook`,
-        'set --alarm-webhook (SEXTON_ALARM_WEBHOOK) on every member, and restart each',
+        'set SEXTON_ALARM_WEBHOOK and SEXTON_NOTICE_WEBHOOK on every member, and restart each',
         TEST_AGAIN,
       );
     return failure === ''
-      ? ok(`the webhook has accepted a test message from ${member}`)
+      ? ok(
+          `the webhook has accepted a test message from ${member}; look for it in your chat, because some receivers accept it and show nothing`,
+        )
       : warning(
           `the test message of ${member} has failed: ${failure}`,
-          `check the URL in --alarm-webhook, and the network from ${member} to the receiver`,
+          `check the URL of that webhook, and the network from ${member} to the receiver`,
           TEST_AGAIN,
         );
   } catch (error) {

@@ -31,6 +31,7 @@ const FLAGS = [
     '--alarm-webhook <url>',
     'URL to which alarms are posted; it is a secret, so use the variable, or file:PATH',
   ),
+  flag('--notice-webhook <url>', "URL to which deletes are announced, or 'off'; default: that for alarms"),
   flag('--from <host>', 'take the hosts and the settings from this member of an existing cluster'),
   flag('--authority <directory>', "with --from: the folder that has the certificate authority's ca.key"),
   CLUSTER,
@@ -68,12 +69,19 @@ async function forNew(
   words: readonly string[],
   path: string,
 ): Promise<readonly string[]> {
-  const { objectStore, backupTo, alarmWebhook } = flags;
+  const { objectStore, backupTo, alarmWebhook, noticeWebhook = alarmWebhook } = flags;
   const hosts = parseHosts('hosts', words.join(','));
   if (objectStore === undefined) throw invalidArgument('--object-store', 'is required, such as s3://logs');
   if (flags.authority !== undefined) throw invalidArgument('--authority', 'needs --from');
   const { initNew } = await import('../../addons/cluster/directory/new-directory.js');
-  const copied = await initNew(path, { hosts, objectStore, backupTo, alarmWebhook, env: io.env });
+  const copied = await initNew(path, {
+    hosts,
+    objectStore,
+    backupTo,
+    alarmWebhook,
+    noticeWebhook,
+    env: io.env,
+  });
   const hasKeys = copied.some((name) => /KEY|SECRET|CONNECTION_STRING|SAS/.test(name));
   return [
     `Made ${path}. Keep a copy in a safe place: it has the keys of the cluster.`,
@@ -101,7 +109,7 @@ async function forExisting(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const isGiven = (key: string): boolean => command.getOptionValueSource(key) === 'cli';
-  if (command.args.length > 0 || ['objectStore', 'backupTo', 'alarmWebhook'].some(isGiven))
+  if (command.args.length > 0 || ['objectStore', 'backupTo', 'alarmWebhook', 'noticeWebhook'].some(isGiven))
     throw invalidArgument(
       '--from',
       `takes the hosts and all settings from the cluster; change them afterwards in ${SETTINGS_FILE}`,

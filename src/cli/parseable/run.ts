@@ -80,6 +80,7 @@ const RUN_FLAGS = [
   flag('--object-store <url>', "Parseable's store, as for 'serve'; default: from its variables"),
   flag('--backup-to <location>', "directory or bucket for backups, or 'off'; default: Parseable's store"),
   flag('--alarm-webhook <url>', "where alarms are posted, as for 'serve'; use the variable, or file:PATH"),
+  flag('--notice-webhook <url>', 'where deletes are announced, given in the same ways'),
   flag(
     '--members <list>',
     'all members as ID=host:port, separated by commas; default: this one, at --listen',
@@ -149,7 +150,11 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     SEXTON_SAME_STORE: flags.sameStore.join(','),
     SEXTON_MEMBERS: members.map(({ id, address }) => `${id}=${address}`).join(','),
     SEXTON_MEMBER_ID: String(memberId),
-    ...onlyGiven({ SEXTON_BACKUP_TO: backupTo, SEXTON_ALARM_WEBHOOK: flags.alarmWebhook }),
+    ...onlyGiven({
+      SEXTON_BACKUP_TO: backupTo,
+      SEXTON_ALARM_WEBHOOK: flags.alarmWebhook,
+      SEXTON_NOTICE_WEBHOOK: flags.noticeWebhook,
+    }),
     ...(flags.insecure && { SEXTON_INSECURE: 'true' }),
     // Never those of the environment: they may name another cluster.
     SEXTON_ENDPOINTS: endpoints,
@@ -181,7 +186,7 @@ async function run(io: CliIo, flags: RunFlags, command: Command): Promise<number
     'which can only read. Give Prometheus a copy of that file as its credentials_file.\n';
   const aboutAlarms =
     (flags.alarmWebhook ?? 'off') === 'off'
-      ? 'A purge that is in doubt waits, and raises an alarm. To get alarms in Slack or Mattermost, set SEXTON_ALARM_WEBHOOK.\n'
+      ? 'A purge that is in doubt waits, and raises an alarm. To get alarms in Slack or Mattermost, set SEXTON_ALARM_WEBHOOK, and for notices of deletes SEXTON_NOTICE_WEBHOOK.\n'
       : `Alarms are posted to the webhook. To try it, run: ${sexton('doctor --test-webhook')}\n`;
   const aboutUptime =
     page === 'off'

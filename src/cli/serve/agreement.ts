@@ -77,6 +77,10 @@ export const AGREEMENT: Readonly<Record<Name, Row>> = {
     (flags) => (flags.alarmWebhook === undefined ? 'off' : 'on'),
     (flags) => flags.alarmWebhook && 'file:FILE',
   ),
+  noticeWebhook: byValue(
+    (flags) => (flags.noticeWebhook === undefined ? 'off' : 'on'),
+    (flags) => flags.noticeWebhook && 'file:FILE',
+  ),
   insecure: OWN,
   // A location that is set is compared by the leader's newest backup (`service/node/monitoring/backup-comparison.ts`).
   backupTo: {

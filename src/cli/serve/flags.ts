@@ -280,6 +280,11 @@ export const SERVE_FLAGS = [
     'URL to which alarms are posted, such as an incoming webhook of Slack or Mattermost; it is a secret, so use the variable, or file:PATH for a file that contains it',
     String,
   ),
+  offRow(
+    '--notice-webhook <url>',
+    'URL to which deletes are announced, with a reminder before their purge; it may be that of --alarm-webhook, and is given in the same ways',
+    String,
+  ),
   row(
     '--insecure',
     'allow listening on addresses other than loopback without TLS, an access file or authentication of members',

@@ -23,6 +23,7 @@ import type { PurgesApi } from './api/purges-api.js';
 import type { SessionsApi } from './api/session-api.js';
 import type { StreamsApi } from './api/streams-api.js';
 import { PurgeCalls, StreamCalls, SessionCalls } from './calls/api-calls.js';
+import type { RecentChanges } from './calls/recent-changes.js';
 import { Departure } from './departure.js';
 import { openEngine, type Engine } from './engine.js';
 import type { LeadershipDeps } from './leader/leadership.js';
@@ -33,6 +34,7 @@ import type { BackupLocation } from './monitoring/backup-comparison.js';
 import { DiskWatch } from './monitoring/disk-watch.js';
 import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
+import { startsOf } from './status/starts.js';
 import { speaksForCluster } from './status/views.js';
 import type { ClusterClock } from './time/cluster-clock.js';
 
@@ -229,6 +231,17 @@ export class SextonNode implements NodeApi {
   alarms(space?: DiskSpace): Promise<readonly AlarmView[]> {
     if (space !== undefined) this.#disk.measured(space);
     return this.#cluster.alarms();
+  }
+
+  /** See {@link startsOf}. */
+  starts(): ReadonlyMap<string, number> {
+    const { engine } = this;
+    return engine === undefined ? new Map() : startsOf(engine);
+  }
+
+  /** Calls `read` with what is applied here. Throws SextonError unless this node takes part in its cluster. */
+  recentChanges<T>(read: (changes: RecentChanges) => Promise<T>): Promise<T> {
+    return this.#phase.running().catalogReads.recentChanges(read);
   }
 
   #openEngine(): Engine {

@@ -28,8 +28,8 @@ export function withAnswers(doubts: string, stream: StreamRecord): string {
   const forSenders =
     stream.lateEvents === undefined
       ? ''
-      : `. To purge it now, and give its next events to a new stream, run \`${replaceCommand(stream)}\``;
-  const answers = `Keep the stream with \`${undeleteCommand(stream)}\`, or purge everything below its prefix anyway with \`${discardCommand(stream)}\`${forSenders}`;
+      : `. To destroy the same now, and give its next events to a new stream, run \`${replaceCommand(stream)}\``;
+  const answers = `Keep the stream with \`${undeleteCommand(stream)}\`, which destroys nothing, or destroy everything below its prefix, old and new, with \`${discardCommand(stream)}\`${forSenders}`;
   return `${cutText(doubts, Math.max(SHOWN_KEY_BYTES_MAX, LAST_ERROR_MAX_BYTES - Buffer.byteLength(answers) - 2))}. ${answers}`;
 }
 

@@ -5,7 +5,8 @@
  * {@link PurgeStopped}: we stopped it, because of a pause, the end of leadership, or nothing left to do.
  * Both are caught where the attempt is settled and never leave this folder. Any other exception is unexpected.
  */
-import type { BlockedReason } from '../catalog/types.js';
+import { retryCommand } from '../../shared/vocabulary/deleted-stream.js';
+import type { BlockedReason, StreamRecord } from '../catalog/types.js';
 import { ObjectStoreError, type StoreErrorKind } from '../objectstore/object-store.js';
 
 /** `paused`: by a pause or a hold. An event reports its end. */
@@ -108,27 +109,32 @@ const STORE_ACTIONS = {
 } as const;
 export type StoreAction = keyof typeof STORE_ACTIONS;
 
+/** The purge or the sweep that has sent a request. */
+interface Work {
+  readonly env: { readonly store: { readonly description: string } };
+  readonly stream: Pick<StreamRecord, 'tenant' | 'name' | 'incarnation'>;
+}
+
 /** Converts a request's error into the failure that is shown and committed. `subject`: a key or a prefix. */
 export function failureOf(
   error: ObjectStoreError,
   action: StoreAction,
   subject: string,
-  store: string,
+  { env, stream }: Work,
 ): PurgeFailure {
   const code = error.code ?? error.kind;
-  const what = `${STORE_ACTIONS[action]} in ${store} (${subject}): ${code}`;
+  const what = `${STORE_ACTIONS[action]} in ${env.store.description} (${subject}): ${code}`;
   const { kind } = error;
   if (!isBlockingKind(kind))
     return new PurgeFailure('retrying', `${what}: ${error.message}`, { cause: error });
   const storeWide = kind === 'NO_SUCH_BUCKET' || kind === 'BAD_CREDENTIALS';
-  const text = `${remedyFor(kind, error.remedy)} [${what}: ${error.problem}]`;
+  const text = `${remedyFor(kind, error.remedy, stream)} [${what}: ${error.problem}]`;
   return new PurgeFailure(REASON_OF_KIND[kind], text, { cause: error, storeWide });
 }
 
 /** What the operator can do. It comes first in the text, because the end of a long text is cut. */
-function remedyFor(kind: BlockingKind, remedy: string | undefined): string {
-  const again =
-    'Sexton retries within minutes; to retry an unfinished purge at once, run `sexton purge retry NAME`';
+function remedyFor(kind: BlockingKind, remedy: string | undefined, stream: Work['stream']): string {
+  const again = `Sexton retries within minutes; to retry an unfinished purge at once, run \`${retryCommand(stream)}\``;
   switch (kind) {
     case 'ACCESS_DENIED':
       return `access denied: ${remedy ?? "allow this request to Sexton's identity"}; ${again}`;

@@ -234,8 +234,8 @@ export const ALARMS = {
   WEBHOOK_FAILED: {
     severity: 'warning',
     waitMs: 5 * MINUTE_MS,
-    title: 'Alarms may not reach the webhook.',
-    advice: (member) => `check the URL in --alarm-webhook, and the network from ${member} to the receiver`,
+    title: 'Alarms or notices may not reach their webhook.',
+    advice: (member) => `check the URL of that webhook, and the network from ${member} to the receiver`,
     next: 'sexton doctor --test-webhook',
     mayNameStreams: false,
   },
@@ -402,15 +402,30 @@ export const ALARMS = {
   },
 } satisfies Readonly<Record<string, AlarmDescription>>;
 
-/** No leader can raise this, so each member posts it to the webhook itself. */
-export const NO_LEADER = {
-  kind: 'NO_LEADER',
-  severity: 'critical',
-  waitMs: 5 * MINUTE_MS,
-  title: 'A member has no leader.',
-  next: 'sexton status',
-  mayNameStreams: false,
-} as const satisfies AlarmDescription & { readonly kind: string };
+/** Only the webhook has these, and Prometheus has rules of its own for them. No leader can raise the first, and the others need a memory. */
+export const WEBHOOK_ALARMS = {
+  NO_LEADER: {
+    severity: 'critical',
+    waitMs: 5 * MINUTE_MS,
+    title: 'A member has no leader.',
+    next: 'sexton status',
+    mayNameStreams: false,
+  },
+  RESTART_LOOP: {
+    severity: 'warning',
+    waitMs: MINUTE_MS,
+    title: 'A member or a gateway keeps restarting.',
+    next: 'sexton doctor',
+    mayNameStreams: false,
+  },
+  FREQUENT_ELECTIONS: {
+    severity: 'warning',
+    waitMs: MINUTE_MS,
+    title: 'The leader keeps changing.',
+    next: 'sexton status --verbose',
+    mayNameStreams: false,
+  },
+} as const satisfies Readonly<Record<string, AlarmDescription>>;
 
 /** A new leader needs this long to find an overdue purge again: five minutes without progress, and two to notice it. */
 export const OVERDUE_FOUND_AFTER_MS = 7 * MINUTE_MS;

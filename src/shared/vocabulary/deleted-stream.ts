@@ -9,6 +9,10 @@ export function approveCommand(stream: {
   return `sexton purge approve ${shellWord(streamWord(stream))} --incarnation ${stream.incarnation}`;
 }
 
+export function retryCommand(stream: Parameters<typeof approveCommand>[0]): string {
+  return `sexton purge retry ${shellWord(streamWord(stream))} --incarnation ${stream.incarnation}`;
+}
+
 /** The grace period that a release will leave. Its clock stands still from the time of the oldest hold. */
 export function graceLeftUnderHoldMs(purgeAfterMs: number, oldestHoldMs: number): number {
   return Math.max(0, purgeAfterMs - oldestHoldMs);

@@ -1,6 +1,6 @@
 /** A deleted stream that still gets events: the gateway's report, and the words for the leader's alarm, the gateway and the command line. */
 import { endGraceCommand } from './extended-grace.js';
-import { printable } from '../text.js';
+import { inQuotes, printable } from '../text.js';
 import { undeleteCommand } from './undelete-command.js';
 
 /** In one report of a session. */
@@ -30,7 +30,7 @@ export function lateEventsText(events: { readonly latestTimeMs: number; readonly
 export function stillInUseText(stream: Target, events: Parameters<typeof lateEventsText>[0]): string {
   return (
     `is still in use: ${lateEventsText(events)}. ` +
-    `Keep it with '${undeleteCommand(stream)}', or purge it with these events: '${replaceCommand(stream)}'`
+    `Keep it with ${inQuotes(undeleteCommand(stream))}, which destroys nothing, or destroy its old data and these events with ${inQuotes(replaceCommand(stream))}`
   );
 }
 

@@ -13,7 +13,7 @@ import { scratchDirectory, testCluster } from './processes.js';
 const SECRET = 'marked-webhook-key';
 
 it(
-  'an alarm reaches the webhook, and a refusal reaches status and doctor',
+  'an alarm and a notice reach the webhook, and a refusal reaches status and doctor',
   { timeout: 240_000 },
   async () => {
     const received: WebhookMessage[] = [];
@@ -32,7 +32,7 @@ it(
     writeFileSync(file, `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hooks/${SECRET}\n`);
     const running = await testCluster({
       members: 1,
-      serveArguments: ['--log-level=debug', `--alarm-webhook=file:${file}`],
+      serveArguments: ['--log-level=debug', `--alarm-webhook=file:${file}`, `--notice-webhook=file:${file}`],
     });
     onTestFinished(async () => {
       await running.close();
@@ -50,22 +50,28 @@ it(
     };
 
     await sexton('stream create web');
-    expect(await sexton('doctor --test-webhook')).toMatch(/^WARNING +the test message of member 1 .* 404$/m);
-    expect(await sexton('status')).toMatch(/^ALARM +WEBHOOK_FAILED .* HTTP status 404$/m);
-    expect(await sexton('doctor')).toMatch(/HTTP status 404\n.*\n +Next: sexton doctor --test-webhook/);
+    expect(await sexton('doctor --test-webhook')).toMatch(
+      /^WARNING +the test message of member 1 .* 404; no proxy was used$/m,
+    );
+    expect(await sexton('status')).toMatch(/^ALARM +WEBHOOK_FAILED .* HTTP status 404; no proxy was used$/m);
+    expect(await sexton('doctor')).toMatch(/HTTP status 404.*\n.*\n +Next: sexton doctor --test-webhook/);
     isRefusing = false;
     const repaired = await sexton('doctor --test-webhook');
     expect(repaired).toContain('has accepted a test message from member 1');
     expect(repaired).not.toContain('HTTP status');
     expect(await sexton('status')).not.toContain('WEBHOOK_FAILED');
-    expect(received.splice(0)).toMatchObject([{ test: true }]);
+    expect(received.splice(0)).toMatchObject([{ test: true }, { test: true }]);
 
     await sexton('policy set --default-grace-period 7d');
     await sexton('stream delete web --grace-period 1h --yes');
-    await expect.poll(() => received, { timeout: 120_000 }).toHaveLength(1);
-    expect(received[0]?.alarms).toContainEqual(
+    await expect.poll(() => received, { timeout: 120_000 }).toHaveLength(2);
+    expect(received.flatMap(({ alarms }) => alarms)).toContainEqual(
       expect.objectContaining({ kind: 'GRACE_PERIOD_SHORT', state: 'raised' }),
     );
+    const notice = received.find(({ notices }) => notices !== undefined);
+    const [, undelete = ''] = /^ +sexton (.*)$/m.exec(notice?.text ?? '') ?? [];
+    await sexton(undelete);
+    expect(await sexton('stream list')).toMatch(/web .*ACTIVE/);
     await running.cluster.stop();
     const log = readFileSync(member.options.logFile, 'utf8');
     expect(log).toContain('webhook.failed');

@@ -87,6 +87,10 @@ containers:
       - name: SEXTON_ALARM_WEBHOOK
         value: file:/etc/sexton/webhook/url
       {{- end }}
+      {{- if .Values.noticeWebhookSecret }}
+      - name: SEXTON_NOTICE_WEBHOOK
+        value: file:/etc/sexton/notice-webhook/url
+      {{- end }}
     ports:
       - name: grpc
         containerPort: 7401
@@ -151,6 +155,11 @@ containers:
         mountPath: /etc/sexton/webhook
         readOnly: true
       {{- end }}
+      {{- if .Values.noticeWebhookSecret }}
+      - name: notice-webhook
+        mountPath: /etc/sexton/notice-webhook
+        readOnly: true
+      {{- end }}
       {{- with .Values.extraVolumeMounts }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -170,6 +179,11 @@ volumes:
   {{- end }}
   {{- with .Values.alarmWebhookSecret }}
   - name: webhook
+    secret:
+      secretName: {{ . }}
+  {{- end }}
+  {{- with .Values.noticeWebhookSecret }}
+  - name: notice-webhook
     secret:
       secretName: {{ . }}
   {{- end }}

@@ -40,14 +40,15 @@ export interface NewCluster {
   readonly hosts: readonly Host[];
   readonly objectStore: string;
   readonly backupTo: string | undefined;
-  /** A URL, or `file:PATH` on the operator's machine. */
+  /** Each is a URL, `file:PATH` on the operator's machine, or `off`. */
   readonly alarmWebhook: string | undefined;
+  readonly noticeWebhook: string | undefined;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** Returns the names of the variables that it has copied from the environment. Throws INVALID_ARGUMENT and ClusterFailure. */
 export async function initNew(path: string, cluster: NewCluster): Promise<readonly string[]> {
-  const { hosts, objectStore, backupTo, alarmWebhook, env } = cluster;
+  const { hosts, objectStore, backupTo, alarmWebhook, noticeWebhook, env } = cluster;
   if (isClusterDirectory(path))
     throw refusal(
       `${path} has a cluster already. Edit its ${SETTINGS_FILE}, or name another directory with --cluster`,
@@ -59,7 +60,8 @@ export async function initNew(path: string, cluster: NewCluster): Promise<readon
   const common: Variables = {
     SEXTON_OBJECT_STORE: objectStore,
     ...(backupTo !== undefined && { SEXTON_BACKUP_TO: backupTo }),
-    ...(alarmWebhook !== undefined && { SEXTON_ALARM_WEBHOOK: webhookUrl(alarmWebhook) }),
+    ...(alarmWebhook !== undefined && { SEXTON_ALARM_WEBHOOK: webhookUrl('alarm', alarmWebhook) }),
+    ...(noticeWebhook !== undefined && { SEXTON_NOTICE_WEBHOOK: webhookUrl('notice', noticeWebhook) }),
     SEXTON_PEER_PORT_OFFSET: '20',
     SEXTON_ACCESS_LOG: '/var/log/sexton/access.log',
     ...(hosts.some(({ name }) => isIPv6(name)) && {
@@ -117,8 +119,9 @@ function storeVariables(locations: readonly string[], env: NodeJS.ProcessEnv): V
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function webhookUrl(setting: string): string {
-  const url = new WebhookUrl(setting, { clock: systemClock, logger: silentLogger });
+function webhookUrl(topic: 'alarm' | 'notice', setting: string): string {
+  if (setting === 'off') return setting;
+  const url = new WebhookUrl(topic, setting, { clock: systemClock, logger: silentLogger });
   url.close();
-  return url.current.trim();
+  return url.current;
 }

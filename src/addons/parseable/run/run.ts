@@ -366,7 +366,7 @@ export function environmentOf(
       SEXTON_LISTEN: listeners['--listen'],
       SEXTON_HTTP_LISTEN: listeners['--http-listen'],
     };
-  const common = without(/^(P_|AWS_|AZURE_|S3_PROXY_URL$|SEXTON_(OUTPUT|ALARM_WEBHOOK)$)/);
+  const common = without(/^(P_|AWS_|AZURE_|S3_PROXY_URL$|SEXTON_(OUTPUT|ALARM_WEBHOOK|NOTICE_WEBHOOK)$)/);
   const { url, credentials } = deployment;
   const ingest = deployment.ingest.join(',');
   const [standalone, query] = ingest === '' ? [url, ''] : ['', url];

@@ -13,6 +13,8 @@
 import { incarnationOfMetadata, SKEW_MS } from '../../../service/bucket-layout/incarnation-of-metadata.js';
 import type { PurgeSummary, SextonClient, Stream } from '../../../client/index.js';
 import type { Clock } from '../../../shared/clock.js';
+import { inQuotes } from '../../../shared/text.js';
+import { retryCommand } from '../../../shared/vocabulary/deleted-stream.js';
 import { clearStream, type Clearance, type Occupant } from '../../../service/gate/destruction-gate.js';
 import { readName } from '../catalog-access.js';
 import type { Tombstone } from '../catalog-step.js';
@@ -133,7 +135,7 @@ export class ForgetPermission {
     });
     if (typeof verdict !== 'string') return verdict;
     if (verdict === 'not-committed' || verdict === 'not-owned') return 'over';
-    throw new StreamProblem(WAITS[verdict]);
+    throw new StreamProblem(verdict === 'occupied' ? occupiedText(tombstone) : WAITS[verdict]);
   }
 
   /** A query node lists a name exactly if the bucket has metadata of it. Without that list, any object counts. */
@@ -194,10 +196,15 @@ const WAITS = {
   held: 'the stream is held, and no node may forget it',
   paused: 'the purge is paused, and no node may forget the stream',
   unchecked: 'the leader cannot rule out a rollback, and no node may forget the stream',
-  occupied:
-    'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
-    "'sexton purge retry NAME --discard-new-writes' discards whatever the node holds",
 } as const;
+
+function occupiedText(stream: Tombstone): string {
+  const command = `${retryCommand(stream)} --discard-new-writes`;
+  return (
+    'the creation time that the node reports does not show whether it holds the deleted stream or a later one; if this continues, ' +
+    `${inQuotes(command)} discards whatever the node holds`
+  );
+}
 
 /** So soon after the delete, an unclear time of creation is normal for a young stream. */
 function isJustDeleted({ stream, clusterTimeMs = Infinity }: CatalogFacts): boolean {

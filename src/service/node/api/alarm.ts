@@ -26,4 +26,6 @@ export interface AlarmView {
   readonly raisedMs: number | undefined;
   /** The streams or deletes that it is about, so that the webhook can post a further one. */
   readonly subjects?: readonly AlarmSubject[];
+  /** The catalog shows that the condition is older than the wait of its kind. */
+  readonly hasLasted?: true;
 }

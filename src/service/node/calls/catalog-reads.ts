@@ -44,6 +44,7 @@ import type {
 } from '../api/streams-api.js';
 import { readHistoryPage } from './history-page.js';
 import { readReceiptPage } from './receipt-page.js';
+import { type RecentChanges, recentChangesIn } from './recent-changes.js';
 
 /** Limit of keys read for one page. A filter that matches nothing must not scan a million streams in one call. */
 const SCAN_LIMIT = 20_000;
@@ -221,6 +222,10 @@ export class CatalogReads {
 
   history(query: HistoryQuery, nowMs: number): Promise<HistoryPage> {
     return this.#listed((view) => readHistoryPage(view, query, nowMs));
+  }
+
+  recentChanges<T>(read: (changes: RecentChanges) => Promise<T>): Promise<T> {
+    return this.#view((view) => read(recentChangesIn(view)));
   }
 
   prefix(prefix: string): Promise<PrefixLookup> {

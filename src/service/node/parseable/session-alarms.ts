@@ -1,6 +1,6 @@
 /** Alarms about Parseable's nodes, their helper and the gateways. Pure. */
 import { ALL_GATEWAYS } from '../../../shared/vocabulary/session-holders.js';
-import { shellWord } from '../../../shared/text.js';
+import { inQuotes, shellWord } from '../../../shared/text.js';
 import type { AlarmKind, AlarmView } from '../api/alarm.js';
 import { durationText, some } from '../leader/alarm-text.js';
 import type { SessionTroubles } from './session-health.js';
@@ -14,9 +14,13 @@ export function sessionAlarms(troubles: SessionTroubles): readonly AlarmView[] {
     ['GATEWAY_GONE', gatewayText(troubles)],
     ['GATEWAY_WITHOUT_NODES', cutOffText(troubles)],
   ];
-  return messages.flatMap(([kind, message]) =>
-    message === undefined ? [] : [{ kind, memberId: undefined, message, raisedMs: undefined }],
-  );
+  // The webhook must not take the restarts of several nodes for one fault that keeps returning.
+  const subjects = troubles.unusableNodes.map(({ nodeId }) => nodeId);
+  return messages.flatMap(([kind, message]) => {
+    if (message === undefined) return [];
+    const alarm = { kind, memberId: undefined, message, raisedMs: undefined };
+    return kind === 'INGEST_NODE_DOWN' ? { ...alarm, subjects } : alarm;
+  });
 }
 
 function unusableText({ unusableNodes }: SessionTroubles): string | undefined {
@@ -76,7 +80,5 @@ function cutOffText({ unusableNodes }: SessionTroubles): string | undefined {
 }
 
 function releaseCommand(nodeIds: readonly string[]): string {
-  const command = `sexton parseable release ${nodeIds.map(shellWord).join(' ')}`;
-  // The quotes of an IPv6 address would look like the end of the command.
-  return command.includes("'") ? `\`${command}\`` : `'${command}'`;
+  return inQuotes(`sexton parseable release ${nodeIds.map(shellWord).join(' ')}`);
 }

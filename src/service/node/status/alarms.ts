@@ -1,10 +1,12 @@
 /** Alarms about links, clocks, disks, the store and guards. They are for status only; no decision depends on them. */
 import type { Guards, PrincipalCount } from '../../catalog/guards/state.js';
-import type { Revision } from '../../catalog/types.js';
+import type { Revision, StreamRecord } from '../../catalog/types.js';
 import type { Capabilities } from '../../objectstore/object-store.js';
 import type { MarkedStream, PurgeStatus } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
-import { qualifiedName } from '../../../shared/text.js';
+import { inQuotes, qualifiedName } from '../../../shared/text.js';
+import { approveCommand } from '../../../shared/vocabulary/deleted-stream.js';
+import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
 import { senderText } from '../../../shared/vocabulary/late-events.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { LinkView, PeerView } from '../api/cluster-api.js';
@@ -190,11 +192,12 @@ function seconds(ms: number): string {
  */
 export function guardAlarms(
   { awaitingApproval, gracePeriodRaised }: Guards,
-  pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones' | 'notedUsers'>,
+  pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones' | 'firsts' | 'notedUsers'>,
 ): AlarmView[] {
-  const { shortGrace = [], held, tombstones, notedUsers } = pending ?? {};
+  const { shortGrace = [], held, tombstones, firsts, notedUsers } = pending ?? {};
   const deletesOf = (guard: Guard): Deletes => ({
     tombstones: tombstones?.[guard] ?? [],
+    first: firsts?.[guard],
     users: notedUsers?.[guard] ?? [],
   });
   return [
@@ -226,13 +229,14 @@ function totalOf(counts: readonly PrincipalCount[]): number {
 
 interface Deletes {
   readonly tombstones: readonly Revision[];
+  readonly first: StreamRecord | undefined;
   readonly users: readonly NotedUser[];
 }
 
 function alarmAbout(
   kind: AlarmKind,
   counts: readonly PrincipalCount[],
-  { tombstones, users }: Deletes,
+  { tombstones, first, users }: Deletes,
   what: string,
   more = '',
 ): AlarmView[] {
@@ -246,8 +250,10 @@ function alarmAbout(
       return `${streams} deleted by ${principal === '' ? 'unknown callers' : principal}${forWhom}`;
     });
   // The advice is to undelete by name, because --deleted-by would also bring back what the principal has deleted on purpose.
-  const message =
-    `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ` +
-    `list them with 'sexton stream list --awaits-approval', run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'${more}`;
+  const advice =
+    total === 1 && first !== undefined
+      ? `if ${qualifiedName(first)} was deleted by mistake, run ${inQuotes(undeleteCommand(first))}, and otherwise have an admin run ${inQuotes(approveCommand(first))}`
+      : "list them with 'sexton stream list --awaits-approval', run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'";
+  const message = `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ${advice}${more}`;
   return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones }];
 }

@@ -5,7 +5,7 @@
 import { postponedByLeaderMs, reliesOnClock, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { StreamRecord } from '../../catalog/types.js';
 import { endGraceCommand } from '../../../shared/vocabulary/extended-grace.js';
-import { qualifiedName } from '../../../shared/text.js';
+import { inQuotes, qualifiedName } from '../../../shared/text.js';
 import { HOUR_MS } from '../../../shared/time-units.js';
 import type { AlarmView } from '../api/alarm.js';
 
@@ -20,7 +20,7 @@ export function extendedPurgeAlarms(queued: readonly StreamRecord[], nowMs: numb
   const message =
     `the purge of ${qualifiedName(first)} was due at ${new Date(unextendedDeadlineOf(first)).toISOString()}, but ` +
     `${extensionText(first)}. Otherwise it ends by itself, unless the leader restarts again${more}`;
-  return [{ kind: 'PURGE_OVERDUE', memberId: undefined, message, raisedMs: undefined }];
+  return [{ kind: 'PURGE_OVERDUE', memberId: undefined, message, raisedMs: undefined, hasLasted: true }];
 }
 
 /** For a stream whose deadline the leader has moved. */
@@ -34,7 +34,7 @@ export function extensionText(stream: StreamRecord): string {
   // A start with a clock that is ahead looks like an outage.
   return (
     `the grace period is extended until ${until}, because ${causes.join(', and ')}. Check the clocks. ` +
-    `If the whole grace period has really passed, an admin who did not delete the stream can end the wait with '${endGraceCommand(stream)}'`
+    `If the whole grace period has really passed, an admin who did not delete the stream can end the wait with ${inQuotes(endGraceCommand(stream))}`
   );
 }
 

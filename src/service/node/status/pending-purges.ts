@@ -43,6 +43,8 @@ export interface PendingPurges extends NextPurge {
   readonly held?: { readonly awaitingApproval: number; readonly gracePeriodRaised: number };
   /** The tombstones of the streams that each guard counts, without the held ones. A repeated delete has another tombstone. */
   readonly tombstones?: Readonly<Record<Guard, readonly Revision[]>>;
+  /** The first of those streams, so that an alarm about a single one can name it. */
+  readonly firsts?: Readonly<Partial<Record<Guard, StreamRecord>>>;
   /** The first users for whom those deletes were made. */
   readonly notedUsers?: Readonly<Record<Guard, readonly NotedUser[]>>;
   /** The first streams that no guard stops, and whose grace period the leader has extended. */
@@ -142,7 +144,9 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
     gracePeriodRaised: [],
     shortGrace: [],
   };
+  const firsts: Partial<Record<Guard, StreamRecord>> = {};
   const add = (guard: Guard, stream: StreamRecord): void => {
+    firsts[guard] ??= stream;
     tombstones[guard].push(assertDefined(stream.tombstoneRevision, 'a queued stream has no tombstone'));
     addNotedUser(notedUsers[guard], stream);
   };
@@ -182,6 +186,7 @@ async function readPendingPurges(view: CatalogView): Promise<Queue> {
     undecided,
     held,
     tombstones,
+    firsts,
     notedUsers,
     blocked,
     shortGrace: [...shortGrace].map(([principal, streams]) => ({ principal, streams })),

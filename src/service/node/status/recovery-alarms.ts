@@ -2,7 +2,7 @@
 import { recoveryPhaseOf, whyOutdated } from '../../catalog/cluster/recovery.js';
 import { tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { CatalogSummary } from '../../catalog/types.js';
-import { qualifiedName } from '../../../shared/text.js';
+import { inQuotes, qualifiedName, shellWord, streamWord } from '../../../shared/text.js';
 import type { AlarmView } from '../api/alarm.js';
 import type { LeaderView } from '../api/cluster-api.js';
 import { some } from '../leader/alarm-text.js';
@@ -47,7 +47,7 @@ export function undecidedDeleteAlarms(
   const more = count > 1 ? `. 'sexton purge list' shows ${count - 1} more with this pause` : '';
   const message =
     `the purge of ${stream} is due, but paused because the stream was deleted during a recovery. ` +
-    `Run 'sexton purge resume NAME' if you need nothing in its folder, or else undelete or hold it${more}`;
+    `Run ${inQuotes(`sexton purge resume ${shellWord(streamWord(first))} --incarnation ${first.incarnation}`)} if you need nothing in its folder, or else undelete or hold it${more}`;
   return [{ kind: 'PURGE_OVERDUE', memberId: undefined, message, raisedMs: undefined }];
 }
 

@@ -2,13 +2,16 @@
 import { readRecovery } from '../../catalog/cluster/recovery.js';
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
-import { readSummary } from '../../catalog/queries.js';
-import type { Incarnation } from '../../catalog/types.js';
+import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import { quorumSize } from '../../raft/quorum.js';
 import type { CoreStatus, LogIndex, Member, MemberId } from '../../raft/types.js';
 import type { Clock } from '../../../shared/clock.js';
-import { counted, qualifiedName } from '../../../shared/text.js';
+import { counted, inQuotes, qualifiedName, shellWord, streamWord } from '../../../shared/text.js';
+import { retryCommand } from '../../../shared/vocabulary/deleted-stream.js';
+import { deleterText } from '../../../shared/vocabulary/deleter.js';
+import { senderText } from '../../../shared/vocabulary/late-events.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Transport } from '../../transport/transport.js';
 import type { AlarmView, ProcessAlarm } from '../api/alarm.js';
@@ -138,6 +141,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
     blockedPurges: summary.purges.BLOCKED + purge.blockedChecks,
     blockedAfterBegin: pending?.blocked ?? [],
     stillSentTo,
+    recordOf: (incarnation) => readStreamByIncarnation(storage.catalog, incarnation),
     purge,
   };
   const { ownOffsetMs, committedAheadMs } = engine.clusterClock;
@@ -289,6 +293,7 @@ interface AlarmFacts {
   /** Those of {@link blockedPurges} that have begun. With a long queue, this list lags behind that number. */
   readonly blockedAfterBegin: readonly Incarnation[];
   readonly stillSentTo: readonly Incarnation[];
+  readonly recordOf: (incarnation: Incarnation) => StreamRecord | undefined;
   readonly purge: PurgeStatus;
 }
 
@@ -363,31 +368,52 @@ function alarms(facts: AlarmFacts): AlarmView[] {
   const named = heldBack.slice(0, HELD_BACK_ALARMS_MAX);
   for (const [incarnation, { tenant, name, lastError }] of named) {
     const stream = qualifiedName({ tenant, name });
-    add('PURGE_BLOCKED', undefined, `stream ${stream} stays DELETED, and is not purged: ${lastError}`, [
+    const deleter = deleterText(facts.recordOf(incarnation) ?? {});
+    const subject = deleter === '' ? stream : `${stream}, deleted by ${senderText(deleter)},`;
+    add('PURGE_BLOCKED', undefined, `stream ${subject} stays DELETED, and is not purged: ${lastError}`, [
       incarnation,
     ]);
   }
   const blockedPurges = facts.blockedPurges - named.length;
   if (blockedPurges > 0) {
+    const unnamed = [
+      ...heldBack.slice(named.length).map(([incarnation]) => incarnation),
+      ...facts.blockedAfterBegin,
+    ];
+    const only = onlyStream(unnamed, facts);
+    const remedy =
+      only === undefined
+        ? "'sexton purge list --phase BLOCKED' shows them, and with the name of a stream also the cause and the remedy"
+        : `${inQuotes(`sexton purge list ${shellWord(streamWord(only))}`)} has the cause and the remedy`;
     add(
       'PURGE_BLOCKED',
       undefined,
-      `${blockedPurges} ${blockedPurges === 1 ? 'purge is blocked and needs' : 'purges are blocked and need'} an operator: 'sexton purge list NAME' has the cause and the remedy`,
+      `${blockedPurges} ${blockedPurges === 1 ? 'purge is blocked and needs' : 'purges are blocked and need'} an operator: ${remedy}`,
       [...heldBack.map(([incarnation]) => incarnation), ...facts.blockedAfterBegin],
     );
   }
   if (stillSentTo.length > 0) {
+    const only = onlyStream(stillSentTo, facts);
+    const retry = only === undefined ? 'sexton purge retry NAME' : retryCommand(only);
     add(
       'CLIENTS_STILL_SENDING',
       undefined,
       `${counted(stillSentTo.length, 'purge waits', 'purges wait')} because clients still send to deleted streams, or a node has restarted twice. Stop the clients ` +
-        `('sexton purge list' names the nodes), or discard what they send with 'sexton purge retry NAME --discard-new-writes'. ` +
+        `('sexton purge list' names the nodes), or discard what they send with ${inQuotes(`${retry} --discard-new-writes`)}. ` +
         'This alarm ends one upload deadline after the last event',
       stillSentTo,
     );
   }
   for (const recreated of purge.rebornStreams) add('STREAM_REBORN', undefined, recreatedText(recreated));
   return [...found, ...markerAlarms(purge)];
+}
+
+/** The commands of an alarm name its stream if there is only one. */
+function onlyStream(
+  [first, second]: readonly Incarnation[],
+  { recordOf }: AlarmFacts,
+): StreamRecord | undefined {
+  return first === undefined || second !== undefined ? undefined : recordOf(first);
 }
 
 function missingVoterText({ voters, learners }: AlarmFacts): string {

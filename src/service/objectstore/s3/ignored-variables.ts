@@ -2,6 +2,7 @@
  * Other programs, Parseable among them, reach S3 by variables that Sexton does not read for it. An error that such a variable could
  * explain names it. It never quotes the value, which may contain a password.
  */
+import { isProxyException } from '../../../shared/proxy-exceptions.js';
 import { variable, type Environment } from '../settings.js';
 
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy', 'ALL_PROXY', 'all_proxy'];
@@ -25,18 +26,11 @@ export function ignoredVariables(
   hasProxy: boolean,
 ): IgnoredVariables | undefined {
   const isSet = (name: string): boolean => variable(env, name) !== undefined;
-  const host = endpoint === undefined ? 's3.amazonaws.com' : new URL(endpoint).hostname;
-  const proxy = hasProxy || isExcepted(env, host) ? undefined : PROXY_VARIABLES.find(isSet);
+  // Other programs use no proxy for an exception either.
+  const isDirect = hasProxy || isProxyException(env, new URL(endpoint ?? 'https://s3.amazonaws.com'));
+  const proxy = isDirect ? undefined : PROXY_VARIABLES.find(isSet);
   const authority = AUTHORITY_VARIABLES.find(isSet);
   return proxy === undefined && authority === undefined ? undefined : { proxy, authority };
-}
-
-/** Other programs then use no proxy either. Ranges of addresses are not recognised, which only causes a needless hint. */
-function isExcepted(env: Environment, host: string): boolean {
-  const entries = (variable(env, 'NO_PROXY') ?? variable(env, 'no_proxy'))?.value.split(',') ?? [];
-  return entries
-    .map((entry) => entry.trim().replace(/^\./, ''))
-    .some((entry) => entry === '*' || `.${host}`.endsWith(`.${entry}`));
 }
 
 /** The hint for a request that got no answer. */

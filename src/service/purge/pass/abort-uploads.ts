@@ -52,8 +52,7 @@ async function abortListed(
       const identity = hashOf(`${upload.key}\n${upload.uploadId}`);
       if (!aborted.has(identity)) deletion.uploadAborted();
       aborted.add(identity);
-    } else
-      blocked ??= failureOf(error, 'abortUpload', JSON.stringify(upload.key), deletion.env.store.description);
+    } else blocked ??= failureOf(error, 'abortUpload', JSON.stringify(upload.key), deletion);
   });
   return { found, blocked };
 }

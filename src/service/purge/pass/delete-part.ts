@@ -113,7 +113,7 @@ function blockedFailure(deletion: PrefixDeletion, { blocked, firstBlocked }: Pas
     `${blocked} keys are blocked, but the first one is not recorded`,
   );
   const others = blocked > 1 ? ` and ${blocked - 1} more` : '';
-  return failureOf(error, 'deleteObjects', `${JSON.stringify(key)}${others}`, deletion.env.store.description);
+  return failureOf(error, 'deleteObjects', `${JSON.stringify(key)}${others}`, deletion);
 }
 
 function retryingFailure(

@@ -182,7 +182,7 @@ export class IncarnationVerifier {
     subject: string,
     request: (call: { readonly signal: AbortSignal }) => Promise<T>,
   ): Promise<T> {
-    const { clock, metrics, store, leading } = this.#env;
+    const { clock, metrics, leading } = this.#env;
     const startedMs = clock.monotonicMs();
     try {
       const answer = await request({ signal: leading });
@@ -194,7 +194,7 @@ export class IncarnationVerifier {
       // The batch retries these errors. An error that only an operator can resolve ends the attempt.
       const isRetriedByBatch = error.kind === 'THROTTLED' || error.kind === 'TRANSIENT';
       if (isRetriedByBatch || (error.kind === 'INVALID' && action === 'readMetadata')) throw error;
-      throw failureOf(error, action, JSON.stringify(subject), store.description);
+      throw failureOf(error, action, JSON.stringify(subject), { env: this.#env, stream: this.#stream });
     }
   }
 }

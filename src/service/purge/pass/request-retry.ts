@@ -57,6 +57,6 @@ export class RequestRetry {
       await delay(env.clock, backoffMs(DIED_BACKOFF, this.#died, env.random), this.#deletion.stopSignal);
       return;
     }
-    throw failureOf(error, this.#action, subject, env.store.description);
+    throw failureOf(error, this.#action, subject, this.#deletion);
   }
 }

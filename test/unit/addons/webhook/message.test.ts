@@ -1,6 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { NewsItem } from '../../../../src/addons/webhook/alarm-news.js';
 import { alarmMessage } from '../../../../src/addons/webhook/message.js';
+import { inertCommand } from '../../../../src/addons/webhook/chat-text.js';
+import { shellWord } from '../../../../src/shared/text.js';
 import { ALARMS } from '../../../../src/shared/vocabulary/alarm-table.js';
 
 const messageOf = (...items: NewsItem[]) => alarmMessage({ clusterId: 'logs', memberId: 1 }, items, 0);
@@ -62,13 +65,27 @@ describe('a message of the webhook', () => {
     ['[click](http://10.0.0.1/) www.a.example', '[click](http[:]//10.0.0.1/) www[.]a[.]example'],
     ['ann@a.example &lt;', 'ann[@]a[.]example ＆lt;'],
     ['a\n```\n# b \u202e', 'a\\x0a"""\\x0a# b \\u202e'],
+    [
+      "run 'sexton parseable release http://a.example:8000'",
+      "run 'sexton parseable release http://a.example:8000'",
+    ],
+    ["'sexton @here <!here>'", "`sexton @''here '$'\\x3c''!here'$'\\x3e''`"],
     ['took 1.5 s. See docs/parseable/check.md#a', 'took 1.5 s. See docs/parseable/check.md#a'],
   ])('keeps %j as text', (cause, shown) => {
     const { text, alarms } = messageOf(blocked(cause));
     expect(text).toContain(`\n\`\`\`\n${shown}\n\`\`\`\n`);
     expect(alarms[0]?.cause).toBe(cause);
-    expect(text.includes('copy commands from `sexton status`')).toBe(shown !== cause);
+    expect(text.includes('Some signs were replaced')).toBe(shown !== cause);
   });
+
+  it.each(['app.web', 'ann@here', "<!channel> ``` a&b 'c'"])(
+    'has commands in which a shell reads %j',
+    (name) => {
+      const command = inertCommand(`printf %s ${shellWord(name)}`);
+      expect(command).not.toMatch(/[`<>&]|@\w/);
+      expect(execFileSync('bash', ['-c', command], { encoding: 'utf8' })).toBe(name);
+    },
+  );
 
   it('fits into one post, with whole code blocks, however many alarms there are', () => {
     const causes = Array.from({ length: 20 }, () => '@'.repeat(5_000));

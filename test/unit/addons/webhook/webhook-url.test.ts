@@ -7,7 +7,7 @@ import { silentLogger } from '../../../../src/shared/logger.js';
 import { VirtualClock } from '../../../support/clocks.js';
 
 const open = (setting: string, clock = new VirtualClock()) =>
-  new WebhookUrl(setting, { clock, logger: silentLogger });
+  new WebhookUrl('alarm', setting, { clock, logger: silentLogger });
 
 function fileWith(text: string): string {
   const directory = mkdtempSync(join(tmpdir(), 'webhook-'));
@@ -20,7 +20,8 @@ function fileWith(text: string): string {
 describe('the URL of the webhook', () => {
   it.each([
     ['chat.example/hooks/SECRET', /must be a URL that begins with https:\/\/ or http:\/\//],
-    ['https://ann:SECRET@chat.example/', /without a user and a password/],
+    ['https://ann:SECRET/1@chat.example/', /%2F/],
+    ['https://ann:1#SECRET@chat.example/', /%23/],
     ['https://chat.example/hooks/SECRET # for alarms', /without spaces/],
     ['file:"https://chat.example/hooks/SECRET"', /needs a path|must be a URL/],
     ['file:https://chat.example/hooks/SECRET', /needs a path|must be a URL/],
@@ -29,6 +30,11 @@ describe('the URL of the webhook', () => {
       expect(() => open(setting)).toThrow(problem);
       expect(() => open(setting)).not.toThrow(/SECRET/);
     }
+  });
+
+  it.each([' URL\n', '<URL>', '"URL"', "'URL'"])('takes %j as it was pasted', (form) => {
+    const url = 'https://ann:secret@chat.example/hooks/key';
+    expect(open(form.replace('URL', url)).current).toBe(url);
   });
 
   it('follows its file, and keeps the last valid contents', async () => {

@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { AlarmView } from '../../../../src/service/node/api/alarm.js';
+import type { AlarmView, ProcessAlarm } from '../../../../src/service/node/api/alarm.js';
 import type { NodeGauges } from '../../../../src/service/node/api/node-metrics.js';
-import type { Observation } from '../../../../src/addons/webhook/alarm-news.js';
+import type { Observation } from '../../../../src/addons/webhook/faults.js';
 import type { WebhookMessage } from '../../../../src/addons/webhook/message.js';
 import { observe } from '../../../../src/addons/webhook/observe.js';
 import type { PostFailure } from '../../../../src/addons/webhook/post.js';
-import { Webhook } from '../../../../src/addons/webhook/webhook.js';
+import { alarmsAsNews, Webhook } from '../../../../src/addons/webhook/webhook.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../../src/shared/time-units.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -16,7 +16,9 @@ const alarm = (kind: AlarmView['kind'], memberId?: number): AlarmView => ({
   message: `the cause of ${kind}`,
   raisedMs: undefined,
 });
-const leading = (...alarms: AlarmView[]): Observation => ({ role: 'leader', term: 1, alarms });
+const leadingIn = (term: number, ...alarms: AlarmView[]) =>
+  ({ role: 'leader', term, alarms, starts: new Map() }) satisfies Observation;
+const leading = (...alarms: AlarmView[]): Observation => leadingIn(1, ...alarms);
 const MEMBER_DOWN = [alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', 3)];
 const URGENT = alarm('GRACE_PERIOD_SHORT');
 const about = (...subjects: number[]): Observation => leading({ ...URGENT, subjects });
@@ -28,8 +30,10 @@ function start() {
   const receiver = { failure: undefined as PostFailure | undefined, attemptsMs: [] as number[] };
   let accepted: WebhookMessage[] = [];
   let seen = leading();
+  const sender = { clusterId: 'logs', memberId: 1 };
   const webhook = new Webhook({
-    sender: { clusterId: 'logs', memberId: 1 },
+    topic: 'alarm',
+    sender,
     url: { current: 'http://receiver.invalid/secret', refusal: undefined },
     post: async (_url, body) => {
       receiver.attemptsMs.push(clock.monotonicMs());
@@ -40,7 +44,7 @@ function start() {
     logger: silentLogger,
     signal: stop.signal,
   });
-  void webhook.run(async () => seen);
+  void webhook.run(alarmsAsNews(sender, clock, async () => seen));
   /** The messages that arrive while the member sees this. */
   const during = async (durationMs: number, observation: Observation): Promise<string[]> => {
     seen = observation;
@@ -48,7 +52,17 @@ function start() {
     await clock.advance(durationMs);
     return accepted.map(({ alarms }) => alarms.map(({ state, kind }) => `${state} ${kind}`).join(', '));
   };
-  return { webhook, receiver, during };
+  /** The messages of so many rounds, each with these observations. */
+  const repeat = async (
+    rounds: number,
+    steps: (round: number) => readonly (readonly [number, Observation])[],
+  ) => {
+    const posts: string[] = [];
+    for (let round = 0; round < rounds; round++)
+      for (const step of steps(round)) posts.push(...(await during(...step)));
+    return posts;
+  };
+  return { webhook, receiver, during, repeat };
 }
 
 describe('the webhook', () => {
@@ -86,8 +100,8 @@ describe('the webhook', () => {
       [90 * SECOND_MS, leading(...MEMBER_DOWN)],
       [20 * SECOND_MS, leading()],
       [90 * SECOND_MS, leading(alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', 2))],
-      [20 * SECOND_MS, { role: 'leaderless' }],
-      [HOUR_MS, { role: 'follower' }],
+      [20 * SECOND_MS, { role: 'leaderless', term: 1 }],
+      [HOUR_MS, { role: 'follower', term: 1 }],
       [50 * SECOND_MS, leading(alarm('RETENTION_NOT_SUSPENDED'))],
       [2 * HOUR_MS, leading(alarm('INSECURE', 1), alarm('RESIDUE_FOUND'))],
     ];
@@ -161,19 +175,114 @@ describe('the webhook', () => {
     const { during } = start();
     const overdue = alarm('PURGE_OVERDUE');
     expect(await during(HOUR_MS, leading(overdue))).toEqual(['raised PURGE_OVERDUE']);
-    expect(await during(5 * MINUTE_MS, { role: 'leaderless' })).toEqual([]);
-    expect(await during(HOUR_MS, { role: 'leaderless' })).toEqual(['raised NO_LEADER']);
+    expect(await during(5 * MINUTE_MS, { role: 'leaderless', term: 1 })).toEqual([]);
+    expect(await during(HOUR_MS, { role: 'leaderless', term: 1 })).toEqual(['raised NO_LEADER']);
     // A new leader needs minutes to find this alarm again.
-    expect(await during(6 * MINUTE_MS, { role: 'leader', term: 2, alarms: [] })).toEqual([
-      'ended NO_LEADER, lasting PURGE_OVERDUE',
-    ]);
-    expect(await during(HOUR_MS, { role: 'leader', term: 2, alarms: [] })).toEqual(['ended PURGE_OVERDUE']);
+    expect(await during(6 * MINUTE_MS, leadingIn(2))).toEqual(['ended NO_LEADER']);
+    expect(await during(HOUR_MS, leadingIn(2))).toEqual(['ended PURGE_OVERDUE']);
   });
 
   it('leaves the alarms to a new leader', async () => {
     const { during } = start();
     await during(MINUTE_MS, leading(URGENT));
-    expect(await during(DAY_MS + HOUR_MS, { role: 'follower' })).toEqual([]);
+    expect(await during(DAY_MS + HOUR_MS, { role: 'follower', term: 1 })).toEqual([]);
+  });
+});
+
+describe('a fault that comes and goes', () => {
+  const down = (memberId: number) =>
+    leading(alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', memberId));
+  const starting = (name: string, start: number): Observation => ({
+    ...leadingIn(1),
+    starts: new Map([[name, start]]),
+  });
+
+  it('is posted once, and ends when it has stayed away', async () => {
+    const { during, repeat } = start();
+    const posts = await repeat(40, () => [
+      [20 * SECOND_MS, leading(alarm('GATEWAY_GONE'))],
+      [3 * MINUTE_MS, leading()],
+    ]);
+    expect(posts).toEqual(['raised GATEWAY_GONE']);
+    expect(await during(15 * MINUTE_MS, leading())).toEqual(['ended GATEWAY_GONE']);
+  });
+
+  it('is posted once beside a subject that lasts', async () => {
+    const { during, repeat } = start();
+    const blocked = (...subjects: number[]) => leading({ ...alarm('PURGE_BLOCKED'), subjects });
+    await during(HOUR_MS, blocked(1));
+    const posts = await repeat(30, () => [
+      [MINUTE_MS, blocked(1, 2)],
+      [MINUTE_MS, blocked(1)],
+    ]);
+    expect(posts).toEqual(['raised PURGE_BLOCKED']);
+  });
+
+  it('is not seen in the restarts of many nodes, or in one restart every ten minutes', async () => {
+    const { repeat } = start();
+    const ofNodes = await repeat(20, (node) => [
+      [MINUTE_MS, leading({ ...alarm('INGEST_NODE_DOWN'), subjects: [node] })],
+      [MINUTE_MS, leading()],
+    ]);
+    const ofMember = await repeat(20, () => [
+      [30 * SECOND_MS, down(3)],
+      [10 * MINUTE_MS, leading()],
+    ]);
+    const ofGateways = await repeat(20, (gateway) => [
+      [10 * SECOND_MS, starting(`gateway ${gateway}`, 1)],
+      [10 * SECOND_MS, starting(`gateway ${gateway}`, 2)],
+    ]);
+    expect([...ofNodes, ...ofMember, ...ofGateways]).toEqual([]);
+  });
+
+  it.each([5 * SECOND_MS, 5 * MINUTE_MS])(
+    'is a process that starts every %i ms, and raises no alarm',
+    async (everyMs) => {
+      const { during, repeat } = start();
+      expect(await repeat(40, (round) => [[everyMs, starting('member 3', round)]])).toEqual([
+        'raised RESTART_LOOP',
+      ]);
+      expect(await during(HOUR_MS, leading())).toEqual(['ended RESTART_LOOP']);
+    },
+  );
+
+  it('has the short terms of a member add up, and is not repeated in each', async () => {
+    const posts = await start().repeat(12, (round) => [
+      [6 * MINUTE_MS, leadingIn(2 * round + 1, alarm('PURGE_OVERDUE'))],
+      [20 * MINUTE_MS, { role: 'follower', term: 2 * round + 2 }],
+    ]);
+    expect(posts[0]).toBe('raised PURGE_OVERDUE');
+    // Each is half an hour or more after the one before.
+    expect(posts.slice(1)).toEqual(Array(6).fill('lasting PURGE_OVERDUE'));
+  });
+
+  it('is posted although no term outlasts the wait for more news', async () => {
+    const posts = await start().repeat(40, (round) => [
+      [10 * SECOND_MS, leadingIn(2 * round + 1, URGENT)],
+      [20 * SECOND_MS, { role: 'follower', term: 2 * round + 2 }],
+    ]);
+    expect(posts).toEqual([
+      'raised GRACE_PERIOD_SHORT',
+      'raised FREQUENT_ELECTIONS, lasting GRACE_PERIOD_SHORT',
+    ]);
+  });
+
+  it('is posted by one in ten starts of a crashing leader, if the catalog shows that it has lasted', async () => {
+    const posts: string[] = [];
+    for (let term = 1; term <= 20; term++)
+      posts.push(
+        ...(await start().during(
+          12 * SECOND_MS,
+          leadingIn(term, { ...alarm('PURGE_OVERDUE'), hasLasted: true }),
+        )),
+      );
+    expect(posts).toEqual(['raised PURGE_OVERDUE', 'raised PURGE_OVERDUE']);
+  });
+
+  it('is not posted as raised after its end', async () => {
+    const { during } = start();
+    await during(10 * SECOND_MS, leading(URGENT));
+    expect(await during(HOUR_MS, leading())).toEqual(['ended GRACE_PERIOD_SHORT']);
   });
 });
 
@@ -186,7 +295,10 @@ describe('a receiver that fails', () => {
     await during(MINUTE_MS, leading(URGENT));
     await during(10 * MINUTE_MS, leading(...MEMBER_DOWN));
     expect(webhook.alarms()).toEqual([
-      { kind: 'WEBHOOK_FAILED', message: `the last message to the webhook has failed: ${REFUSAL.cause}` },
+      {
+        kind: 'WEBHOOK_FAILED',
+        message: `the last message to the webhook for alarms has failed: ${REFUSAL.cause}`,
+      },
     ]);
     receiver.failure = undefined;
     expect(await during(HOUR_MS, leading(...MEMBER_DOWN))).toEqual([
@@ -232,18 +344,30 @@ describe('a receiver that fails', () => {
 
 describe('what a member observes', () => {
   const alarms = [alarm('PURGES_STOPPED'), alarm('WEBHOOK_FAILED', 1)];
-  const seenWith = (gauges: object, isRemoved = false) =>
-    observe({
-      alarms: async () => alarms,
-      gauges: () => gauges as NodeGauges,
-      cluster: { isRemoved: () => isRemoved },
-    });
+  const seenWith = (gauges: object, isRemoved = false, ofNotices: ProcessAlarm[] = []) =>
+    observe(
+      {
+        alarms: async () => alarms,
+        gauges: () => gauges as NodeGauges,
+        starts: () => new Map(),
+        memberId: 1,
+        cluster: { isRemoved: () => isRemoved },
+      },
+      ofNotices,
+    );
   const core = { role: 'leader', leader: 1, term: 1 };
 
   it("leaves out an operator's pause, but no other stop of the purges", async () => {
     expect(await seenWith({ core, purge: { stopKind: 'paused' } })).toEqual(leading());
     expect(await seenWith({ core, purge: { stopKind: 'stateInDoubt' } })).toEqual(
       leading(alarm('PURGES_STOPPED')),
+    );
+  });
+
+  it('has the failure of the webhook for notices', async () => {
+    const failure = { kind: 'WEBHOOK_FAILED', message: 'the cause of WEBHOOK_FAILED' } as const;
+    expect(await seenWith({ core, purge: { stopKind: 'paused' } }, false, [failure])).toEqual(
+      leading(alarm('WEBHOOK_FAILED', 1)),
     );
   });
 

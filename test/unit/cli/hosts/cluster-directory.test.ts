@@ -58,6 +58,7 @@ describe('cluster init', () => {
     expect(chosen()).toMatchObject({
       AWS_SECRET_ACCESS_KEY: SECRET,
       SEXTON_ALARM_WEBHOOK: env.SEXTON_ALARM_WEBHOOK,
+      SEXTON_NOTICE_WEBHOOK: env.SEXTON_ALARM_WEBHOOK,
       SEXTON_LISTEN: '[::]:7401',
     });
     expect(chosen()).not.toHaveProperty('AZURE_STORAGE_KEY');

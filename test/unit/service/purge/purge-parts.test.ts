@@ -111,17 +111,22 @@ describe('messages', () => {
   });
 
   it('begin with what an operator can do', () => {
+    const work = {
+      env: { store: { description: 'bucket x' } },
+      stream: { tenant: '', name: 'web', incarnation: 7 },
+    };
     const failure = failureOf(
       storeError('OBJECT_LOCKED', 'AccessDenied', 'WORM'),
       'deleteObjects',
       '"a/b"',
-      'bucket x',
+      work,
     );
     expect(failure.message).toMatch(/^object lock: wait for the retention to end or lift the legal hold/);
     expect(failure.message).toContain('bucket x');
+    expect(failure.message).toContain('`sexton purge retry web --incarnation 7`');
     expect(failure).toMatchObject({ outcome: 'blocked', storeWide: false });
-    expect(failureOf(storeError('BAD_CREDENTIALS'), 'listObjects', 'a/', 'x').storeWide).toBe(true);
-    expect(failureOf(storeError('INVALID'), 'listObjects', 'a/', 'x').outcome).toBe('retrying');
+    expect(failureOf(storeError('BAD_CREDENTIALS'), 'listObjects', 'a/', work).storeWide).toBe(true);
+    expect(failureOf(storeError('INVALID'), 'listObjects', 'a/', work).outcome).toBe('retrying');
   });
 });
 

@@ -202,9 +202,11 @@ it('may have snapshots without versioning', async () => {
 
 it('blocks a purge with the remedy for a lease, which may never end', () => {
   const error = azureError({ statusCode: 412, code: 'LeaseIdMissing' }, 'deleting');
-  expect(failureOf(error, 'deleteObjects', 'web/a', 'azure').message).toMatch(
-    /^object lock: break the lease/,
-  );
+  const work = {
+    env: { store: { description: 'azure' } },
+    stream: { tenant: '', name: 'web', incarnation: 7 },
+  };
+  expect(failureOf(error, 'deleteObjects', 'web/a', work).message).toMatch(/^object lock: break the lease/);
 });
 
 it.each([
