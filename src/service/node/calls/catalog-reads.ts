@@ -225,7 +225,7 @@ export class CatalogReads {
   }
 
   recentChanges<T>(read: (changes: RecentChanges) => Promise<T>): Promise<T> {
-    return this.#view((view) => read(recentChangesIn(view)));
+    return this.#view((view) => read(recentChangesIn({ view, storage: this.#storage })));
   }
 
   prefix(prefix: string): Promise<PrefixLookup> {

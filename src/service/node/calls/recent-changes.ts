@@ -1,11 +1,18 @@
-/** Reads from the catalog what people have decided lately, and which purges come near. Every read has pages of a fixed size. */
+/** Reads from the catalog what people have decided lately, and which purges come near. */
 import { DECISION, type StoredDecision } from '../../catalog/history/stored.js';
-import { decisionKey, decodePurgeQueueKey, eventKey, purgeQueueKey, streamKey } from '../../catalog/keys.js';
+import {
+  decisionKey,
+  decodePurgeQueueKey,
+  eventKey,
+  KEY_SPACE,
+  purgeQueueKey,
+  streamKey,
+} from '../../catalog/keys.js';
 import { deleteOf } from '../../catalog/history/decisions.js';
 import { decodeEvent, decodeStream, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, StreamRecord } from '../../catalog/types.js';
-import type { CatalogView } from '../../storage/node-storage.js';
+import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
 import { assertDefined } from '../../../shared/assert.js';
 import { asRevision } from '../../../shared/ids.js';
 import { DAY_MS } from '../../../shared/time-units.js';
@@ -29,10 +36,16 @@ export interface RecentChanges {
   recordOf(incarnation: Incarnation): StreamRecord | undefined;
 }
 
-export function recentChangesIn(view: CatalogView): RecentChanges {
+interface Source {
+  readonly view: CatalogView;
+  readonly storage: Pick<NodeStorage, 'iterateCatalog'>;
+}
+
+export function recentChangesIn(source: Source): RecentChanges {
+  const { view } = source;
   return {
     revision: asRevision(view.appliedIndex),
-    after: (revision, sinceMs) => changesAfter(view, revision, sinceMs),
+    after: (revision, sinceMs) => changesAfter(source, revision, sinceMs),
     reminders: (afterMs, untilMs) => remindersBetween(view, afterMs, untilMs),
     recordOf: (incarnation) => readStreamByIncarnation(view, incarnation),
   };
@@ -41,10 +54,13 @@ export function recentChangesIn(view: CatalogView): RecentChanges {
 /** Records that are stored by revision, and therefore in the order of their times. */
 interface Series<T extends { readonly timeMs: number }> {
   readonly keyOf: (revision: Revision) => Uint8Array;
+  /** Of their key space. */
+  readonly end: Uint8Array;
   readonly decode: (bytes: Uint8Array) => T;
 }
 
-async function* changesAfter(view: CatalogView, after: Revision, sinceMs: number): AsyncGenerator<Change> {
+async function* changesAfter(source: Source, after: Revision, sinceMs: number): AsyncGenerator<Change> {
+  const { view } = source;
   const { eventFloor } = readSummary(view);
   // A busy cluster has dropped some events already. The queue still has the deletes among them that can be undone.
   if (after < eventFloor)
@@ -54,11 +70,15 @@ async function* changesAfter(view: CatalogView, after: Revision, sinceMs: number
         yield deleteIn(stream);
     }
   // The history stores a delete only later, but its event exists at once.
-  const events = { keyOf: eventKey, decode: decodeEvent };
-  for await (const { stream, revision } of recent(view, events, Math.max(after, eventFloor), sinceMs))
+  const events = { keyOf: eventKey, end: Uint8Array.of(KEY_SPACE.EVENT + 1), decode: decodeEvent };
+  for await (const { stream, revision } of recent(source, events, Math.max(after, eventFloor), sinceMs))
     if (stream.tombstoneRevision === revision) yield deleteIn(stream);
-  const decisions = { keyOf: decisionKey, decode: (bytes: Uint8Array) => DECISION.decode(bytes) };
-  for await (const decision of recent(view, decisions, after, sinceMs))
+  const decisions = {
+    keyOf: decisionKey,
+    end: Uint8Array.of(KEY_SPACE.DECISION + 1),
+    decode: (bytes: Uint8Array) => DECISION.decode(bytes),
+  };
+  for await (const decision of recent(source, decisions, after, sinceMs))
     if (decision.kind !== 'DELETE') yield decision;
 }
 
@@ -83,22 +103,23 @@ function deleteIn(record: StreamRecord): Change {
 }
 
 async function* recent<T extends { readonly timeMs: number }>(
-  view: CatalogView,
-  { keyOf, decode }: Series<T>,
+  { view, storage }: Source,
+  { keyOf, end, decode }: Series<T>,
   after: Revision,
   sinceMs: number,
 ): AsyncGenerator<T> {
-  const lt = keyOf(LAST);
   // A binary search, because the catalog may have years of decisions.
   let [low, high] = [after + 1, sinceMs > 0 ? view.appliedIndex + 1 : after + 1];
   while (low < high) {
     const middle = low + Math.floor((high - low) / 2);
-    const [bytes] = await view.getMany(await view.keys({ gte: keyOf(middle), lt, limit: 1 }));
-    if (bytes === undefined || decode(bytes).timeMs >= sinceMs) high = middle;
+    const [first] = await Array.fromAsync(
+      storage.iterateCatalog({ gte: keyOf(middle), lt: end, limit: 1 }, view),
+    );
+    if (first === undefined || decode(first[1]).timeMs >= sinceMs) high = middle;
     else low = middle + 1;
   }
-  for await (const keys of pages(view, keyOf(low), lt))
-    for (const bytes of await view.getMany(keys)) yield decode(assertDefined(bytes, 'a key has no value'));
+  for await (const [, bytes] of storage.iterateCatalog({ gte: keyOf(low), lt: end }, view))
+    yield decode(bytes);
 }
 
 /** The DELETED and PURGING streams whose deadline is `fromMs` or later, and before `beforeMs`. */

@@ -1,12 +1,13 @@
+import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { WebhookMessage } from '../../../../src/addons/webhook/message.js';
 import { NoticeNews } from '../../../../src/addons/webhook/notice-news.js';
 import { Webhook } from '../../../../src/addons/webhook/webhook.js';
 import { applyEntry } from '../../../../src/service/catalog/apply.js';
+import type { CatalogRange } from '../../../../src/service/catalog/keys.js';
 import { EVENT_HISTORY_ENTRIES } from '../../../../src/service/catalog/limits.js';
 import type { Command } from '../../../../src/service/catalog/types.js';
-import { recentChangesIn } from '../../../../src/service/node/calls/recent-changes.js';
-import type { CatalogView } from '../../../../src/service/storage/node-storage.js';
+import { type RecentChanges, recentChangesIn } from '../../../../src/service/node/calls/recent-changes.js';
 import { silentLogger } from '../../../../src/shared/logger.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { VirtualClock } from '../../../support/clocks.js';
@@ -26,20 +27,21 @@ import {
 
 const WEEK_MS = 7 * DAY_MS;
 
-function snapshotOf({ store, index }: TestCatalog): CatalogView {
+function snapshotOf({ store, index }: TestCatalog): RecentChanges {
   const entries = store.entries();
   const values = new Map(entries.map(([key, value]) => [hex(key), value]));
-  return {
-    appliedIndex: index,
-    get: (key) => values.get(hex(key)),
-    getMany: async (keys) => keys.map((key) => values.get(hex(key))),
-    keys: async ({ gte, lt, limit }) =>
-      entries
-        .map(([key]) => key)
-        .filter((key) => Buffer.compare(key, gte) >= 0 && Buffer.compare(key, lt) < 0)
-        .slice(0, limit),
-    close: async () => undefined,
-  };
+  const entriesIn = ({ gte, lt, limit }: CatalogRange & { limit?: number }) =>
+    entries.filter(([key]) => Buffer.compare(key, gte) >= 0 && Buffer.compare(key, lt) < 0).slice(0, limit);
+  return recentChangesIn({
+    view: {
+      appliedIndex: index,
+      get: (key) => values.get(hex(key)),
+      getMany: async (keys) => keys.map((key) => values.get(hex(key))),
+      keys: async (range) => entriesIn(range).map(([key]) => key),
+      close: async () => undefined,
+    },
+    storage: { iterateCatalog: (range) => Readable.from(entriesIn(range)) },
+  });
 }
 
 /** Members with one catalog, one clock and one receiver. Member 1 leads at first. */
@@ -55,9 +57,9 @@ function start() {
   }) as VirtualClock;
   const world = { leader: 1, term: 1, isRefusing: false };
   const received: WebhookMessage[] = [];
-  let latest: CatalogView | undefined;
-  const view = (): CatalogView =>
-    (latest = latest?.appliedIndex === catalog.index ? latest : snapshotOf(catalog));
+  let latest: RecentChanges | undefined;
+  const changes = (): RecentChanges =>
+    (latest = latest?.revision === catalog.index ? latest : snapshotOf(catalog));
   const startMember = (memberId: number): AbortController => {
     const stop = new AbortController();
     onTestFinished(() => stop.abort());
@@ -69,7 +71,7 @@ function start() {
         get leadingTerm() {
           return world.leader === memberId ? world.term : undefined;
         },
-        recentChanges: (read) => read(recentChangesIn(view())),
+        recentChanges: (read) => read(changes()),
       },
       willFree: ({ name }) => (name === 'web' ? { objects: 3, bytes: 3 * 2 ** 30 } : undefined),
     });

@@ -63,7 +63,9 @@ it("a delete below the policy's default raises an alarm until somebody reacts", 
   await propose(hold('c'));
   expect(await alarm()).toBeUndefined();
   await propose(release('c'));
-  expect(await alarm()).toMatch(/^1 stream is/);
+  expect(await alarm()).toMatch(
+    /^1 stream is .* 'sexton stream undelete c --incarnation \d+'.* 'sexton purge approve c /,
+  );
 });
 
 it('an alarm about deletes names the noted users once, and a note cannot suggest a command', async () => {
