@@ -103,6 +103,7 @@ export const PLAIN_FORMS = {
       deleted: ALWAYS,
       unknown: ALWAYS,
       internal: ALWAYS,
+      throwaway: ALWAYS,
       residue: ALWAYS,
       willFree: ALWAYS,
     },

@@ -83,6 +83,7 @@ export class ObservedPurge {
       maySweep: (stream) => cluster.maySweep(stream),
       isNameInUse: (stream) => cluster.isNameInUse(stream),
       ownerOf: (prefix) => cluster.ownerOf(prefix),
+      isThrowaway: (prefix) => cluster.isThrowaway(prefix),
       servesParseable: () => cluster.servesParseable(),
       hasFeature: (feature) => cluster.hasFeature(feature),
       receiptOf: (stream) => cluster.receiptOf(stream),

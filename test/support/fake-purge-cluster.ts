@@ -277,6 +277,10 @@ export class FakeLeader implements CheckedCluster {
     return readPrefix(this.#catalog.reader, prefix).owner;
   }
 
+  isThrowaway(prefix: string): boolean {
+    return readPrefix(this.#catalog.reader, prefix).isThrowaway === true;
+  }
+
   servesParseable(): boolean {
     return this.#catalog.servesParseable;
   }

@@ -56,7 +56,7 @@ export class GuardReader {
   async #readPart({ revision, purgesPaused, pausedStreams }: CatalogSummary): Promise<GuardsPart> {
     const { purges } = this.#node;
     const guards = await purges.getGuards('local', this.#context);
-    const { policy, heldStreams } = guards;
+    const { policy, heldStreams, throwawayPrefixes } = guards;
     const awaitingApproval = countAwaitingApproval(guards);
     const { receipts } = await purges.listReceipts(
       { pageSize: ROWS, before: undefined },
@@ -68,6 +68,7 @@ export class GuardReader {
       policy: policy && {
         minGracePeriodMs: policy.minGracePeriodMs,
         purgesPerHourMax: policy.purgesPerHourMax,
+        ...(throwawayPrefixes && { throwawayPrefixes }),
       },
       heldStreams,
       held: (await this.#streamsWith('hold', heldStreams)).map(toPlainStream),

@@ -71,7 +71,9 @@ export interface GuardsPart {
   /** Of the catalog on this node. What the page asks for afterwards is at least this new. */
   readonly revision: number;
   /** Undefined: no policy is set. */
-  readonly policy: Pick<Policy, 'minGracePeriodMs' | 'purgesPerHourMax'> | undefined;
+  readonly policy:
+    | (Pick<Policy, 'minGracePeriodMs' | 'purgesPerHourMax'> & Partial<Pick<Policy, 'throwawayPrefixes'>>)
+    | undefined;
   readonly heldStreams: number;
   readonly held: readonly Stream[];
   readonly areAllPurgesPaused: boolean;

@@ -95,7 +95,28 @@ export function retentionCommand(nodeUrls: readonly string[], days: number): `cu
   return `curl -u admin -X PUT -H 'Content-Type: application/json' -d '${policy}' ${urlsOf(nodeUrls, '/retention')}`;
 }
 
-/** Each query node needs the request, because it also clears that node's hot tier. */
+/**
+ * Where to send the delete of `pstats`. A gateway passes it to its one query or standalone node. If there are several, each needs the
+ * request, because it also clears that node's hot tier. Rejects with SextonError.
+ */
+export async function deleteTargets(
+  client: Pick<SextonClient, 'sessions'>,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const nodeUrls = await statisticsNodes(client, signal);
+  if (nodeUrls.length > 1) return nodeUrls;
+  for await (const session of client.sessions.list({}, { signal }))
+    if (session.state === 'OPEN' && holderOf(session) === 'gateway') return [gatewayUrlOf(session.nodeId)];
+  return nodeUrls;
+}
+
+/** The default id of a gateway has its host and the address at which it listens. Another id gets a placeholder. */
+function gatewayUrlOf(nodeId: string): string {
+  const [, hostname, host, port] = /^gateway (\S+) (\S+):([1-9]\d*)$/.exec(nodeId) ?? [];
+  if (port === undefined) return 'http://GATEWAY:8080';
+  return `http://${host === '0.0.0.0' || host === '[::]' ? hostname : host}:${port}`;
+}
+
 export function deleteCommand(nodeUrls: readonly string[]): `curl ${string}` {
   return `curl -u admin -X DELETE ${urlsOf(nodeUrls, '')}`;
 }

@@ -6,6 +6,10 @@ import { type Finding, notChecked, notice, ok } from './finding.js';
 export async function examinePolicy(client: SextonClient): Promise<Finding> {
   try {
     const { policy } = await client.guards.getPolicy();
+    if (policy !== undefined && policy.throwawayPrefixes.length > 0)
+      return ok(
+        `a policy is set; throwaway streams, whose delete is final, begin with ${policy.throwawayPrefixes.join(' or ')}`,
+      );
     if (policy !== undefined) return ok('a policy is set');
     return notice(
       "no policy is set, so one operator's token can purge every stream at once",

@@ -139,10 +139,12 @@ function rulesText({
   minGracePeriodMs,
   purgesPerHourMax,
   receiptRetentionMs,
+  throwawayPrefixes = [],
 }: PolicyRules): string {
   const period = (periodMs: number | undefined): string =>
     periodMs === undefined ? 'off' : exactDuration(periodMs);
-  return `grace ${period(defaultGracePeriodMs)}, minimum ${period(minGracePeriodMs)}, budget ${purgesPerHourMax ?? 'off'}, receipts ${period(receiptRetentionMs)}`;
+  const throwaway = throwawayPrefixes.length === 0 ? '' : `, throwaway ${throwawayPrefixes.join(' ')}`;
+  return `grace ${period(defaultGracePeriodMs)}, minimum ${period(minGracePeriodMs)}, budget ${purgesPerHourMax ?? 'off'}, receipts ${period(receiptRetentionMs)}${throwaway}`;
 }
 
 /** By column title. Add new columns at the end of each file. */
@@ -172,4 +174,5 @@ const POLICY_CSV: CsvColumns<Row> = {
   min_grace_period_ms: ({ policy }) => policy?.minGracePeriodMs,
   purges_per_hour_max: ({ policy }) => policy?.purgesPerHourMax,
   receipt_retention_ms: ({ policy }) => policy?.receiptRetentionMs,
+  throwaway_prefixes: ({ policy }) => policy?.throwawayPrefixes.join(' '),
 };

@@ -13,11 +13,13 @@ import { by, count, counted, time } from '../terminal/format.js';
 import { printAnswer, warningOfNotes } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 import { policyHistoryCommand } from './history.js';
+import { explainPrefixes, prefixesOf, protectExisting } from './throwaway.js';
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
 
 const SET_HELP = `
 A rule that is not named stays as it is. The policy applies to later deletes.
+A throwaway prefix applies only to new streams: the command first adopts the existing ones.
 SEXTON_DEFAULT_GRACE_PERIOD is the setting of a node, and is ignored here.
 
 Example:
@@ -55,6 +57,16 @@ const SET_FLAGS = [
   flag('--receipt-retention <duration>', 'how long receipts are kept; 400d until you change it', {
     parse: duration(DAY_MS, TEN_YEARS_MS),
   }),
+  flag(
+    '--throwaway-prefix <prefix>',
+    "beside Parseable, the delete of a new stream with such a name is final; repeat it to name all prefixes; 'off': none",
+    {
+      add: (text: string, before: readonly string[] | undefined): readonly string[] => [
+        ...(before ?? []),
+        text,
+      ],
+    },
+  ),
   switchFlag('--if-unset', 'change nothing if the cluster has a policy; for scripts that run at every start'),
   PREVIEW_ONLY,
 ];
@@ -97,7 +109,11 @@ async function show(io: CliIo, flags: ClientFlags, client: SextonClient): Promis
 /** The call replaces the whole policy. A flag that is left out must not weaken it. */
 async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<void> {
   const { defaultGracePeriod, minGracePeriod, maxPurgesPerHour, receiptRetention } = flags;
-  if ((defaultGracePeriod ?? minGracePeriod ?? maxPurgesPerHour ?? receiptRetention) === undefined) {
+  const throwawayPrefixes = flags.throwawayPrefix && prefixesOf(flags.throwawayPrefix);
+  if (
+    (defaultGracePeriod ?? minGracePeriod ?? maxPurgesPerHour ?? receiptRetention ?? throwawayPrefixes) ===
+    undefined
+  ) {
     throw invalidArgument('the policy', 'needs a rule, such as --min-grace-period 1d');
   }
   const { policy } = await client.guards.getPolicy();
@@ -116,10 +132,18 @@ async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<vo
   };
   if (flags.validateOnly) {
     io.stderr('Nothing was changed. The cluster would be asked for these rules:\n');
-    printAnswer(io, flags, { policy: rules }, () => renderFields(ruleFields(rules)));
+    const shown = { ...rules, throwawayPrefixes: throwawayPrefixes ?? policy?.throwawayPrefixes };
+    printAnswer(io, flags, { policy: shown }, () => renderFields(ruleFields(shown)));
     return;
   }
-  await client.guards.setPolicy(rules, { ...warningOfNotes(io), ...(policy && { etag: policy.etag }) });
+  const added =
+    throwawayPrefixes?.filter((prefix) => policy?.throwawayPrefixes.includes(prefix) !== true) ?? [];
+  if (added.length > 0) await protectExisting(client, added);
+  await client.guards.setPolicy(
+    { ...rules, throwawayPrefixes },
+    { ...warningOfNotes(io), ...(policy && { etag: policy.etag }) },
+  );
+  if (added.length > 0) await explainPrefixes(io, client, added);
   await show(io, flags, client);
 }
 
@@ -142,6 +166,7 @@ function ruleFields({
   minGracePeriodMs,
   purgesPerHourMax,
   receiptRetentionMs,
+  throwawayPrefixes = [],
 }: Parameters<SextonClient['guards']['setPolicy']>[0]): [string, string][] {
   const period = (periodMs: number | undefined, otherwise: string): string =>
     periodMs ? formatDuration(periodMs) : otherwise;
@@ -156,5 +181,6 @@ function ruleFields({
       purgesPerHourMax === undefined ? 'no limit' : `${count(purgesPerHourMax)} without approval`,
     ],
     ['receipts are kept for', period(receiptRetentionMs, '-')],
+    ['throwaway prefixes', throwawayPrefixes.join(' ') || 'none'],
   ];
 }

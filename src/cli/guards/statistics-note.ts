@@ -62,16 +62,16 @@ async function linesFor(
   { tenant, lastEventMs }: Purged,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const { deleteCommand, readFieldStatistics, statisticsNodes, statisticsText } =
+  const { deleteCommand, deleteTargets, readFieldStatistics, statisticsText } =
     await import('../../addons/parseable/field-statistics.js');
   const statistics = await readFieldStatistics(client, tenant, signal);
   if (!statistics.exists) return [];
-  const nodes = await statisticsNodes(client, signal);
+  const urls = await deleteTargets(client, signal);
   const { objectStore } = await client.leaderStatus({ signal });
   return [
     `${statisticsText(statistics, lastEventMs)}.`,
     'To remove the statistics of all streams at once, run this after the purge. It also removes any retention of pstats:',
-    `  ${deleteCommand(nodes)}`,
+    `  ${deleteCommand(urls)}`,
     ...(objectStore?.versioned ? [OLD_VERSIONS] : []),
   ];
 }

@@ -89,7 +89,7 @@ export function totalsText(
   nowMs: number,
 ): string {
   const { live, deleted, unknown, residue, freed, damagedStreams } = totals;
-  const { internal, acknowledgedStreams } = totals;
+  const { internal, throwaway, acknowledgedStreams } = totals;
   const { uncheckedStreams, partlyCheckedStreams, oversizedStreams } = totals;
   const unchecked = Math.max(uncheckedStreams, oversizedStreams);
   const uncounted = uncountedText(totals);
@@ -110,6 +110,7 @@ export function totalsText(
       `${amountText(unknown)}, not checked; see 'sexton adopt --all'`,
     ),
     ...optional(internal.objectCount > 0, "Parseable's own", amountText(internal)),
+    ...optional(throwaway.objectCount > 0, 'throwaway streams', `${amountText(throwaway)}, not protected`),
     ['residue', residue.objectCount === 0 ? noResidue : `${amountText(residue)}; see 'sexton audit'`],
     ...optional(uncounted !== '', 'not counted', uncounted),
     [

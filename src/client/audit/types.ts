@@ -45,6 +45,8 @@ export interface AuditFinding {
   readonly note: string;
   /** For the USAGE of a deleted stream in a local directory: a symbolic link among its objects. */
   readonly linkKey?: string;
+  /** An UNKNOWN_STREAM that the policy leaves to Parseable. It is reported only with the usage, or in an audit of a prefix. */
+  readonly throwaway?: true;
 }
 
 /** How far the audit has read the bucket. */
@@ -90,4 +92,6 @@ export interface AdoptStreamInput extends StreamName {
   readonly force?: boolean;
   /** Make the change. Default false: change nothing, and return what would be done. */
   readonly execute?: boolean;
+  /** Adopt nothing if the stream is throwaway. The answer then has `throwaway`. */
+  readonly unlessThrowaway?: boolean;
 }

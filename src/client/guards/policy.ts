@@ -16,6 +16,11 @@ export interface PolicyRules {
   readonly purgesPerHourMax?: number | undefined;
   /** How long receipts are kept. Default 400 days. 1 day to 10 years. */
   readonly receiptRetentionMs?: number | undefined;
+  /**
+   * Beside Parseable, a stream whose name begins with one of these stays outside the catalog, and its delete is final. Adopt the
+   * existing ones that should stay protected first. Default: the prefixes stay as they are.
+   */
+  readonly throwawayPrefixes?: readonly string[] | undefined;
 }
 
 /** The policy, and what the guards hold back in the whole cluster. */
@@ -41,6 +46,7 @@ export function wirePolicy(rules: PolicyRules): WirePolicy {
     defaultGracePeriod: period('default_grace_period', rules.defaultGracePeriodMs),
     minGracePeriod: period('min_grace_period', rules.minGracePeriodMs),
     receiptRetention: period('receipt_retention', rules.receiptRetentionMs),
+    throwawayPrefixes: [...(rules.throwawayPrefixes ?? [])],
     ...(purgesPerHourMax === undefined ? {} : { purgesPerHourMax }),
   };
 }

@@ -46,6 +46,7 @@ const LOOKS_MAX = 3;
 /** The maximum number of segments of a prefix in the catalog. */
 const DEPTH_MAX = 16;
 const RECREATED_NOTE = 'was purged, and then created again without the catalog';
+const THROWAWAY_NOTE = 'a throwaway stream';
 const FORGOTTEN_NOTE = 'of a stream that the catalog has forgotten';
 
 export interface ExplorerDeps extends OwnedPrefixDeps {
@@ -127,7 +128,7 @@ export class PrefixExplorer {
         descend &&= !look.descended;
         const after = await catalog.lookUp(prefix, signal);
         if (!isUnchanged(before, after)) continue;
-        for (const each of look.findings) if (includeUsage || !isWritersOwn(each)) await put(each);
+        for (const each of look.findings) if (includeUsage || this.#isOfInterest(each)) await put(each);
         return look.foreign;
       }
       incomplete(`${prefix}: its streams changed during each listing`);
@@ -136,6 +137,11 @@ export class PrefixExplorer {
       incomplete(error.message);
     }
     return new Tally();
+  }
+
+  /** The helper asks about a single folder, and must learn that a throwaway stream lives there. */
+  #isOfInterest(found: Finding): boolean {
+    return found.isThrowaway === true ? this.#deps.narrow('') !== '' : !isWritersOwn(found);
   }
 
   async #look(prefix: string, view: PrefixView, place: Place, descend: boolean): Promise<Look> {
@@ -272,6 +278,10 @@ export class PrefixExplorer {
       const returned = stream === undefined || isNew ? undefined : returnedNote(stream);
       const obstacles = [deletion, internalNote(named?.name), returned, obstacle];
       const totals = includeUsage ? contents.everything.totals() : contents.everything.uncounted();
+      if (view.isThrowaway === true && returned === undefined) {
+        const details = { obstacle: THROWAWAY_NOTE };
+        return [{ ...finding('UNKNOWN_STREAM', prefix, totals, ages(), details), isThrowaway: true }];
+      }
       return [
         finding('UNKNOWN_STREAM', prefix, totals, ages(), {
           stream,

@@ -45,6 +45,8 @@ export interface Finding extends Totals {
   readonly adoptable: boolean;
   /** Only young data below the prefix keeps it from being adopted as DELETED. The next finding has that data. */
   readonly isAdoptableLater?: true;
+  /** A complete stream that the policy leaves to Parseable. */
+  readonly isThrowaway?: true;
   /** It will never be needed again, and it is not work in progress. */
   readonly leftover: boolean;
   /** For people: what is unusual, or why the prefix cannot be adopted. Undefined: nothing. */

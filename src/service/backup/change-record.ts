@@ -15,6 +15,7 @@ import {
   policyProtection,
   protectedStream,
   type Protection,
+  wholePolicy,
 } from './protections.js';
 
 /** Between two backups. */
@@ -150,7 +151,7 @@ export class ChangeRecord {
 }
 
 function protectionsOf(decision: AppliedDecision, record: StreamRecord | undefined): readonly Protection[] {
-  const { kind, timeMs, by, reason = '', policy, ended, isInRecovery } = decision;
+  const { kind, timeMs, by, reason = '', ended, isInRecovery } = decision;
   const signature = { timeMs, ...(by !== undefined && { by }) };
   const stream = record && protectedStream(record);
   const end = (begun: HoldOrPause): Protection => ({
@@ -162,7 +163,7 @@ function protectionsOf(decision: AppliedDecision, record: StreamRecord | undefin
   if (kind === 'PAUSE') return pauseProtections({ reason, ...signature }, stream);
   if (kind === 'RESUME') return endedPause;
   if (kind === 'SET_POLICY' || kind === 'REMOVE_POLICY')
-    return [policyProtection(policy, signature, isInRecovery)];
+    return [policyProtection(wholePolicy(decision), signature, isInRecovery)];
   if (stream === undefined) return [];
   if (kind === 'HOLD') return [{ kind: 'hold', stream, reason, ...signature }];
   if (kind === 'RELEASE' && ended !== undefined) return [end({ kind: 'hold', stream, ...ended })];

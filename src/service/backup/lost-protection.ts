@@ -21,6 +21,7 @@ import {
   type ProtectedStream,
   type Protection,
   rulesOf,
+  wholePolicy,
 } from './protections.js';
 
 /** What one record of a backup protects. `meta`: of that backup. Throws DecodeError. */
@@ -31,8 +32,9 @@ export function protectionsInBackup(
 ): readonly Protection[] {
   if (key[0] === KEY_SPACE.META) return pauseProtections(meta.pause);
   if (key[0] === KEY_SPACE.STREAM) return protectionsOf(decodeStream(value), meta.committedTimeMs, catalog);
-  const policy = key[0] === KEY_SPACE.GUARDS ? GUARDS.decode(value).policy : undefined;
-  return policy === undefined ? [] : [policyProtection(policy, policy, recoveryPhaseOf(meta) !== 'none')];
+  const guards = key[0] === KEY_SPACE.GUARDS ? GUARDS.decode(value) : undefined;
+  if (guards?.policy === undefined) return [];
+  return [policyProtection(wholePolicy(guards), guards.policy, recoveryPhaseOf(meta) !== 'none')];
 }
 
 function protectionsOf(theirs: StreamRecord, savedMs: number, catalog: CatalogReader): readonly Protection[] {
@@ -74,10 +76,11 @@ export function isLacking(protection: Protection, catalog: CatalogReader): boole
       if (isPausedInRecovery(target) && protection.purgeAfterMs === undefined) return true;
       // Revisions repeat after a rollback, so the times decide.
       return target.deleteTimeMs <= protection.timeMs;
-    case 'policy': {
-      const { policy } = readGuards(catalog);
-      return !isDeepStrictEqual(policy && rulesOf(policy), protection.rules && rulesOf(protection.rules));
-    }
+    case 'policy':
+      return !isDeepStrictEqual(
+        wholePolicy(readGuards(catalog)),
+        protection.rules && rulesOf(protection.rules),
+      );
     case 'unnamed':
       return true;
   }

@@ -1,7 +1,7 @@
 /** The commands that protect data, and the JSON in which a generation file names them. */
 import { holdsOf } from '../catalog/guards/holds.js';
 import { personsPauseOf } from '../catalog/purges/pauses.js';
-import type { Pause, Policy, Signature, StreamRecord } from '../catalog/types.js';
+import type { Decision, Pause, Policy, Signature, StreamRecord } from '../catalog/types.js';
 import { checkVersion, DecodeError } from '../../shared/binary.js';
 
 const VERSION = 1;
@@ -23,6 +23,9 @@ export type HoldOrPause =
   /** Without a stream: of all purges. */
   | (Lasting & { readonly kind: 'pause'; readonly stream?: ProtectedStream });
 
+/** Absent prefixes: none. */
+export type PolicyRules = Policy & { readonly throwawayPrefixes?: readonly string[] | undefined };
+
 export type Protection =
   | HoldOrPause
   | (Signature & {
@@ -37,7 +40,7 @@ export type Protection =
   | (Signature & {
       readonly kind: 'policy';
       readonly stream?: undefined;
-      readonly rules?: Policy;
+      readonly rules?: PolicyRules;
       /** Whoever set it may not have known of a lost one, which it therefore does not replace. */
       readonly isInRecovery?: true;
     })
@@ -70,7 +73,7 @@ export function pauseProtections(pause: Pause | undefined, stream?: ProtectedStr
 
 /** Without a policy: it was removed. */
 export function policyProtection(
-  policy: Policy | undefined,
+  policy: PolicyRules | undefined,
   { timeMs, by }: Signature,
   isInRecovery: boolean,
 ): Protection {
@@ -83,9 +86,23 @@ export function policyProtection(
   };
 }
 
-export function rulesOf(policy: Policy): Policy {
+/** The catalog keeps the throwaway prefixes beside the other rules. */
+export function wholePolicy({
+  policy,
+  throwawayPrefixes,
+}: Pick<Decision, 'policy' | 'throwawayPrefixes'>): PolicyRules | undefined {
+  return policy && rulesOf({ ...policy, throwawayPrefixes });
+}
+
+export function rulesOf({ throwawayPrefixes, ...policy }: PolicyRules): PolicyRules {
   const { defaultGracePeriodMs, minGracePeriodMs, purgesPerHourMax, receiptRetentionMs } = policy;
-  return { defaultGracePeriodMs, minGracePeriodMs, purgesPerHourMax, receiptRetentionMs };
+  return {
+    defaultGracePeriodMs,
+    minGracePeriodMs,
+    purgesPerHourMax,
+    receiptRetentionMs,
+    ...(throwawayPrefixes && { throwawayPrefixes }),
+  };
 }
 
 /** Of those with the same key, only the latest counts. */
@@ -134,6 +151,7 @@ const isPolicy: Check = (value) =>
     minGracePeriodMs: isCount,
     purgesPerHourMax: optional(isCount),
     receiptRetentionMs: isCount,
+    throwawayPrefixes: optional((list) => Array.isArray(list) && list.every(isText)),
   });
 
 const SHAPES: Readonly<Record<Protection['kind'], Shape>> = {

@@ -28,6 +28,7 @@ import {
   POLICY_FIELDS,
   principal,
   SCOPE,
+  throwawayPrefixes,
 } from './field-codec.js';
 import {
   added,
@@ -235,7 +236,12 @@ const COMMANDS: { readonly [C in Command as C['kind']]: CommandLayout<C> } = {
   endGracePeriod: { version: 1, fields: { ...TARGET, ifRevision: varintOrNone, by: principal(2) } },
   setPolicy: {
     version: 1,
-    fields: { policy: optional(object(POLICY_FIELDS)), ifRevision: varintOrNone, by: principal(2) },
+    fields: {
+      policy: optional(object(POLICY_FIELDS)),
+      ifRevision: varintOrNone,
+      by: principal(2),
+      throwawayPrefixes: throwawayPrefixes(3),
+    },
   },
 
   openSession: {

@@ -102,6 +102,8 @@ const OTHER_FEATURES = {
   neededRole: 47,
   /** The decisions of people, for each stream and for the cluster. */
   history: 47,
+  /** The policy names prefixes of streams that stay outside the catalog. */
+  throwaway: 47,
 } as const;
 
 export type Feature = CommandKind | keyof typeof OTHER_FEATURES;

@@ -85,6 +85,11 @@ export const POLICY_FIELDS: Fields<Policy> = {
   receiptRetentionMs: varint,
 };
 
+/** A part of the policy. It stands beside {@link POLICY_FIELDS}, because an inner object cannot get a new field. */
+export function throwawayPrefixes(version: number): Field<readonly string[] | undefined> {
+  return added(version, optional(list(text)));
+}
+
 export const AMENDMENT_FIELDS: Fields<Amendment> = {
   deletedByNode: optional(object({ objects: varint, bytes: varint })),
   mayRemain: MAY_REMAIN,

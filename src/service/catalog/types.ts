@@ -531,6 +531,8 @@ export interface SetPolicy {
   readonly kind: 'setPolicy';
   /** Undefined removes the policy. */
   readonly policy: Policy | undefined;
+  /** Absent: they stay, unless the policy is removed. */
+  readonly throwawayPrefixes?: readonly string[];
   /** The revision of the policy that the caller saw. Undefined: do not check. */
   readonly ifRevision: Revision | undefined;
   readonly by?: string;
@@ -734,6 +736,8 @@ export interface Decision extends Signature {
   readonly reason?: string | undefined;
   /** SET_POLICY: the new rules. */
   readonly policy?: Policy | undefined;
+  /** SET_POLICY: those in force afterwards. Absent: none. */
+  readonly throwawayPrefixes?: readonly string[] | undefined;
 }
 
 /** With what the state after the entry no longer shows. */

@@ -44,6 +44,7 @@ import {
   type SessionId,
   type SetPurgePaused,
 } from './types.js';
+import { throwawayPrefixesProblem } from '../../shared/vocabulary/throwaway.js';
 
 /** The names of principals, as in the access file. */
 const PRINCIPAL = /^[!-~]{1,128}$/;
@@ -96,6 +97,7 @@ function fieldViolations(command: Command, alphabet: Alphabet): readonly FieldVi
     case 'setPolicy':
       return [
         ...(command.policy === undefined ? [] : policyViolations(command.policy)),
+        ...throwawayViolations(command.throwawayPrefixes),
         ...countViolations('etag', command.ifRevision),
       ];
     case 'amendReceipt':
@@ -253,6 +255,11 @@ function incarnationViolations(incarnation: Incarnation): FieldViolation[] {
 function remainderViolations(remainders: readonly Remainder[] = []): FieldViolation[] {
   if (remainders.every((one, at) => REMAINDERS.includes(one) && remainders.indexOf(one) === at)) return [];
   return [{ field: 'may_remain', description: 'must name known kinds, each once' }];
+}
+
+function throwawayViolations(prefixes: readonly string[] = []): FieldViolation[] {
+  const description = throwawayPrefixesProblem(prefixes);
+  return description === undefined ? [] : [{ field: 'throwaway_prefixes', description }];
 }
 
 function policyViolations(policy: Policy): FieldViolation[] {

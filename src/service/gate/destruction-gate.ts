@@ -7,6 +7,7 @@
  *
  *   act      what it permits                                                    who asks
  *   order    a tombstone that a program orders by itself or for somebody else   the gateway, the Parseable helper
+ *   pass     a delete that Parseable executes at once, outside the catalog      the gateway
  *   adopt    a tombstone for a prefix that no stream owns                       adoption as DELETED
  *   drain    the point of no return of a DELETED stream                         the purger
  *   forget   a request that makes a node drop a stream, and perhaps its data    the Parseable helper
@@ -18,7 +19,7 @@
 import { ALLOWED, type Knowledge } from './history-knowledge.js';
 
 export type StreamAct = 'order' | 'adopt' | 'drain' | 'forget' | 'purge' | 'sweep';
-export type Act = StreamAct | 'prune' | 'tidy';
+export type Act = StreamAct | 'pass' | 'prune' | 'tidy';
 
 /** Why the gate refuses. If several apply, it names the first of this list. */
 export type Denial =
@@ -151,6 +152,26 @@ export function clearCheckpoint(
     isOwned: enclosing === undefined || enclosing.state === 'PURGED',
     isHeld: false,
     isPaused: false,
+    occupant: 'none',
+  });
+}
+
+export interface PassFacts {
+  readonly prefix: string;
+  /** The catalog has answered that it leaves the folder to Parseable (P16). */
+  readonly isThrowaway: boolean;
+  /** A leader without a recent rollback check reports a pause too. */
+  readonly isClusterPaused: boolean;
+  /** The gateway's session has covered the delete since before that answer, so that a later hold waits for it. */
+  readonly isAwaited: boolean;
+}
+
+export function clearPass(facts: PassFacts): Clearance<'pass'> | Denial {
+  return decide('pass', facts.prefix, {
+    isCommitted: facts.isAwaited,
+    isOwned: facts.isThrowaway,
+    isHeld: false,
+    isPaused: facts.isClusterPaused,
     occupant: 'none',
   });
 }

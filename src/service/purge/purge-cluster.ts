@@ -56,6 +56,8 @@ export interface PurgeCluster {
   isNameInUse(stream: StreamRecord): boolean;
   /** The stream that owns exactly this prefix, or has owned it last. */
   ownerOf(prefix: string): StreamRecord | undefined;
+  /** See `PrefixOwnership.isThrowaway`. */
+  isThrowaway(prefix: string): boolean;
   /** Whether a helper or a gateway has an open session, or is expected. */
   servesParseable(): boolean;
   /** Only for features above the floor. */

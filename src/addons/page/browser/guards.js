@@ -127,12 +127,16 @@ export function receiptTable(receipts, nowMs) {
 /** @param {GuardsPart['policy']} policy */
 export function policyText(policy) {
   if (policy === undefined) return 'No policy: a delete may choose any grace period, and there is no budget.';
-  const { minGracePeriodMs = 0, purgesPerHourMax } = policy;
+  const { minGracePeriodMs = 0, purgesPerHourMax, throwawayPrefixes = [] } = policy;
   const budget =
     purgesPerHourMax === undefined
       ? 'no budget'
       : `${counted(purgesPerHourMax, 'purge')} an hour without approval`;
-  return `Policy: a grace period of at least ${duration(minGracePeriodMs)}, ${budget}.`;
+  const throwaway =
+    throwawayPrefixes.length === 0
+      ? ''
+      : ` Throwaway streams, whose delete is final, begin with ${throwawayPrefixes.join(' or ')}.`;
+  return `Policy: a grace period of at least ${duration(minGracePeriodMs)}, ${budget}.${throwaway}`;
 }
 
 /** The principal, and for whom it has acted. Beside Parseable, only the note names a person. '' = unknown. @param {string} principal @param {string} note */

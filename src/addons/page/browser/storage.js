@@ -30,6 +30,7 @@ export function storageSection(usage, isLimited, nowMs) {
         ['Growth', trendText(totals)],
         totals.unknown.objectCount > 0 && ['Not adopted', sizeText(totals.unknown)],
         totals.internal.objectCount > 0 && ["Parseable's own", sizeText(totals.internal)],
+        totals.throwaway.objectCount > 0 && ['Throwaway streams', sizeText(totals.throwaway)],
         totals.partlyCheckedStreams > 0 && [
           'Not fully compared',
           counted(totals.partlyCheckedStreams, 'stream'),

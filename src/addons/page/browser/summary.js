@@ -108,7 +108,14 @@ function storedFigure(usage, nowMs) {
     if (problem !== '') return notKnown('No results of a scan are available.');
     return notKnown(isScanning(usage) ? 'The results of a scan are on their way.' : 'No scan has ended yet.');
   }
-  const stored = sumOf([totals.live, totals.deleted, totals.unknown, totals.internal, totals.residue]);
+  const stored = sumOf([
+    totals.live,
+    totals.deleted,
+    totals.unknown,
+    totals.internal,
+    totals.throwaway,
+    totals.residue,
+  ]);
   const isPartial = Boolean(scans?.last?.incompleteReason);
   return {
     value: `${isPartial || uncounted !== '' ? 'At least ' : ''}${bytes(stored.byteCount)}`,

@@ -18,6 +18,7 @@ import {
   ClusterProblem,
   deleteMissing,
   obstacleOf,
+  ofOneStream,
   scanIfKept,
   type ComparedNode,
   type ComparisonClient,
@@ -92,6 +93,8 @@ export class CatalogComparison {
   /** How the listing failed in the last comparison and in the one before it. */
   #listFailure: string | undefined;
   #listFailureBefore: string | undefined;
+  /** They only save calls: the catalog decides in each adoption. Undefined: it has called no stream throwaway. */
+  #throwawayPrefixes: readonly string[] | undefined;
 
   constructor(settings: ComparisonSettings, deps: CatalogComparisonDeps) {
     this.#settings = settings;
@@ -157,6 +160,7 @@ export class CatalogComparison {
       await this.#ask(signal);
       await this.#scan(signal);
       await this.#adopt(signal);
+      await this.#readThrowawayPrefixes(signal);
       await this.#follow(signal);
       this.#unusableProblem = unusableStreamsText(
         Iterator.from(this.#diff.owners()).filter(({ isActive }) => isActive),
@@ -192,7 +196,7 @@ export class CatalogComparison {
       if (tenant === '' && !lister.servesTenant('') && tenants.some((each) => lister.servesTenant(each)))
         continue;
       try {
-        diff.listed(tenant, await lister.listStreams(tenant, signal), this.#now());
+        diff.listed(tenant, await lister.listStreams(tenant, signal), this.#now(), this.#throwawayPrefixes);
       } catch (error) {
         if (!(error instanceof NodeProblem)) throw error;
         const whose = tenant === '' ? '' : ` of the tenant ${tenant}`;
@@ -236,10 +240,19 @@ export class CatalogComparison {
         continue;
       }
       added.adopted(stream);
-      if (outcome === 'known') continue;
+      if (outcome === 'throwaway') this.#throwawayPrefixes ??= [];
+      if (outcome !== 'adopted') continue;
       this.#adopted += 1;
       logger.info(facts, 'adopted a stream that Parseable had created itself');
     }
+  }
+
+  async #readThrowawayPrefixes(signal: AbortSignal): Promise<void> {
+    if (this.#throwawayPrefixes === undefined) return;
+    const read = async (): Promise<readonly string[]> =>
+      (await this.#deps.client.guards.getPolicy({ signal })).policy?.throwawayPrefixes ?? [];
+    const prefixes = await ofOneStream<readonly string[]>(signal, () => [], read);
+    this.#throwawayPrefixes = prefixes.length === 0 ? undefined : prefixes;
   }
 
   async #ask(signal: AbortSignal): Promise<void> {

@@ -21,6 +21,7 @@ import type { CatalogStep } from '../catalog-step.js';
 import { isListable } from '../node-answers.js';
 import type { StreamKey } from '../stream-key.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
+import { hasThrowawayName } from '../../../shared/vocabulary/throwaway.js';
 
 export interface CatalogDiffOptions {
   /** How long no node may list or hold a stream before it counts as missing. */
@@ -93,7 +94,12 @@ export class CatalogDiff {
   }
 
   /** All names that one node lists of the tenant. */
-  listed(tenant: string, names: readonly string[], times: Times): void {
+  listed(
+    tenant: string,
+    names: readonly string[],
+    times: Times,
+    throwawayPrefixes?: readonly string[],
+  ): void {
     const listed = new Set(names);
     const owners = this.#byTenant.get(tenant) ?? [];
     const unlisted = owners.filter(({ name }) => !listed.has(name));
@@ -109,7 +115,8 @@ export class CatalogDiff {
       );
       return;
     }
-    this.added.listed(tenant, names, (prefix) => this.#owned.get(prefix) !== undefined, times);
+    const wanted = names.filter((name) => !hasThrowawayName(throwawayPrefixes, { tenant, name }));
+    this.added.listed(tenant, wanted, (prefix) => this.#owned.get(prefix) !== undefined, times);
     for (const prefix of prefixes) {
       const owner = this.#owned.get(prefix);
       if (owner !== undefined && MissingStreams.isCompared(owner))

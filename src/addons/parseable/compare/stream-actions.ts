@@ -22,7 +22,10 @@ import type { NewStream } from './new-streams.js';
 export type ComparisonClient = Pick<
   SextonClient,
   'getStream' | 'listStreams' | 'adoptStream' | 'auditStorage' | 'deleteStream'
-> & { readonly storage: Pick<SextonClient['storage'], 'listUsagePage' | 'startScan'> };
+> & {
+  readonly storage: Pick<SextonClient['storage'], 'listUsagePage' | 'startScan'>;
+  readonly guards: Pick<SextonClient['guards'], 'getPolicy'>;
+};
 
 /** A node and its last known state. */
 export interface ComparedNode {
@@ -36,7 +39,11 @@ export class ClusterProblem extends Error {
 }
 
 /** `known`: the catalog already has this incarnation. `isShadowed`: a stream with the same name and another prefix is in the way. */
-export type Adoption = 'adopted' | 'known' | { readonly refusal: string; readonly isShadowed?: true };
+export type Adoption =
+  | 'adopted'
+  | 'known'
+  | 'throwaway'
+  | { readonly refusal: string; readonly isShadowed?: true };
 
 type ScanOutcome = 'not kept' | 'scans are off' | 'scanning' | { readonly refusal: string };
 
@@ -67,10 +74,12 @@ export async function adopt(
           return {
             refusal: `the stream was purged, and the objects below its prefix are not a later incarnation of it${notesOf(findings)}`,
           };
+        if (living.throwaway === true) return 'throwaway';
         if (!living.adoptable) return { refusal: living.note };
       }
       try {
-        await client.adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true }, { signal });
+        const input = { tenant, name, prefix, as: 'ACTIVE', execute: true, unlessThrowaway: true } as const;
+        if ((await client.adoptStream(input, { signal })).throwaway) return 'throwaway';
       } catch (error) {
         const isTaken = error instanceof SextonError && error.reason === 'STREAM_EXISTS';
         if (isTaken && isOwner(await latestIncarnation(client, { tenant, name }, signal))) return 'known';

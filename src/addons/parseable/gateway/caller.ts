@@ -3,6 +3,8 @@
  * client only after Parseable has confirmed that this client has the permission.
  */
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Clearance } from '../../../service/gate/destruction-gate.js';
+import { assert } from '../../../shared/assert.js';
 import type { Clock } from '../../../shared/clock.js';
 import type { Logger } from '../../../shared/logger.js';
 import { HttpFailure, type HttpAnswer, type HttpPort } from '../http-call.js';
@@ -13,7 +15,7 @@ import {
   parseRetention,
   TENANT_PROBE_HEADERS,
 } from '../node-answers.js';
-import { nameOf, type StreamKey } from '../stream-key.js';
+import { nameOf, prefixOf, type StreamKey } from '../stream-key.js';
 import { ONLY_RELEASED, UNREACHABLE, type Refusal } from './refusal.js';
 import { FIREHOSE_HEADER } from './route.js';
 import type { Upstream, UpstreamPool } from './upstreams.js';
@@ -125,7 +127,8 @@ export class Caller {
     const path = `/api/v1/logstream/${encodeURIComponent(stream.name)}/info`;
     const answer = await this.#call('GET', path, headers, signal);
     if ('reason' in answer) return answer;
-    if (answer.status === 200) return true;
+    // Parseable answers 409 while it is deleting the stream.
+    if (answer.status === 200 || answer.status === 409) return true;
     if (isStreamNotFound(answer, stream.name)) return false;
     return unusable(`whether there is a stream ${nameOf(stream)}`, answer);
   }
@@ -141,6 +144,24 @@ export class Caller {
     return !('reason' in answer) && parseRetention(answer.body)?.length === 0;
   }
 
+  /** Has the node erase the stream. It is sent once, and runs to its end even if the client leaves. Rejects with HttpFailure. */
+  async erase(
+    clearance: Clearance<'pass'>,
+    stream: StreamKey,
+    from: IncomingHttpHeaders,
+    timeoutMs: number,
+  ): Promise<HttpAnswer | Refusal> {
+    assert(clearance.scope === prefixOf(stream), 'the clearance is for another stream');
+    const { http, clock, pool } = this.#deps;
+    const upstream = pool.next(clock.monotonicMs());
+    if (upstream === undefined) return ONLY_RELEASED;
+    const url = `${upstream.url}/api/v1/logstream/${encodeURIComponent(stream.name)}`;
+    return http.call(
+      { method: 'DELETE', url, headers: credentialsOf(from), timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX },
+      new AbortController().signal,
+    );
+  }
+
   async #call(
     method: 'GET' | 'POST' | 'DELETE',
     path: string,
@@ -152,11 +173,7 @@ export class Caller {
     const { http, clock, logger, timeoutMs } = this.#deps;
     const upstream = pool.next(clock.monotonicMs(), tried);
     if (upstream === undefined) return tried.length === 0 ? ONLY_RELEASED : UNREACHABLE;
-    const headers: Record<string, string> = {};
-    for (const name of CREDENTIALS) {
-      const value = from[name];
-      if (typeof value === 'string') headers[name] = value;
-    }
+    const headers = credentialsOf(from);
     const url = `${upstream.url}${path}`;
     try {
       return await http.call({ method, url, headers, timeoutMs, bodyBytesMax: ANSWER_BYTES_MAX }, signal);
@@ -170,6 +187,15 @@ export class Caller {
       return this.#call(method, path, from, signal, pool, [...tried, upstream]);
     }
   }
+}
+
+function credentialsOf(from: IncomingHttpHeaders): Record<string, string> {
+  const headers: Record<string, string> = {};
+  for (const name of CREDENTIALS) {
+    const value = from[name];
+    if (typeof value === 'string') headers[name] = value;
+  }
+  return headers;
 }
 
 /** Parseable answers 401 without a login, and 403 for a wrong one. It refuses a wrong tenant before either. */

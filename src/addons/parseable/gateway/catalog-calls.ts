@@ -41,16 +41,23 @@ export async function currentIncarnation(
   return inParseable === undefined || inParseable.stream.state === 'PURGED' ? current : inParseable;
 }
 
-/** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: there are none. */
+/** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: there are none. `throwaway`: the catalog leaves them to Parseable. */
 export async function adopt(
   client: CatalogClient,
   stream: StreamKey,
   signal: AbortSignal,
   timeoutMs: number,
-): Promise<Stream | undefined> {
-  const input = { ...stream, prefix: prefixOf(stream), as: 'ACTIVE', execute: true } as const;
+): Promise<Stream | 'throwaway' | undefined> {
+  const input = {
+    ...stream,
+    prefix: prefixOf(stream),
+    as: 'ACTIVE',
+    execute: true,
+    unlessThrowaway: true,
+  } as const;
   try {
-    return (await client.adoptStream(input, { signal, timeoutMs })).stream;
+    const answer = await client.adoptStream(input, { signal, timeoutMs });
+    return answer.throwaway ? 'throwaway' : answer.stream;
   } catch (error) {
     if (error instanceof SextonError && error.reason === 'PREFIX_EMPTY') return undefined;
     throw error;

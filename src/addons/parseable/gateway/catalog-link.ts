@@ -236,6 +236,11 @@ export class CatalogLink {
     return this.#writes.begin(streams.map(keyOf), this.#deps.clock.monotonicMs());
   }
 
+  /** Whoever adopts or holds the stream from now on waits for the end of this write, as long as the session lasts. */
+  beginDelete(stream: StreamKey): Write {
+    return this.#writes.beginDelete(keyOf(stream), this.states.revision);
+  }
+
   end(write: Write, outcome: 'answered' | 'broken'): void {
     this.#writes.end(write, outcome, this.#deps.clock.monotonicMs());
     if (this.#writes.holdsBack) this.#onChange();

@@ -4,6 +4,7 @@
  * objects behind.
  *
  * - Nothing is created for a caller that Parseable does not permit to create streams.
+ * - A throwaway stream is created only in Parseable.
  * - Objects that already lie below the prefix are adopted.
  * - If Parseable refuses the create, the stream stays ACTIVE in the catalog, and a corrected request continues. A delete
  *   could hit the stream of a concurrent request, also through another gateway, and would block the name for the grace
@@ -32,7 +33,10 @@ export interface CreateStreamDeps {
 
 export type CreateOutcome =
   /** The request can be forwarded. */
-  { readonly kind: 'ready'; readonly stream: Stream } | Declined;
+  | { readonly kind: 'ready'; readonly stream: Stream }
+  /** So can this one. The catalog does not get the stream. */
+  | { readonly kind: 'throwaway' }
+  | Declined;
 
 export async function createStream(
   deps: CreateStreamDeps,
@@ -59,6 +63,7 @@ async function ensureActive(
   const refusal = current && (await notReusable(client, stream, current, signal));
   if (refusal !== undefined) return refused(refusal);
   const adopted = await adopt(client, stream, signal, adoptTimeoutMs);
+  if (adopted === 'throwaway') return { kind: 'throwaway' };
   if (adopted !== undefined) return { kind: 'ready', stream: adopted };
   const created = await client.createStream({ ...stream, prefix: prefixOf(stream) }, { signal });
   return { kind: 'ready', stream: created };

@@ -29,6 +29,7 @@ import {
   type GatewaySettings,
 } from './options.js';
 import { catalogReleases, ReleasedNodes } from './released-nodes.js';
+import { ThrowawayNames } from './throwaway-names.js';
 import { aborted } from '../../../shared/abort.js';
 import { hostOf } from '../../../shared/host-port.js';
 import { ipAddressesOf, nameLookups } from '../../../shared/name-lookups.js';
@@ -120,6 +121,7 @@ export function createParseableGateway(client: SextonClient, settings: GatewaySe
     caller,
     deletes: { ...shared, gracePeriodMs },
     creates: shared,
+    throwawayNames: new ThrowawayNames(client.guards, clock),
     crossOrigin: new CrossOrigin({
       http: corsHttp,
       pool: pools.query,

@@ -12,8 +12,7 @@
  *   decided by the last known state, because logging must not depend on the catalog. With `refusesWhenStale` they are refused too.
  * - The removal of a retention passes in every state, because Parseable also deletes old days of a deleted or held stream.
  * - The removal of a hot tier also passes while the stream is DELETED. It rewrites the metadata, and must not do so during the purge.
- * - A delete is never forwarded, in any state: it becomes a delete in the catalog. Calls between nodes are refused
- *   (403).
+ * - A delete becomes a delete in the catalog, unless the catalog calls the stream throwaway. Calls between nodes are refused (403).
  * - A name outside ASCII gets neither a create nor events (400), in any state. It can be deleted.
  * - A purged name accepts events again when its prefix is free again. Until then a late delete request may still
  *   reach the store (503).
@@ -25,6 +24,7 @@ import type { QueryCall } from './query-filter.js';
 import type { NameState } from './stream-states.js';
 import type { Refusal } from './refusal.js';
 import type { Route } from './route.js';
+import { STATISTICS_STREAM } from '../field-statistics.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { hasUnusableName, UNUSABLE_NAME_CAUSE } from '../unusable-names.js';
 
@@ -59,6 +59,8 @@ export interface Knowledge {
   /** Deletes up to this revision may have lost their undelete (P10). */
   readonly inheritedRevision?: number;
   readonly hasDead: boolean;
+  /** By the last known policy, and only for events. Absent: no name is. */
+  readonly hasThrowawayName?: (stream: StreamKey) => boolean;
   /** The cluster compares `reusableAfterMs` with its own time. */
   readonly clusterTimeMs: number;
 }
@@ -129,7 +131,9 @@ function inCatalog(
   rules: Rules,
 ): Decision {
   const { stream } = route;
-  if (!isInternalStream(stream.name)) return unproved(stream, rules) ?? unknown(stream, knowledge) ?? route;
+  const dropsStatistics = route.kind === 'delete' && stream.name === STATISTICS_STREAM;
+  if (dropsStatistics || !isInternalStream(stream.name))
+    return unproved(stream, rules) ?? unknown(stream, knowledge) ?? route;
   const error = `stream ${nameOf(stream)} is Parseable's own, and cannot be created or deleted; a retention limits its size`;
   return refuse({ status: 409, reason: 'CONFLICT', error, stream });
 }
@@ -152,7 +156,11 @@ function events(streams: readonly StreamKey[], knowledge: Knowledge, rules: Rule
     }
     const refused = refusedEvents(stream, knowledge);
     if (refused !== undefined) return refused;
-    if (rules.unknownStreams === 'refuse' && state !== 'ACTIVE') {
+    if (
+      rules.unknownStreams === 'refuse' &&
+      state !== 'ACTIVE' &&
+      knowledge.hasThrowawayName?.(stream) !== true
+    ) {
       const error = `stream ${nameOf(stream)} is not in the catalog; create it first: PUT /api/v1/logstream/${stream.name}`;
       // The stream may have been created meanwhile. A client repeats its events after 503, and drops them after 404.
       return reveal(stale?.refusal ?? { status: 404, reason: 'STREAM_UNKNOWN', error, stream });
@@ -251,6 +259,17 @@ export function deadRefusal(
     state,
     ...(until === undefined ? {} : { facts: { undeletable_until: until } }),
   };
+}
+
+/** Follows Parseable's "not found" for a query of a deleted stream. Its author may just have sent events, and got 200. */
+export function deletedHint(stream: StreamKey, knowledge: Knowledge): string {
+  const known = knowledge.stateOf(stream);
+  const dead = known && deadRefusal(stream, known, 404, knowledge.clusterTimeMs);
+  if (dead === undefined) return '';
+  return (
+    `\n${dead.error}\nEvents that are sent to it meanwhile stay hidden. For streams that are deleted and created again at once, ` +
+    'an admin can declare throwaway names: sexton policy set --throwaway-prefix test-\n'
+  );
 }
 
 /** The reason of the hold is left out: Parseable's users need not have access to the catalog. */

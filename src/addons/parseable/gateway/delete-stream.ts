@@ -6,6 +6,7 @@
  * - A stream that only Parseable knows is adopted first, and then deleted like any other. If Parseable does not know
  *   the stream, it is not touched, whatever lies below the prefix.
  * - A held stream is not deleted.
+ * - A throwaway stream is not adopted, and Parseable gets its delete (pass-delete.ts).
  * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
@@ -39,7 +40,10 @@ export interface DeleteStreamDeps {
 
 export type DeleteOutcome =
   /** `isNew`: this request deleted it. */
-  { readonly kind: 'deleted'; readonly stream: Stream; readonly isNew: boolean } | Declined;
+  | { readonly kind: 'deleted'; readonly stream: Stream; readonly isNew: boolean }
+  /** Nothing has happened yet: see pass-delete.ts. */
+  | { readonly kind: 'throwaway' }
+  | Declined;
 
 export async function deleteStream(
   deps: DeleteStreamDeps,
@@ -51,6 +55,7 @@ export async function deleteStream(
   if (allowed.kind !== 'allowed') return allowed;
   try {
     const incarnation = await retryOnConflict(() => incarnationToDelete(deps, stream, headers, signal));
+    if (incarnation === 'throwaway') return { kind: 'throwaway' };
     if ('reason' in incarnation) return refused(incarnation);
     if (incarnation.state === 'DELETED' || incarnation.state === 'PURGING')
       return { kind: 'deleted', stream: incarnation, isNew: false };
@@ -93,7 +98,7 @@ async function incarnationToDelete(
   stream: StreamKey,
   headers: IncomingHttpHeaders,
   signal: AbortSignal,
-): Promise<Stream | Refusal> {
+): Promise<Stream | Refusal | 'throwaway'> {
   const current = (await currentIncarnation(client, stream, signal))?.stream;
   if (current !== undefined && current.state !== 'PURGED') {
     return current.prefix === prefixOf(stream) ? current : otherPrefix(stream, current);

@@ -25,7 +25,7 @@ import { ClientConnections } from './client-connections.js';
 import { closePort } from './close-port.js';
 import { createStream, type CreateStreamDeps } from './create-stream.js';
 import type { CrossOrigin } from './cross-origin.js';
-import { decide, notReadyBecause, type Decision, type Refused } from './decide.js';
+import { decide, deletedHint, notReadyBecause, type Decision, type Refused } from './decide.js';
 import { deleteStream, inUseLines, type DeleteStreamDeps } from './delete-stream.js';
 import { isEmptyBatch, mayBeEmptyBatch, mayStillBeEmptyBatch } from './empty-batch.js';
 import { Forwarder, type ForwardOptions } from './forward.js';
@@ -47,6 +47,7 @@ import {
   type GatewaySettings,
   type Pools,
 } from './options.js';
+import { passDelete } from './pass-delete.js';
 import { hasSmallBody, QueryBodies } from './query-bodies.js';
 import { filterQuery, unmaskAnswer, type QueryCall } from './query-filter.js';
 import { retryLater, type Refusal } from './refusal.js';
@@ -54,6 +55,7 @@ import type { RequestBody } from './request-body.js';
 import { doubtAbout, maySetRetention } from './retention.js';
 import { routeOf, type Route } from './route.js';
 import { senderOf } from './sender.js';
+import type { ThrowawayNames } from './throwaway-names.js';
 import { answerOn, tunnel } from './web-socket.js';
 
 export interface GatewayServerDeps {
@@ -64,6 +66,7 @@ export interface GatewayServerDeps {
   readonly deletes: DeleteStreamDeps;
   readonly creates: CreateStreamDeps;
   readonly crossOrigin: CrossOrigin;
+  readonly throwawayNames: ThrowawayNames;
   readonly metrics: GatewayMetrics;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -210,11 +213,12 @@ export class GatewayServer {
 
   async #execute(exchange: Exchange): Promise<void> {
     const { route } = exchange;
-    const { link, settings, metrics, pools, clock, crossOrigin } = this.#deps;
+    const { link, settings, metrics, pools, clock, crossOrigin, throwawayNames } = this.#deps;
     const { origin } = exchange.req.headers;
     // The waits come first, because no time may pass between a decision and the counting of its write.
     if (origin !== undefined && route.kind !== 'own') await crossOrigin.learn(origin);
     if (link.isCatchingUp && isChange(route)) await link.caughtUp();
+    if (this.#hasUnknownName(route)) await throwawayNames.refresh();
     let unexamined = streamOfUnexaminedBatch(exchange);
     if (unexamined !== undefined) {
       // Node first parses what has arrived together with the head. That is all of most small bodies.
@@ -222,7 +226,10 @@ export class GatewayServer {
       if (hasArrivedWithEvents(exchange.req)) unexamined = undefined;
     }
     if (exchange.res.destroyed) return;
-    const knowledge = link.knowledge();
+    const knowledge =
+      settings.unknownStreams === 'refuse'
+        ? { ...link.knowledge(), hasThrowawayName: (stream: StreamKey) => throwawayNames.has(stream) }
+        : link.knowledge();
     const decision = decide(route, knowledge, settings);
     // The gateway must report its own state under overload, too.
     if (decision.kind === 'own') {
@@ -291,6 +298,17 @@ export class GatewayServer {
   #decline({ res }: Exchange, declined: Declined): void {
     if (declined.kind === 'denied') this.#answers.deny(res, declined.answer);
     else this.#answers.refuse(res, declined.refusal);
+  }
+
+  /** Whether these events pass only if their name is throwaway. */
+  #hasUnknownName(route: Route): boolean {
+    const { link, settings } = this.#deps;
+    if (settings.unknownStreams !== 'refuse' || route.kind !== 'events') return false;
+    // Events must not wait for a catalog that is away.
+    return (
+      route.streams.some((stream) => link.states.get(stream) === undefined) &&
+      link.unknownBecause() === undefined
+    );
   }
 
   #decide(route: Route): Decision {
@@ -386,7 +404,8 @@ export class GatewayServer {
   async #delete(exchange: Exchange, stream: StreamKey): Promise<void> {
     const { deletes, link, logger } = this.#deps;
     const outcome = await deleteStream(deletes, stream, exchange.req.headers, goneSignal(exchange.res));
-    if (outcome.kind !== 'deleted') this.#decline(exchange, outcome);
+    if (outcome.kind === 'throwaway') await this.#passDelete(exchange, stream);
+    else if (outcome.kind !== 'deleted') this.#decline(exchange, outcome);
     else {
       const { incarnation, revision, purgeAfterMs } = outcome.stream;
       if (outcome.isNew)
@@ -399,6 +418,17 @@ export class GatewayServer {
       ].join('\n');
       this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted${more && `\n${more}\n`}`);
     }
+  }
+
+  async #passDelete(exchange: Exchange, stream: StreamKey): Promise<void> {
+    const { deletes, link, logger, settings } = this.#deps;
+    const { req, res } = exchange;
+    // A client that has left while the catalog was asked would never abort the signal.
+    if (res.destroyed) return;
+    const deps = { ...deletes, link, logger, writeTimeoutMs: settings.writeTimeoutMs };
+    const answer = await passDelete(deps, stream, req.headers, goneSignal(res));
+    if ('reason' in answer) this.#refuse(exchange, answer);
+    else this.#answers.text(res, answer.status, answer.body);
   }
 
   async #retention(exchange: Exchange, stream: StreamKey): Promise<void> {
@@ -447,6 +477,11 @@ export class GatewayServer {
     const { creates, link } = this.#deps;
     const { req, res } = exchange;
     const outcome = await createStream(creates, stream, req.headers, goneSignal(res));
+    if (outcome.kind === 'throwaway') {
+      if (!this.#refuseIfUnwritable(exchange, stream))
+        await this.#forward(exchange, { to: 'query', counts: [stream] });
+      return;
+    }
     if (outcome.kind !== 'ready') {
       this.#decline(exchange, outcome);
       return;
@@ -492,9 +527,13 @@ export class GatewayServer {
     // An answer that the gateway has read has other headers, which would show a stranger that the stream is dead.
     if (isSmall && !(await this.#hasLogin(exchange))) return;
     const answerBytesMax = list === undefined ? SHORT_ANSWER_BYTES_MAX : LIST_BYTES_MAX;
-    await this.#forwardAndEdit(exchange, { body, answerBytesMax }, (answer) => {
+    await this.#forwardAndEdit(exchange, { body, answerBytesMax }, (answer, status, isText) => {
       const listed = list?.(answer, isDead) ?? answer;
-      return deadName === undefined ? listed : unmaskAnswer(deadName, listed);
+      if (deadName === undefined) return listed;
+      // Programs read the answers in JSON, and a caller without the permission gets 403.
+      const isForPeople = isText && (status === 400 || status === 404);
+      const hint = isForPeople ? deletedHint(streamOf(req, deadName), this.#deps.link.knowledge()) : '';
+      return unmaskAnswer(deadName, listed) + hint;
     });
   }
 
@@ -502,7 +541,7 @@ export class GatewayServer {
   async #forwardAndEdit(
     exchange: Exchange,
     options: Pick<ForwardOptions, 'body' | 'answerBytesMax'>,
-    edit: (body: string, status: number) => string | undefined,
+    edit: (body: string, status: number, isText: boolean) => string | undefined,
   ): Promise<void> {
     const { req, res, wish } = exchange;
     // The gateway must read the answer, and cannot read a compressed one.
@@ -514,13 +553,13 @@ export class GatewayServer {
     });
     if (result.kind === 'failed') this.#refuse(exchange, result.refusal);
     if (result.kind !== 'whole') return;
-    const edited = edit(result.body.toString('utf8'), result.status);
+    const isText = String(result.headers['content-type']).startsWith('text/plain');
+    const edited = edit(result.body.toString('utf8'), result.status, isText);
     this.#answers.pass(res, edited === undefined ? result : { ...result, body: Buffer.from(edited) });
   }
 
   #isDead({ req }: Exchange, name: string): boolean {
-    const tenant = typeof req.headers['x-p-tenant'] === 'string' ? req.headers['x-p-tenant'] : '';
-    const state = this.#deps.link.states.get({ tenant, name })?.state;
+    const state = this.#deps.link.states.get(streamOf(req, name))?.state;
     return state === 'DELETED' || state === 'PURGING';
   }
 
@@ -564,6 +603,11 @@ function hasArrivedWithEvents(req: IncomingMessage): boolean {
   const body = req.read(req.readableLength) as Buffer;
   req.unshift(body);
   return !isEmptyBatch(req.headers, body);
+}
+
+function streamOf({ headers }: IncomingMessage, name: string): StreamKey {
+  const tenant = headers['x-p-tenant'];
+  return { tenant: typeof tenant === 'string' ? tenant : '', name };
 }
 
 function arrivalOf({ req: { headers }, beganMs }: Exchange): Arrival {

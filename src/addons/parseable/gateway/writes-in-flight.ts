@@ -64,6 +64,14 @@ export class WritesInFlight {
     return { spells: keys.map((key) => this.#spellOf(key)), isOver: false };
   }
 
+  /** A delete that Parseable will execute. Until it has ended, the drained revision stays at `seenRevision` or below (P16). */
+  beginDelete(key: string, seenRevision: number): Write {
+    const spell = { key, count: 1, brokenUntilMs: -Infinity, drainRevision: seenRevision + 1 };
+    this.#ended.add(spell);
+    this.#count += 1;
+    return { spells: [spell], isOver: false };
+  }
+
   /** `answered`: the node has answered, or has certainly received nothing. Idempotent. */
   end(write: Write, outcome: 'answered' | 'broken', nowMs: number): void {
     if (write.isOver) return;

@@ -46,6 +46,10 @@ export async function targetsNamed(
     found.push(...page);
   if (found.length > 0) return found;
   if (!WRITER_LAYOUT.deployment.isInternalStream(name)) {
+    if ((await catalog.lookUp(WRITER_LAYOUT.defaultPrefix(tenant, name), signal)).isThrowaway === true) {
+      const message = `'${name}' is a throwaway name, and such a stream is not checked. Adopt it if it should be protected`;
+      throw new SextonError('STREAM_NOT_FOUND', message);
+    }
     const stream = await catalog.current(tenant, name, signal);
     if (stream !== undefined) return [stream];
     const where = tenant === '' ? '' : ` in tenant '${tenant}'`;

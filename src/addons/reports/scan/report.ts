@@ -44,6 +44,7 @@ export interface PrefixFinding extends Amount {
   readonly prefix: string;
   /** It is old enough, will never be needed again, and no purge removes it. */
   readonly isResidue: boolean;
+  readonly isThrowaway?: boolean | undefined;
   readonly note: string | undefined;
 }
 
@@ -57,6 +58,8 @@ export interface ScanTotals {
   readonly unknown: Amount;
   /** The writer's own streams, which are never adopted. They do not count as unknown. Absent: none. */
   readonly internal?: Amount | undefined;
+  /** Nor do throwaway streams. Absent: none. */
+  readonly throwaway?: Amount | undefined;
   /** Unfinished uploads count as objects without bytes. */
   readonly residue: Amount;
   /** Streams of the catalog that have objects. */

@@ -208,7 +208,7 @@ function withEarlierFindings(report: ScanReport, earlier: ScanReport, countMax: 
   const missing = earlier.prefixFindings.filter(
     ({ kind, prefix }) => !prefixFindings.some((each) => each.kind === kind && each.prefix === prefix),
   );
-  const larger = (part: 'residue' | 'unknown' | 'internal') =>
+  const larger = (part: 'residue' | 'unknown' | 'internal' | 'throwaway') =>
     (earlier.totals[part]?.objects ?? 0) > (totals[part]?.objects ?? 0) ? earlier.totals : totals;
   const { residue, residuePrefixes } = larger('residue');
   return {
@@ -219,6 +219,7 @@ function withEarlierFindings(report: ScanReport, earlier: ScanReport, countMax: 
       residuePrefixes,
       unknown: larger('unknown').unknown,
       internal: larger('internal').internal,
+      throwaway: larger('throwaway').throwaway,
     },
     prefixFindings: topFindings([...prefixFindings, ...missing], countMax),
   };

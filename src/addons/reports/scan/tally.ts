@@ -43,8 +43,15 @@ export function withStream(totals: ScanTotals, { usage, purged, isDamaged }: Sca
 }
 
 /** Everything that a scan counts. */
-export function storedIn({ live, deleted, unknown, internal = NOTHING, residue }: ScanTotals): Amount {
-  return sumOf([live, deleted, unknown, internal, residue]);
+export function storedIn({
+  live,
+  deleted,
+  unknown,
+  internal = NOTHING,
+  throwaway = NOTHING,
+  residue,
+}: ScanTotals): Amount {
+  return sumOf([live, deleted, unknown, internal, throwaway, residue]);
 }
 
 // ------------------------------------------------------------- keeping the results within their limits
@@ -136,7 +143,7 @@ export class ScanTally {
   }
 
   addFinding(finding: Finding): void {
-    const { kind, prefix, objects, bytes, leftover, tooYoung, note } = finding;
+    const { kind, prefix, objects, bytes, leftover, tooYoung, isThrowaway, note } = finding;
     // A sweep may still remove a young leftover.
     const isResidue = leftover && !tooYoung;
     const { residue, residuePrefixes } = this.#totals;
@@ -147,7 +154,8 @@ export class ScanTally {
         residuePrefixes: residuePrefixes + 1,
       };
     if (kind === 'UNKNOWN_STREAM') {
-      const part = WRITER_LAYOUT.deployment.isInternalStream(finding.name ?? '') ? 'internal' : 'unknown';
+      const isInternal = WRITER_LAYOUT.deployment.isInternalStream(finding.name ?? '');
+      const part = isInternal ? 'internal' : isThrowaway ? 'throwaway' : 'unknown';
       this.#totals = { ...this.#totals, [part]: sumOf([this.#totals[part] ?? NOTHING, finding]) };
     }
     this.#prefixFindings.push({
@@ -156,6 +164,7 @@ export class ScanTally {
       objects,
       bytes,
       isResidue,
+      ...(isThrowaway && { isThrowaway }),
       note: note?.slice(0, NOTE_LENGTH_MAX),
     });
     const { prefixFindingsMax } = this.#limits;

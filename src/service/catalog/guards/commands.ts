@@ -1,7 +1,7 @@
 /** The commands that set and lift guards: hold, release, approve, the end of a grace period, and the policy. The server checks their roles. */
 import { assertNever } from '../../../shared/assert.js';
 import { hasFeature } from '../cluster/feature-level.js';
-import { graceEndNotEnabled, guardsNotEnabled } from '../features.js';
+import { featureNotEnabled, graceEndNotEnabled, guardsNotEnabled } from '../features.js';
 import { refusedUntilFinish } from '../cluster/recovery.js';
 import { HOLDS_MAX } from '../limits.js';
 import {
@@ -37,6 +37,7 @@ import type {
 import { holdFields, holdsOf, isHeldFor } from './holds.js';
 import { refusedWhileHeld } from './rules.js';
 import { guardsWrite, readGuards } from './state.js';
+import { prefixesAfter } from './throwaway.js';
 
 export function executeGuardCommand(context: ExecutionContext, command: GuardCommand): Outcome {
   if (!readMeta(context.reader).hasGuards) return refused(guardsNotEnabled());
@@ -127,17 +128,21 @@ export function endGracePeriod(context: ExecutionContext, command: EndGracePerio
 }
 
 function setPolicy(context: ExecutionContext, command: SetPolicy): Outcome {
+  if (command.throwawayPrefixes !== undefined && !hasFeature(context.reader, 'throwaway'))
+    return refused(featureNotEnabled('a throwaway prefix', 'throwaway'));
   const guards = readGuards(context.reader);
   const revision = guards.policy?.revision;
   if (command.ifRevision !== undefined && command.ifRevision !== revision)
     return refused(policyChanged(revision));
-  if (isSamePolicy(guards.policy, command.policy)) return unchanged(undefined);
+  const prefixes = prefixesAfter(guards, command);
+  const hasSamePrefixes = prefixes.throwawayPrefixes?.join() === guards.throwawayPrefixes?.join();
+  if (hasSamePrefixes && isSamePolicy(guards.policy, command.policy)) return unchanged(undefined);
   const policy = command.policy && {
     ...command.policy,
     ...signatureOf(context, command),
     revision: context.index,
   };
-  return { kind: 'clusterRecordChanged', write: guardsWrite({ ...guards, policy }) };
+  return { kind: 'clusterRecordChanged', write: guardsWrite({ ...guards, ...prefixes, policy }) };
 }
 
 function isSamePolicy(a: Policy | undefined, b: Policy | undefined): boolean {

@@ -3,7 +3,7 @@
  * from the changes of stream records alone ({@link guardWrites}), so that no command can forget them. A cluster that never had a
  * policy or a hold does not have this record.
  */
-import { POLICY_FIELDS, SIGNATURE_FIELDS } from '../field-codec.js';
+import { POLICY_FIELDS, SIGNATURE_FIELDS, throwawayPrefixes } from '../field-codec.js';
 import { GUARDS_KEY } from '../keys.js';
 import { type Field, Layout, list, object, optional, text, varint } from '../layout.js';
 import { COUNTED_PRINCIPALS_MAX } from '../limits.js';
@@ -34,6 +34,10 @@ export interface Guards {
   readonly ordered: HourWindow;
   /** Streams that passed the point of no return without approval while there was a budget. */
   readonly passed: HourWindow;
+  /** A part of the policy. Absent: none. */
+  readonly throwawayPrefixes?: readonly string[] | undefined;
+  /** The latest that were removed, oldest first. A delete that passed under one of them may still be on its way. Absent: none. */
+  readonly formerThrowawayPrefixes?: readonly string[] | undefined;
 }
 
 const PRINCIPAL_COUNTS = list(object<PrincipalCount>({ principal: text, streams: varint }));
@@ -50,6 +54,8 @@ export const GUARDS = new Layout<Guards>('guards', 1, {
   gracePeriodRaised: PRINCIPAL_COUNTS,
   ordered: HOUR_WINDOW,
   passed: HOUR_WINDOW,
+  throwawayPrefixes: throwawayPrefixes(2),
+  formerThrowawayPrefixes: throwawayPrefixes(2),
 });
 
 export const NO_GUARDS: Guards = {

@@ -9,6 +9,7 @@ import { recoveryPhaseOf } from '../cluster/recovery.js';
 import { signatureOf } from '../guards/commands.js';
 import { holdsOf, isHeldFor } from '../guards/holds.js';
 import { readGuards } from '../guards/state.js';
+import { prefixesAfter } from '../guards/throwaway.js';
 import { personsPauseOf } from '../purges/pauses.js';
 import type { ExecutionContext, Outcome } from '../outcome.js';
 import type { CatalogMeta } from '../record-codec.js';
@@ -81,7 +82,9 @@ function madeForCluster(step: Step): Found {
   const { command, meta } = step;
   if (command.kind === 'setPolicy') {
     const { policy } = command;
-    return { kind: policy === undefined ? 'REMOVE_POLICY' : 'SET_POLICY', ...signed(step), policy };
+    const { throwawayPrefixes } = prefixesAfter(readGuards(step.context.reader), command);
+    const kind = policy === undefined ? 'REMOVE_POLICY' : 'SET_POLICY';
+    return { kind, ...signed(step), policy, ...(throwawayPrefixes && { throwawayPrefixes }) };
   }
   if (command.kind === 'finishRecovery') return { kind: 'FINISH_RECOVERY', ...signed(step) };
   if (command.kind !== 'setPurgePaused' || command.isOutdated) return undefined;
@@ -100,10 +103,10 @@ function pauseOrResume(step: Step, { paused, reason }: SetPurgePaused, ended: Pa
 function inForce(step: Step, stream: StreamRecord | undefined): Found {
   const { context, meta, command } = step;
   if (command.kind === 'setPolicy') {
-    const { policy } = readGuards(context.reader);
-    return (
-      policy && { kind: 'SET_POLICY', ...signatureOf({ ...context, nowMs: policy.timeMs }, policy), policy }
-    );
+    const { policy, throwawayPrefixes } = readGuards(context.reader);
+    if (policy === undefined) return undefined;
+    const signature = signatureOf({ ...context, nowMs: policy.timeMs }, policy);
+    return { kind: 'SET_POLICY', ...signature, policy, ...(throwawayPrefixes && { throwawayPrefixes }) };
   }
   if (command.kind === 'setPurgePaused' && command.paused) {
     const pause = command.name === undefined ? meta.pause : stream && personsPauseOf(stream);

@@ -10,7 +10,7 @@ import { assertDefined } from '../../../shared/assert.js';
 import { DECISION_KINDS } from '../../../shared/vocabulary/enum-names.js';
 import { hasFeature } from '../cluster/feature-level.js';
 import { levelOf } from '../features.js';
-import { POLICY_FIELDS, SIGNATURE_FIELDS } from '../field-codec.js';
+import { POLICY_FIELDS, SIGNATURE_FIELDS, throwawayPrefixes } from '../field-codec.js';
 import { decisionKey, HISTORY_BEGIN_KEY, historyKey, type ListedStream } from '../keys.js';
 import { choice, Layout, list, object, omitted, optional, text, textOrNone, varint } from '../layout.js';
 import { DECISIONS_MAX } from '../limits.js';
@@ -43,6 +43,7 @@ export const DECISION = new Layout<StoredDecision>('decision', 1, {
   note: omitted(textOrNone),
   reason: omitted(textOrNone),
   policy: omitted(optional(object(POLICY_FIELDS))),
+  throwawayPrefixes: throwawayPrefixes(2),
 });
 
 export const HISTORY = new Layout<HistoryRecord>('history', 1, {

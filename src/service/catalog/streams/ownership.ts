@@ -18,8 +18,10 @@
 import { laterOf } from '../../../shared/absent.js';
 import { assert, assertDefined } from '../../../shared/assert.js';
 import { asRevision } from '../../../shared/ids.js';
+import { isThrowawayFolder } from '../../../shared/vocabulary/throwaway.js';
 import { type LostRevisions, readLostRevisions } from '../cluster/after-restore.js';
 import { recoveryPhaseOf } from '../cluster/recovery.js';
+import { readGuards } from '../guards/state.js';
 import { type CatalogRange, prefixKey } from '../keys.js';
 import { TIME_MS_MAX } from '../limits.js';
 import { readMeta, readStreamByIncarnation } from '../queries.js';
@@ -166,8 +168,10 @@ export function isPrefixInUse(reader: CatalogReader, prefix: string): boolean {
 /**
  * P8: whether objects below the prefix of this PURGED stream may be deleted as its own. They may not while the prefix is in use,
  * nor after a later incarnation of the prefix has been purged: then that incarnation's sweeps are responsible for them.
+ * Nor may they in a throwaway folder, which a new stream can use at any moment.
  */
 export function maySweepPrefix(reader: CatalogReader, { prefix, incarnation }: StreamRecord): boolean {
+  if (isThrowawayFolder(readGuards(reader).throwawayPrefixes, prefix)) return false;
   return readNode(reader, prefix).owner === incarnation && !isPrefixInUse(reader, prefix);
 }
 
@@ -252,6 +256,8 @@ export interface PrefixOwnership {
   readonly lostRevisions: readonly LostRevisions[];
   /** The catalog is outdated, and no writer has used it yet. */
   readonly areWritersWaiting?: boolean;
+  /** P16: the policy leaves this folder to Parseable, and no stream owns a part of it. In a recovery, the catalog may have lost such a stream. */
+  readonly isThrowaway?: true;
 }
 
 /** Until a recovery is finished, every numbered folder without a record may be a stream. */
@@ -270,6 +276,10 @@ export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnersh
   const phase = recoveryPhaseOf(readMeta(reader));
   // From the resume on, the stored ranges show whether an owner's delete is inherited.
   const mayLackAny = phase === 'writersWait' || (phase === 'unfinished' && own.owner === undefined);
+  const isThrowaway =
+    phase === 'none' &&
+    isThrowawayFolder(readGuards(reader).throwawayPrefixes, prefix) &&
+    !isPrefixInUse(reader, prefix);
   return {
     owner: ownerOf(reader, own.owner),
     above,
@@ -277,6 +287,7 @@ export function readPrefix(reader: CatalogReader, prefix: string): PrefixOwnersh
     fencedUntilMs,
     lostRevisions: mayLackAny ? [ANY_REVISION] : readLostRevisions(reader),
     areWritersWaiting: phase === 'writersWait',
+    ...(isThrowaway && { isThrowaway }),
   };
 }
 

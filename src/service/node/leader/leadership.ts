@@ -240,6 +240,7 @@ export class LeadershipServices {
       maySweep: (stream) => maySweepPrefix(storage.catalog, stream),
       isNameInUse: ({ tenant, name }) => readCurrent(storage.catalog, tenant, name)?.state === 'ACTIVE',
       ownerOf: (prefix) => readPrefix(storage.catalog, prefix).owner,
+      isThrowaway: (prefix) => readPrefix(storage.catalog, prefix).isThrowaway === true,
       servesParseable: () => tenure.sessions.nodes.servesParseable(),
       hasFeature: (feature) => hasFeature(storage.catalog, feature),
       receiptOf: (stream) => readReceiptOf(storage.catalog, stream),

@@ -125,7 +125,7 @@ export class MarkerWatch {
   }
 
   #threatenedBy(key: string, listedMs: number): MarkedStream | undefined {
-    const named = streamsMarkedBy(key);
+    const named = streamsMarkedBy(key).filter(({ prefix }) => !this.#env.cluster.isThrowaway(prefix));
     const owners = named
       .flatMap(({ prefix }) => this.#env.cluster.ownerOf(prefix) ?? [])
       .filter((owner) => layoutOf(owner).deployment !== undefined);

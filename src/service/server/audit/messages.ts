@@ -75,6 +75,18 @@ export function fromAdoptStream(
   return { ...toWrite(command, { requestId, validateOnly: !execute }, violations), minimumAgeMs, force };
 }
 
+/** The adoption of the stream that Parseable has under this name. */
+export function adoptionOfName(tenant: string, name: string, validateOnly: boolean): AdoptCall {
+  const prefix = WRITER_LAYOUT.defaultPrefix(tenant, name);
+  return {
+    command: { kind: 'adoptStream', tenant, name, prefix, labels: [], state: 'ACTIVE', gracePeriodMs: 0 },
+    requestId: undefined,
+    validateOnly,
+    minimumAgeMs: MINIMUM_AGE_MS,
+    force: false,
+  };
+}
+
 export function toAdoptAnswer(
   stream: StreamRecord | undefined,
   executed: boolean,
@@ -84,6 +96,7 @@ export function toAdoptAnswer(
     // Until the adoption is executed, the stream has no incarnation, whatever the catalog would assign.
     stream: stream === undefined ? null : toStream(executed ? stream : { ...stream, incarnation: 0 }),
     executed,
+    throwaway: false,
     objectCount: totals.objects,
     byteCount: totals.bytes,
     newestWriteTime: toTimestamp(totals.newestWriteMs),
@@ -121,5 +134,6 @@ function toFinding(finding: Finding): AuditFinding__Output {
     writerNodeIds: [...finding.writerNodeIds],
     note: finding.note ?? '',
     linkKey: finding.linkKey ?? '',
+    throwaway: finding.isThrowaway === true,
   };
 }

@@ -1,8 +1,9 @@
 /** Holds, the policy, approvals and receipts. The node that receives a call answers it. */
 import { hasPermission } from '../../access/roles.js';
 import { isInScope } from '../../catalog/sessions/scope.js';
-import type { RetryPurge, SetPurgePaused } from '../../catalog/types.js';
+import type { RetryPurge, SetPolicy, SetPurgePaused } from '../../catalog/types.js';
 import type { NodeApi } from '../../node/api/node-api.js';
+import { SextonError } from '../../../shared/errors.js';
 import type { WriteRequest } from '../convert/common-fields.js';
 import type { Caller } from '../grpc/call-scope.js';
 import type { HandlersOf } from '../grpc/handlers.js';
@@ -52,9 +53,9 @@ export function guardHandlers({
       answerWith(await write(purges, fromEndGracePeriod(request), call)),
     GetPolicy: async (request, call) => toPolicyAnswer(await purges.getGuards(fromGetPolicy(request), call)),
     SetPolicy: async (request, call) => {
-      await write(purges, fromSetPolicy(request), call);
+      await write(purges, await readableByAll(purges, fromSetPolicy(request), call), call);
       // A write returns when this node has applied it.
-      return { policy: toPolicy((await purges.getGuards('local', call)).policy), note: '' };
+      return { policy: toPolicy(await purges.getGuards('local', call)), note: '' };
     },
     AmendReceipt: async (request, call) => {
       await write(purges, fromAmendReceipt(request), call);
@@ -73,6 +74,25 @@ export function guardHandlers({
       return { receipts: page.receipts.map(toReceipt), nextPageToken: nextToken(page) };
     },
   };
+}
+
+/** S9: a member of the last release could not read an entry with throwaway prefixes. Below their level there are none to remove. */
+async function readableByAll(
+  purges: NodeApi['purges'],
+  request: WriteRequest<SetPolicy>,
+  caller: Caller,
+): Promise<WriteRequest<SetPolicy>> {
+  const { throwawayPrefixes, ...withoutPrefixes } = request.command;
+  if (throwawayPrefixes === undefined) return request;
+  try {
+    // The repetition of a request would fail its own etag.
+    await purges.validate({ ...request.command, ifRevision: undefined }, caller);
+    return request;
+  } catch (error) {
+    const isTooEarly = error instanceof SextonError && error.reason === 'FEATURE_NOT_ENABLED';
+    if (!isTooEarly || throwawayPrefixes.length > 0) throw error;
+    return { ...request, command: withoutPrefixes };
+  }
 }
 
 /** Adds the caller's role to a command that the policy may reserve for admins. Apply decides, because the policy may change meanwhile. */

@@ -55,15 +55,17 @@ export function toHistory({
 }: History): History__Output {
   return {
     incarnation,
-    decisions: decisions.map(({ kind, revision, timeMs, by = '', note = '', reason = '', policy }) => ({
-      kind: `DECISION_KIND_${kind}`,
-      revision,
-      decideTime: toTimestamp(timeMs),
-      decidedBy: by,
-      note,
-      reason,
-      policy: toPolicy(policy && { ...policy, by, timeMs, revision }),
-    })),
+    decisions: decisions.map(
+      ({ kind, revision, timeMs, by = '', note = '', reason = '', policy, throwawayPrefixes }) => ({
+        kind: `DECISION_KIND_${kind}`,
+        revision,
+        decideTime: toTimestamp(timeMs),
+        decidedBy: by,
+        note,
+        reason,
+        policy: toPolicy({ policy: policy && { ...policy, by, timeMs, revision }, throwawayPrefixes }),
+      }),
+    ),
     droppedCount,
     beginTime: toTimestamp(beginTimeMs),
   };

@@ -1,5 +1,5 @@
 /** Holds, approvals, the policy and receipts: validates their requests, and converts their records to messages. */
-import type { Guards, PolicyRecord } from '../../catalog/guards/state.js';
+import type { Guards } from '../../catalog/guards/state.js';
 import {
   RECEIPT_RETENTION_MS_DEFAULT,
   RECEIPT_RETENTION_MS_MAX,
@@ -144,14 +144,19 @@ export function fromGetPolicy(request: GetPolicyRequest__Output): Consistency {
 }
 
 export function fromSetPolicy(request: SetPolicyRequest__Output): WriteRequest<SetPolicy> {
-  const { policy, remove, etag } = request;
+  const { policy, remove, removeThrowawayPrefixes, etag } = request;
+  const throwawayPrefixes = policy?.throwawayPrefixes ?? [];
   const violations = new Violations();
   // A request that has lost its policy must not remove every guard.
   if (policy === null && !remove) violations.add('policy', 'is required, unless remove is set');
   if (policy !== null && remove) violations.add('policy', 'must be absent if remove is set');
+  if (throwawayPrefixes.length > 0 && removeThrowawayPrefixes)
+    violations.add('throwaway_prefixes', 'must be empty if remove_throwaway_prefixes is set');
   const command: SetPolicy = {
     kind: 'setPolicy',
     policy: policy === null ? undefined : policyOf(policy, violations),
+    // A client of an earlier release does not know the prefixes, and must not remove them.
+    ...((throwawayPrefixes.length > 0 || removeThrowawayPrefixes) && { throwawayPrefixes }),
     ifRevision: fromEtag(etag, violations),
   };
   return toWrite(command, request, violations);
@@ -224,7 +229,10 @@ export function toGraceEnd(end: Signature | undefined): GraceEnd__Output | null 
   return end === undefined ? null : { endedBy: end.by ?? '', endTime: toTimestamp(end.timeMs) };
 }
 
-export function toPolicy(policy: PolicyRecord | undefined): Policy__Output | null {
+export function toPolicy({
+  policy,
+  throwawayPrefixes = [],
+}: Pick<Guards, 'policy' | 'throwawayPrefixes'>): Policy__Output | null {
   if (policy === undefined) return null;
   const { purgesPerHourMax } = policy;
   return {
@@ -232,6 +240,7 @@ export function toPolicy(policy: PolicyRecord | undefined): Policy__Output | nul
     minGracePeriod: toDuration(policy.minGracePeriodMs),
     ...(purgesPerHourMax === undefined ? {} : { purgesPerHourMax }),
     receiptRetention: toDuration(policy.receiptRetentionMs),
+    throwawayPrefixes: [...throwawayPrefixes],
     etag: toEtag(policy.revision),
     updatedBy: policy.by ?? '',
     updateTime: toTimestamp(policy.timeMs),
@@ -240,7 +249,7 @@ export function toPolicy(policy: PolicyRecord | undefined): Policy__Output | nul
 
 export function toPolicyAnswer(guards: Guards): GetPolicyResponse__Output {
   return {
-    policy: toPolicy(guards.policy),
+    policy: toPolicy(guards),
     heldStreams: guards.heldStreams,
     awaitingApproval: countAwaitingApproval(guards),
   };

@@ -1,9 +1,9 @@
 /** Words a lost protection as a blocker, with the command that repeats it. Names and reasons are users' text. */
 import { hash } from 'node:crypto';
 import type { MissingProtection } from '../../backup/missing-protections.js';
-import { keyOf, type Protection } from '../../backup/protections.js';
+import { keyOf, type PolicyRules, type Protection } from '../../backup/protections.js';
 import { describeName } from '../../catalog/refusals.js';
-import type { Policy, StreamRecord } from '../../catalog/types.js';
+import type { StreamRecord } from '../../catalog/types.js';
 import { shellWord, streamWord } from '../../../shared/text.js';
 import { exactDuration } from '../../../shared/time-units.js';
 import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
@@ -90,7 +90,7 @@ function selection(stream: StreamRecord): string {
 }
 
 /** It names every rule, because the command keeps those that it leaves out. */
-function policyCommand(rules: Policy | undefined): string {
+function policyCommand(rules: PolicyRules | undefined): string {
   if (rules === undefined) return 'sexton policy remove';
   const { defaultGracePeriodMs, minGracePeriodMs, purgesPerHourMax, receiptRetentionMs } = rules;
   return [
@@ -99,5 +99,6 @@ function policyCommand(rules: Policy | undefined): string {
     `--min-grace-period ${exactDuration(minGracePeriodMs)}`,
     `--max-purges-per-hour ${purgesPerHourMax ?? 'off'}`,
     `--receipt-retention ${exactDuration(receiptRetentionMs)}`,
+    ...(rules.throwawayPrefixes ?? ['off']).map((prefix) => `--throwaway-prefix ${shellWord(prefix)}`),
   ].join(' ');
 }

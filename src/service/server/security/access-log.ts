@@ -154,6 +154,7 @@ const PLAIN_FIELDS = [
   'reason',
   'note',
   'remove',
+  'removeThrowawayPrefixes',
 ] as const;
 
 type Request = Partial<Readonly<Record<(typeof PLAIN_FIELDS)[number], string | number | boolean>>> & {
@@ -184,6 +185,7 @@ export function accessSubject(request: unknown, response: unknown): AccessSubjec
     minGracePeriodMs: durationMs(policy?.minGracePeriod),
     purgesPerHourMax: policy?.purgesPerHourMax,
     receiptRetentionMs: durationMs(policy?.receiptRetention),
+    throwawayPrefixes: policy?.throwawayPrefixes.join(' ') || undefined,
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as AccessSubject;
 }

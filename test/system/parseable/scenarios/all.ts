@@ -28,6 +28,7 @@ import { routineWork } from './routine-work/routine-work.js';
 import { sameAnswers } from './same-answers.js';
 import { standalone, standaloneHelperAway } from './standalone.js';
 import { statisticsExpire } from './statistics-expire.js';
+import { throwaway } from './throwaway.js';
 import { undelete, undeleteTooLate } from './undelete.js';
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -79,5 +80,6 @@ export const SCENARIOS: readonly Scenario[] = [
   gatewayAtRest,
   deletedSecret('distributed'),
   deletedIsHidden,
+  throwaway,
   deletedSecret('standalone'),
 ];

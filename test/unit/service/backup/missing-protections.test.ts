@@ -84,7 +84,7 @@ describe.each(['the generation file', 'a newer backup'])('%s', (source) => {
     [
       'a policy',
       setPolicy({ minGracePeriodMs: 90_000, purgesPerHourMax: 0 }),
-      'sexton policy set --default-grace-period off --min-grace-period 90s --max-purges-per-hour 0 --receipt-retention 400d',
+      'sexton policy set --default-grace-period off --min-grace-period 90s --max-purges-per-hour 0 --receipt-retention 400d --throwaway-prefix off',
     ],
   ])('names %s until it is repeated', async (_, lost, command) => {
     const { old, backup } = await lose(lost);

@@ -7,7 +7,7 @@ import type { Scanner } from '../../scan/scanner.js';
 import { VERDICTS } from '../../../../shared/vocabulary/verdict.js';
 import { currentTotals } from './current-sizes.js';
 
-const PARTS = ['live', 'deleted', 'unknown', 'internal', 'residue'] as const;
+const PARTS = ['live', 'deleted', 'unknown', 'internal', 'throwaway', 'residue'] as const;
 const DAMAGE_KINDS = Object.entries(SEVERITIES).flatMap(([kind, severity]) =>
   severity === 'DAMAGE' ? [kind] : [],
 );
@@ -23,7 +23,7 @@ export function scanMetrics(metrics: MetricSet, current: () => Scanner | undefin
   for (const unit of ['objects', 'bytes'] as const)
     now.gaugeBy(
       `sexton_bucket_${unit}`,
-      `The ${unit} that the last scan counted, less those purged since: in live and in deleted streams, in streams that the catalog does not know, in Parseable's own streams, and in residue.`,
+      `The ${unit} that the last scan counted, less those purged since: in live and in deleted streams, in streams that the catalog does not know, in Parseable's own streams, in throwaway streams, and in residue.`,
       'part',
       ({ totals }) => PARTS.map((part) => [part, totals && (totals[part]?.[unit] ?? 0)]),
     );

@@ -75,13 +75,16 @@ function partOf(report: ScanReport, limits: StreamLimits): ReportPart {
   const tenants = new Set([...(limits.knownTenants ?? []), ...report.streams.map(({ tenant }) => tenant)]);
   const folders = { ...limits, knownTenants: [...tenants] };
   const prefixes = report.prefixFindings.filter(({ prefix }) => includesKeys(folders, prefix));
-  const unowned = prefixes.filter(({ kind }) => kind === 'UNKNOWN_STREAM');
+  const unowned = prefixes.filter(
+    ({ kind, isThrowaway }) => kind === 'UNKNOWN_STREAM' && isThrowaway !== true,
+  );
   const residue = prefixes.filter(({ isResidue }) => isResidue);
   return {
     totals: {
       ...streams.reduce(withStream, noResults(0, 0).totals),
       unknown: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) === undefined)),
       internal: sumOf(unowned.filter(({ prefix }) => internalPrefixNote(prefix) !== undefined)),
+      throwaway: sumOf(prefixes.filter(({ isThrowaway }) => isThrowaway)),
       residue: sumOf(residue),
       residuePrefixes: residue.length,
     },

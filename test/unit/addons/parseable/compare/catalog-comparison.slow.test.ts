@@ -65,7 +65,7 @@ describe('a stream that Parseable has created itself', () => {
     expect(catalog.adoptions).toEqual([]);
     await clock.advance(MINUTE_MS);
     expect(catalog.adoptions).toEqual([
-      { tenant: '', name: 'app', prefix: 'app/', as: 'ACTIVE', execute: true },
+      { tenant: '', name: 'app', prefix: 'app/', as: 'ACTIVE', execute: true, unlessThrowaway: true },
     ]);
     await clock.advance(10 * MINUTE_MS);
     expect(comparison(sync)).toMatchObject({ adoptedTotal: 1, newCount: 0, missingCount: 0, problem: '' });

@@ -12,6 +12,7 @@ import {
   type GatewaySettings,
   type Pools,
 } from '../../../../../src/addons/parseable/gateway/options.js';
+import { ThrowawayNames } from '../../../../../src/addons/parseable/gateway/throwaway-names.js';
 import { HttpCaller } from '../../../../../src/addons/parseable/http-call.js';
 import { systemClock } from '../../../../../src/shared/clock.js';
 import { silentLogger, type LogFields } from '../../../../../src/shared/logger.js';
@@ -128,6 +129,7 @@ export async function assembleGateway(
     caller,
     deletes: { ...shared, gracePeriodMs: all.gracePeriodMs },
     creates: shared,
+    throwawayNames: new ThrowawayNames(catalog.client.guards, systemClock),
     crossOrigin: new CrossOrigin({ http, pool: pools.query, clock: systemClock, logger, timeoutMs: 10_000 }),
     metrics: new GatewayMetrics(() => ({
       requestsInFlight: server.requestsInFlight,

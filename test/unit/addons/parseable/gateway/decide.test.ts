@@ -93,7 +93,7 @@ describe('decide', () => {
   });
 
   it("neither creates nor deletes Parseable's own streams", () => {
-    const stream = { tenant: '', name: 'pstats' };
+    const stream = { tenant: '', name: 'pmeta' };
     for (const route of [
       { kind: 'delete', stream },
       { kind: 'create', stream, isUpdate: false },

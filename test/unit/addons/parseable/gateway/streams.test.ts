@@ -39,6 +39,7 @@ const adopted = (): Promise<AdoptAnswer> =>
   Promise.resolve({
     stream: ACTIVE,
     executed: true,
+    throwaway: false,
     objectCount: 3,
     byteCount: 9,
     newestWriteTimeMs: undefined,
@@ -167,7 +168,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     });
     expect((await change(at, 'DELETE')).status).toBe(200);
     expect(done).toEqual([
-      { tenant: '', name: 'web', prefix: 'web/', as: 'ACTIVE', execute: true },
+      { tenant: '', name: 'web', prefix: 'web/', as: 'ACTIVE', execute: true, unlessThrowaway: true },
       'delete',
     ]);
     expect(node.calls('DELETE')).toEqual([PROBE]);

@@ -1,0 +1,85 @@
+/**
+ * P16: a gateway may have passed a delete of a throwaway stream just before the catalog took that stream. An adoption or a hold commits
+ * at once, but succeeds only if the stream has outlasted all such deletes.
+ *
+ * A gateway counts a delete from before it asks the catalog, and reports no later revision until Parseable has answered. An expired
+ * session is awaited until it is gone, as for a purge (P3).
+ */
+import { signOfErasure } from '../../audit/erased-stream.js';
+import { wasEverThrowaway } from '../../catalog/guards/throwaway.js';
+import { describeName } from '../../catalog/refusals.js';
+import { ancestorsOf } from '../../catalog/streams/ownership.js';
+import type { StreamRecord } from '../../catalog/types.js';
+import type { NodeApi } from '../../node/api/node-api.js';
+import type { LeaderSessions } from '../../node/api/session-api.js';
+import { type Clock, delay } from '../../../shared/clock.js';
+import { SextonError } from '../../../shared/errors.js';
+import { streamWord } from '../../../shared/text.js';
+import { holderOf } from '../../../shared/vocabulary/session-holders.js';
+import { type CallScope, storeWaitMs } from '../grpc/call-scope.js';
+import type { AuditRunner } from './audit-storage.js';
+
+const POLL_MS = 50;
+
+export interface PassedDeletesDeps extends Pick<NodeApi, 'purges' | 'sessions'> {
+  readonly audits: AuditRunner;
+  readonly clock: Clock;
+}
+
+/** The folder whose delete would erase this prefix, if a gateway may have passed one. By what this node has applied. */
+export async function exposedFolder(
+  { purges }: PassedDeletesDeps,
+  prefix: string,
+  call: CallScope,
+): Promise<string | undefined> {
+  const guards = await purges.getGuards('local', call);
+  return [...ancestorsOf(prefix), prefix].find((folder) => wasEverThrowaway(guards, folder));
+}
+
+/** For the leader. Rejects with PURGE_STARTED if a delete came first, and with OUTCOME_UNKNOWN while one may be on its way. */
+export async function confirmWhole(
+  deps: PassedDeletesDeps,
+  stream: StreamRecord,
+  folder: string,
+  call: CallScope,
+): Promise<void> {
+  // The wait must not keep other urgent calls waiting.
+  call.leaveWindow?.('early');
+  await awaitGateways(deps, stream, call);
+  const sign = await signOfErasure(deps.audits.recentlyProbedDeps, stream, folder, call.signal);
+  if (sign === undefined) return;
+  const message =
+    `${standingOf(stream)}, but it is NOT SAFE: ${sign}. Its name is or was throwaway, and a delete may have come first. ` +
+    `To remove the record, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'`;
+  throw new SextonError('PURGE_STARTED', message);
+}
+
+async function awaitGateways(
+  { sessions, clock }: PassedDeletesDeps,
+  stream: StreamRecord,
+  call: CallScope,
+): Promise<void> {
+  const endMs = clock.monotonicMs() + storeWaitMs(call);
+  for (;;) {
+    const leader = sessions.asLeader();
+    const behind = leader === undefined ? 'a gateway' : gatewayBehind(leader, stream);
+    if (behind === undefined) return;
+    if (clock.monotonicMs() >= endMs) {
+      const message = `${standingOf(stream)}, but it may not be safe yet: ${behind} has not confirmed that no delete of it is on its way. Repeat the call`;
+      throw new SextonError('OUTCOME_UNKNOWN', message);
+    }
+    await delay(clock, POLL_MS, call.signal);
+  }
+}
+
+/** The incarnation is the revision from which the catalog has refused to pass a delete. */
+function gatewayBehind(leader: LeaderSessions, stream: StreamRecord): string | undefined {
+  const behind = leader
+    .list({ isWanted: (record) => holderOf(record) === 'gateway' })
+    .find(({ record, drainedRevision = record.openedRevision }) => drainedRevision < stream.incarnation);
+  return behind && JSON.stringify(behind.record.nodeId);
+}
+
+function standingOf(stream: StreamRecord): string {
+  return `stream ${describeName(stream)} is ${stream.hold === undefined ? 'in the catalog' : 'held'}`;
+}
