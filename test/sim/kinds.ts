@@ -8,6 +8,7 @@ export const WORLD_KINDS = {
   protections: 'holds and undeletes, and a rollback or restore at any moment',
   history: 'decisions of people, also in a rollback window and a recovery',
   gateway: "Parseable's gateway and its callers",
+  throwaway: 'deletes of throwaway streams that race with holds, and a catalog that goes back',
   scenes: 'stories about the last look before a purge',
   disks: 'stories about disks that are slow or hang',
   relay: 'stories about held and late keep-alives',

@@ -18,6 +18,7 @@ import { RelayWorld } from './relay/world.js';
 import { BucketWorld } from './buckets/world.js';
 import { playScene } from './scenes/world.js';
 import { playSlowDisks } from './slow-disks/world.js';
+import { ThrowawayWorld } from './throwaway/world.js';
 import { playWatchers } from './watchers/world.js';
 import { simulate, type RunOptions, type RunResult } from './world.js';
 
@@ -70,6 +71,7 @@ const WORLDS: Readonly<Record<WorldKind, (seed: number, options: RunOptions) => 
   protections: (seed, options) => new ProtectionWorld(seed, options).run(),
   history: (seed, options) => new HistoryWorld(seed, options).run(),
   gateway: (seed, options) => new GatewayWorld(gatewayPlanOf(seed), options).run(),
+  throwaway: (seed, options) => new ThrowawayWorld(seed, options).run(),
   scenes: playScene,
   disks: playSlowDisks,
   relay: (seed, options) => new RelayWorld(seed, options).run(),

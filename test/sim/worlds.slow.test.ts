@@ -22,6 +22,7 @@ it.each([
   [cases(6), "Parseable's gateway", 'gateway'],
   [cases(12), 'protections that a rollback loses', 'protections'],
   [cases(6), 'the history of decisions', 'history'],
+  [cases(6), 'throwaway streams', 'throwaway'],
   [cases(12), 'disks that are slow or hang', 'disks'],
   [cases(8), 'held and late keep-alives', 'relay'],
   [cases(16), 'members on different buckets', 'buckets'],

@@ -20,6 +20,7 @@ import { RELAY_MUTANTS } from './relay-mutants.js';
 import { BUCKET_MUTANTS } from './bucket-mutants.js';
 import { SESSION_MUTANTS } from './session-mutants.js';
 import { STORAGE_MUTANTS } from './storage-mutants.js';
+import { THROWAWAY_MUTANTS } from './throwaway-mutants.js';
 
 export const MUTANTS: readonly Mutant[] = [
   ...RAFT_MUTANTS,
@@ -41,5 +42,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLIENT_MUTANTS,
   ...PARSEABLE_MUTANTS,
   ...GATEWAY_MUTANTS,
+  ...THROWAWAY_MUTANTS,
   ...AGREEMENT_MUTANTS,
 ];
