@@ -1,7 +1,7 @@
 /** `sexton token`: bearer tokens for the access file of `sexton serve`. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { Argument } from 'commander';
 import {
   ACCESS_FILE,
@@ -16,7 +16,7 @@ import { quoted, shellWord } from '../../shared/text.js';
 import { ACCESS_FILE_BYTES_MAX, decodeText, readUserFile } from '../../shared/user-file.js';
 import { OUTPUT } from '../client-command.js';
 import { commandGroup, localCommand } from '../command.js';
-import { CLUSTER, defaultAccessFile } from '../flags/cluster-directory.js';
+import { CLUSTER, defaultAccessFile, findClusterDirectory } from '../flags/cluster-directory.js';
 import { VALIDATE_ONLY } from '../flags/common.js';
 import { flag, type FlagValues } from '../flags/flag.js';
 import type { CliIo } from '../io.js';
@@ -96,7 +96,7 @@ const revokeCommand = localCommand({
   argument: new Argument('<id-or-name>', 'the id of a token, or the name of a principal for all its tokens'),
   flags: [flag('--access-file <path>', `the access file to change; ${BY_DEFAULT}`), CLUSTER, VALIDATE_ONLY],
   help: REVOKE_HELP,
-  run: (io, flags, which: string) => revoke(io, which, accessFileOf(io, flags), flags.validateOnly),
+  run: (io, flags, which: string) => revoke(io, which, flags),
 });
 
 export const tokenCommands = commandGroup(
@@ -181,10 +181,21 @@ async function list(io: CliIo, path: string, output: 'table' | 'json'): Promise<
   await printPages(io, output, [listPrincipals(read('--access-file', path))], PRINCIPALS);
 }
 
-async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean): Promise<void> {
+interface FileFlags {
+  readonly accessFile: string | undefined;
+  readonly cluster: string | undefined;
+}
+
+async function revoke(
+  io: CliIo,
+  which: string,
+  flags: FileFlags & { readonly validateOnly: boolean },
+): Promise<void> {
+  const path = accessFileOf(io, flags);
   const { removeTokens } = await import('../../service/access/token-entries.js');
   const { text, before, ids } = removeTokens(read('--access-file', path), which);
-  if (isDryRun) {
+  refuseCopy(path, ids, findClusterDirectory(flags.cluster, io.env));
+  if (flags.validateOnly) {
     io.stdout(`Nothing was changed. These tokens of ${before.name} would be revoked: ${ids.join(', ')}\n`);
     return;
   }
@@ -197,16 +208,27 @@ async function revoke(io: CliIo, which: string, path: string, isDryRun: boolean)
   io.stdout(distributeAdvice(io, path));
 }
 
-function accessFileOf(
-  io: CliIo,
-  flags: { readonly accessFile: string | undefined; readonly cluster: string | undefined },
-): string {
+/** The members get the file of the cluster directory, so a token that is revoked only in an older copy would still work. */
+function refuseCopy(path: string, ids: readonly string[], directory: string | undefined): void {
+  if (directory === undefined) return;
+  const applied = join(directory, ACCESS_FILE);
+  if (!existsSync(applied) || realpathSync(applied) === realpathSync(path)) return;
+  const text = read('--cluster', applied);
+  const id = ids.find((each) => text.includes(each));
+  if (id !== undefined)
+    throw invalidArgument(
+      '--access-file',
+      `the token ${id} is also in ${applied}, which is the file that the members get. Revoke it there first: sexton token revoke ${id} --cluster ${shellWord(directory)}`,
+    );
+}
+
+function accessFileOf(io: CliIo, flags: FileFlags): string {
   const path = flags.accessFile ?? defaultAccessFile(flags.cluster, io.env);
   if (path === undefined)
     throw invalidArgument(
       '--access-file',
       io.env['SEXTON_ENDPOINTS']
-        ? 'is required while SEXTON_ENDPOINTS is set, unless --cluster names a cluster directory'
+        ? 'is required while SEXTON_ENDPOINTS names no host of a cluster directory'
         : 'is required without a cluster directory',
     );
   return path;

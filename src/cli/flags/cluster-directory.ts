@@ -33,9 +33,12 @@ export function findClusterDirectory(named: string | undefined, env: NodeJS.Proc
 
 /** The access file of the cluster directory, unless the user works with another cluster. */
 export function defaultAccessFile(named: string | undefined, env: NodeJS.ProcessEnv): string | undefined {
-  const directory =
-    named === undefined && env['SEXTON_ENDPOINTS'] ? undefined : findClusterDirectory(named, env);
-  return directory && join(directory, ACCESS_FILE);
+  const directory = findClusterDirectory(named, env);
+  if (directory === undefined) return undefined;
+  const endpoints = named === undefined ? env['SEXTON_ENDPOINTS'] : undefined;
+  // The shell of a cluster that was taken over still has the variable.
+  const isOwn = (endpoint: string): boolean => endpointsIn(directory).split(',').includes(endpoint.trim());
+  return !endpoints || endpoints.split(',').some(isOwn) ? join(directory, ACCESS_FILE) : undefined;
 }
 
 /** Call it after the variables are applied. */

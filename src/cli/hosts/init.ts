@@ -21,7 +21,7 @@ The store's credentials come from the variables of this shell, such as AWS_ACCES
 --from takes over a cluster that was set up by hand, or whose directory is lost or stale.
 
 Examples:
-  sexton cluster init sexton-1 sexton-2 sexton-3 --object-store 's3://logs?region=eu-central-1'
+  sexton cluster init sexton-1 sexton-2 sexton-3 --object-store s3://logs
   sexton cluster init --from deploy@sexton-1 --authority certificates`;
 
 const FLAGS = [

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import {
   appendFileSync,
   chmodSync,
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -17,6 +18,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { newHostPair } from '../../../../src/addons/cluster/directory/certificates.js';
 import { readClusterDirectory } from '../../../../src/addons/cluster/directory/cluster-directory.js';
+import { endpointsIn } from '../../../../src/addons/cluster/directory/location.js';
 import { envFileText, withoutSecrets } from '../../../../src/addons/cluster/member-env.js';
 import { applyClusterDirectory } from '../../../../src/cli/flags/cluster-directory.js';
 import { applyEnvironment } from '../../../../src/cli/flags/environment.js';
@@ -230,5 +232,22 @@ describe('other commands', () => {
     expect((await sexton(['token', 'list'], { SEXTON_ENDPOINTS: 'x:1' })).stderr).toContain(
       '--access-file: is required',
     );
+  });
+
+  it('use the directory in a shell whose endpoints are its hosts', async () => {
+    await init();
+    const listed = await sexton(['token', 'list'], { SEXTON_ENDPOINTS: endpointsIn(directory) });
+    expect(listed.stdout).toContain('admin');
+  });
+
+  it('revoke a token in an older copy only after the directory has lost it', async () => {
+    await init();
+    await sexton(['token', 'create', '--name', 'bob', '--role', 'operator']);
+    const copy = join(home, 'access.json');
+    copyFileSync(join(directory, 'access.json'), copy);
+    const inCopy = ['token', 'revoke', 'bob', '--access-file', copy];
+    expect((await sexton(inCopy)).stderr).toContain('Revoke it there first');
+    await sexton(['token', 'revoke', 'bob']);
+    expect((await sexton(inCopy)).stdout).toContain('Revoked');
   });
 });
