@@ -137,8 +137,12 @@ export function afterDeleteLines(
 ): readonly string[] {
   if (stream.state !== 'DELETED' || !isParseableStream(stream)) return [];
   const due = new Date(stream.purgeAfterMs ?? 0).toISOString();
+  const outlook =
+    stream.hold !== undefined || stream.awaitsApproval || stream.purge?.paused === true
+      ? `waits for a decision: ${withFlags(`sexton purge list ${streamWord(stream)}`)}`
+      : `is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`;
   return [
-    `Without the gateway, SQL can read the stream until its purge, which is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`,
-    `By default, Parseable also keeps values of the events in its stream ${STATISTICS_STREAM}, until the retention of that stream ends. That command gives the date, and shows how to remove them at once.`,
+    `Without the gateway, SQL can read the stream until its purge, which ${outlook}`,
+    `By default, Parseable also keeps values of the events in its stream ${STATISTICS_STREAM}, until the retention of that stream ends. 'purge now' gives the date, and shows how to remove them at once.`,
   ];
 }

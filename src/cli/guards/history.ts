@@ -80,8 +80,7 @@ async function* inTablePages(histories: AsyncIterable<readonly Row[]>): AsyncGen
 function notesOf({ incarnation, droppedCount, beginTimeMs }: Omit<History, 'decisions'>): string[] {
   const history = incarnation === undefined ? 'the history' : `the history of incarnation ${incarnation}`;
   const notes = [
-    beginTimeMs !== undefined &&
-      `${history} begins at ${time(beginTimeMs)}; earlier decisions were not stored`,
+    beginTimeMs !== undefined && `${history} is complete since ${time(beginTimeMs)}`,
     droppedCount > 0 &&
       `${history} is full, and has dropped ${counted(droppedCount, 'decision')}: each time the oldest of whoever had the most`,
   ];

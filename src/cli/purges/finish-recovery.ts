@@ -5,7 +5,7 @@ import { printable, quoted } from '../../shared/text.js';
 import { clientCommand } from '../client-command.js';
 import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
-import { count, counted, qualifiedName, time } from '../terminal/format.js';
+import { count, counted, pauseText, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 
@@ -72,7 +72,8 @@ function pausedText({ paused, pausedCount }: RecoveryAnswer): string {
     renderFields(
       paused.map((stream) => [
         printable(qualifiedName(stream)),
-        `${stream.prefix}, paused: ${printable(stream.purge?.pause?.reason ?? '')}`,
+        `${stream.prefix}, paused: ${printable(stream.purge?.pause?.reason ?? '')}` +
+          (stream.purge?.laterPause ? `; also paused ${printable(pauseText(stream.purge.laterPause))}` : ''),
       ]),
     ) +
     (more > 0 ? `and ${count(more)} more\n` : '')

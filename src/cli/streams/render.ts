@@ -59,10 +59,15 @@ export const HELD_TABLE = streamTable({
 
 export const PAUSED_TABLE = streamTable({
   'PAUSED SINCE': ({ purge }) => time(purge?.pauseTimeMs),
-  'PAUSED BY': ({ purge }) => purge?.pause?.pausedBy || '-',
+  'PAUSED BY': (stream) => pausesText(stream, 'pausedBy'),
   'PURGE AFTER': purgeAfterText,
-  REASON: ({ purge }) => purge?.pause?.reason || '-',
+  REASON: (stream) => pausesText(stream, 'reason'),
 });
+
+function pausesText({ purge }: Stream, field: 'pausedBy' | 'reason'): string {
+  const pauses = [purge?.pause, ...(purge?.laterPause ? [purge.laterPause] : [])];
+  return pauses.map((pause) => pause?.[field] || '-').join('; ');
+}
 
 export const DELETED_TABLE = streamTable({
   DELETED: ({ deleteTimeMs }) => time(deleteTimeMs),
@@ -158,6 +163,7 @@ export function streamDetails(
     if (purge.discardNewWrites) fields.push(['new writes', 'are also removed']);
     if (purge.beginTimeMs !== undefined) fields.push(['purge started', time(purge.beginTimeMs)]);
     if (purge.pauseTimeMs !== undefined) fields.push(['paused', pauseText(purge.pause, purge.pauseTimeMs)]);
+    if (purge.laterPause !== undefined) fields.push(['also paused', pauseText(purge.laterPause)]);
     if (purge.lastError !== '')
       fields.push([purge.phase === 'WAITING' ? 'reason' : 'last error', purge.lastError]);
     if (purge.lastErrorTimeMs !== undefined) fields.push(['last error at', time(purge.lastErrorTimeMs)]);

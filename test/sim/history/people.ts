@@ -3,6 +3,7 @@
  * it, and from the answer. Some calls are sent again later, with the same request id.
  */
 import type { SextonClient, Stream } from '../../../src/client/index.js';
+import { NEW_DATA_REASON } from '../../../src/service/catalog/purges/pauses.js';
 import { SextonError } from '../../../src/shared/errors.js';
 import { MINUTE_MS } from '../../../src/shared/time-units.js';
 import { isRecoveryAlarm } from '../recovery/oracle.js';
@@ -232,7 +233,7 @@ export class People {
   /** The first resume ends the pause of the recovery, and the next one that of the person. */
   #resumed(incarnation: number): Made {
     const { ofPeople, ofRecovery } = this.#pauses;
-    if (ofRecovery.delete(incarnation)) return { kind: 'RESUME' };
+    if (ofRecovery.delete(incarnation)) return { kind: 'RESUME', reason: NEW_DATA_REASON };
     const reason = ofPeople.get(incarnation);
     ofPeople.delete(incarnation);
     return reason !== undefined && { kind: 'RESUME', reason };

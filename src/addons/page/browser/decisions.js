@@ -45,10 +45,6 @@ export function decisionSection(history) {
         `The history is full, and has dropped ${counted(droppedCount, 'decision')}.`,
       ),
     beginTimeMs !== undefined &&
-      h(
-        'p',
-        { class: 'hint' },
-        `The history begins at ${exactTime(beginTimeMs)}. Earlier decisions were not stored.`,
-      ),
+      h('p', { class: 'hint' }, `The history is complete since ${exactTime(beginTimeMs)}.`),
   );
 }

@@ -10,7 +10,7 @@ import { signatureOf } from '../guards/commands.js';
 import { holdsOf, isHeldFor } from '../guards/holds.js';
 import { readGuards } from '../guards/state.js';
 import { prefixesAfter } from '../guards/throwaway.js';
-import { personsPauseOf } from '../purges/pauses.js';
+import { pauseCauseOf, personsPauseOf } from '../purges/pauses.js';
 import type { ExecutionContext, Outcome } from '../outcome.js';
 import type { CatalogMeta } from '../record-codec.js';
 import { tombstoneOf } from '../streams/milestones.js';
@@ -70,7 +70,10 @@ function madeForStream(step: Step, before: StreamRecord, after: StreamRecord): F
     return { kind: 'RELEASE', ...signed(step), reason: ended?.reason, ended };
   }
   if (command.kind === 'setPurgePaused')
-    return pauseOrResume(step, command, personsPauseOf(after) ? undefined : personsPauseOf(before));
+    // Without the reason, this resume would read as the end of a person's pause, which stays.
+    return !command.paused && pauseCauseOf(before) === 'DELETED_IN_RECOVERY'
+      ? { kind: 'RESUME', ...signed(step), reason: before.purge.pause?.reason }
+      : pauseOrResume(step, command, personsPauseOf(before));
   if (command.kind === 'approvePurge') return { kind: 'APPROVE', ...signed(step) };
   if (command.kind === 'endGracePeriod') return { kind: 'END_GRACE_PERIOD', ...signed(step) };
   if (command.kind === 'retryPurge' && command.discardNewWrites)

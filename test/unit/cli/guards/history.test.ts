@@ -45,7 +45,7 @@ it('shows all incarnations in one table, and says what is missing', async () => 
     '',
   ]);
   expect(stderr).toMatch(
-    /^note: .* 4 begins at 2026-01-01T00:00:00Z.*\nnote: .* 4 is full.* 2 decisions.*\n$/,
+    /^note: .* 4 is complete since 2026-01-01T00:00:00Z.*\nnote: .* 4 is full.* 2 decisions.*\n$/,
   );
 });
 
