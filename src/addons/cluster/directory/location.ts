@@ -13,6 +13,7 @@ export const AUTHORITY_KEY_FILE = 'ca.key';
 export const ACCESS_FILE = 'access.json';
 export const ADMIN_TOKEN_FILE = 'admin.token';
 export const APPLIED_FILE = 'applied.json';
+export const MEMBERS_FILE = 'members.txt';
 export const BACKUPS_FOLDER = 'backups';
 
 /** `named`: the value of --cluster. Undefined: none is named, and the user has no home. */
@@ -27,13 +28,23 @@ export function isClusterDirectory(path: string): boolean {
   return existsSync(join(path, SETTINGS_FILE));
 }
 
-/** A mistake in another setting must not keep anybody from calling the cluster. Throws INVALID_ARGUMENT. */
+/**
+ * A host that is new in HOSTS may still run a member of a replaced cluster, which would acknowledge changes. It is therefore left out
+ * until a run has made it a member. A mistake in another setting must not keep anybody from calling the cluster. Throws INVALID_ARGUMENT.
+ */
 export function endpointsIn(directory: string): string {
   const path = join(directory, SETTINGS_FILE);
   const { HOSTS = '' } = readUserFile({ field: '--cluster', path }, (bytes) =>
     parseVariables(decodeText(bytes), (name) => name === 'HOSTS'),
   );
-  return parseHosts(`HOSTS in ${path}`, HOSTS)
-    .map(({ name }) => addressOf(name))
-    .join(',');
+  const hosts = parseHosts(`HOSTS in ${path}`, HOSTS).map(({ name }) => name);
+  const members = new Set(membersIn(directory));
+  const known = hosts.filter((name) => members.has(name));
+  return (known.length > 0 ? known : hosts).map(addressOf).join(',');
+}
+
+/** Empty: no run has ended yet. */
+function membersIn(directory: string): readonly string[] {
+  const path = join(directory, MEMBERS_FILE);
+  return existsSync(path) ? readUserFile({ field: '--cluster', path }, decodeText).split(/\s+/) : [];
 }

@@ -10,7 +10,7 @@ import {
   readClusterDirectory,
   writeInDirectory,
 } from '../directory/cluster-directory.js';
-import { APPLIED_FILE } from '../directory/location.js';
+import { APPLIED_FILE, MEMBERS_FILE } from '../directory/location.js';
 import { unusedFileNotes } from '../directory/settings.js';
 import { ClusterFailure, refusal } from '../failure.js';
 import type { Host } from '../host.js';
@@ -106,7 +106,9 @@ export async function runClusterCommand(job: Job, options: CommandOptions): Prom
   const [first, ...others] = plan.problems;
   if (first !== undefined)
     throw withProblems(new ClusterFailure(first.message, { next: first.next }), { problems: others });
-  const { facts } = context;
+  const { facts, wanted } = context;
+  if (!options.isDryRun)
+    writeInDirectory(options.directory, MEMBERS_FILE, wanted.hosts.map(({ name }) => `${name}\n`).join(''));
   const isRestored = done.some(({ kind }) => kind === 'restore');
   if (done.length > 0 && !isRestored) await untilAlarmsEnd(context);
   return {
