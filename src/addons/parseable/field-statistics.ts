@@ -138,7 +138,9 @@ export function afterDeleteLines(
   if (stream.state !== 'DELETED' || !isParseableStream(stream)) return [];
   const due = new Date(stream.purgeAfterMs ?? 0).toISOString();
   const outlook =
-    stream.hold !== undefined || stream.awaitsApproval || stream.purge?.paused === true
+    stream.hold !== undefined ||
+    stream.purge?.awaitsApproval === true ||
+    stream.purge?.pauseTimeMs !== undefined
       ? `waits for a decision: ${withFlags(`sexton purge list ${streamWord(stream)}`)}`
       : `is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`;
   return [

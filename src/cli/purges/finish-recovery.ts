@@ -90,18 +90,10 @@ function writersText({ absentWriters, absentWriterCount }: RecoveryAnswer): stri
   );
 }
 
-function fateOf({
-  state,
-  prefix,
-  hold,
-  purge,
-  awaitsApproval,
-  deleteTimeMs,
-  purgeAfterMs = 0,
-}: Stream): string {
+function fateOf({ state, prefix, hold, purge, deleteTimeMs, purgeAfterMs = 0 }: Stream): string {
   const deadline =
     state === 'PURGING' || purgeAfterMs <= Date.now() ? 'DUE AT ONCE' : `due at ${time(purgeAfterMs)}`;
-  const due = awaitsApproval ? `${deadline}, if an admin approves` : deadline;
+  const due = purge?.awaitsApproval ? `${deadline}, if an admin approves` : deadline;
   // The recovery's own pause has the time of the delete.
   const hasOwnPause = (purge?.pauseTimeMs ?? deleteTimeMs) !== deleteTimeMs;
   const fate = hold !== undefined ? 'kept by its hold' : hasOwnPause ? 'kept by its pause' : due;

@@ -236,7 +236,7 @@ describe('other commands', () => {
 
   it('call no host that is in HOSTS but not yet a member', async () => {
     await init();
-    const [first, , third] = endpointsIn(directory).split(',');
+    const [first = '', , third = ''] = endpointsIn(directory).split(',');
     const members = [first, third].map((endpoint) => endpoint.replace(/^\[|]?:\d+$/g, ''));
     writeFileSync(join(directory, 'members.txt'), `${members.join('\n')}\nreplaced\n`);
     expect(endpointsIn(directory)).toBe(`${first},${third}`);
