@@ -9,7 +9,7 @@ import { onEach, type Stage } from './stage.js';
 const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
 const BY_HAND = byHand('Upgrade');
 const CHECK = { ...lines(inlineScript(TEXT), 'cluster'), ...lines(inlineScript(BY_HAND), 'store') };
-const BLOCKS = { ...blocks(TEXT, 'save', 'apply'), ...blocks(BY_HAND, 'roll') };
+const BLOCKS = { ...blocks(TEXT, 'apply'), ...blocks(BY_HAND, 'save', 'roll') };
 const ROLL = lines(BLOCKS.roll, 'restart', 'health');
 
 export function upgrade(stage: Stage): Promise<void> {
