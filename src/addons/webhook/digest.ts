@@ -20,7 +20,7 @@ const PERSONS_MAX = 10;
 export interface Notices {
   readonly kind: NoticeKind;
   readonly count: number;
-  /** The first ones. Of the policy: the last ones, because they are in force. */
+  /** The latest ones, because a new leader repeats earlier ones that are known already. */
   readonly named: readonly Change[];
   /** For the first persons. '' = access control is off. */
   readonly countByPerson: ReadonlyMap<string, number>;
@@ -39,7 +39,6 @@ export function withNotice(digest: Digest, kind: NoticeKind, change: Change): Di
   const countByPerson = new Map(before);
   if (countByPerson.has(person) || countByPerson.size < PERSONS_MAX)
     countByPerson.set(person, (countByPerson.get(person) ?? 0) + 1);
-  const all = [...named, change];
-  const kept = change.stream === undefined ? all.slice(-NAMED_MAX) : all.slice(0, NAMED_MAX);
+  const kept = [...named, change].slice(-NAMED_MAX);
   return new Map(digest).set(kind, { kind, count: count + 1, named: kept, countByPerson });
 }

@@ -9,7 +9,7 @@ import { envelope, type PostedNotices, type Sender, type WebhookMessage } from '
 
 /** For a person or a reason. */
 const WORDS_CHARACTERS_MAX = 100;
-/** For the lines of one kind, so that long names leave room for the other kinds. The first notice is always shown. */
+/** For the lines of one kind, so that long names leave room for the other kinds. The latest notice is always shown. */
 const LINES_CHARACTERS_MAX = 1_200;
 const DELETED = 'sexton stream list --state deleted';
 const POLICIES = 'sexton policy history';
@@ -82,10 +82,10 @@ function fieldsOf({ kind, count, named }: Notices): PostedNotices {
 
 function blockOf({ kind, count, named, countByPerson }: Notices, present: Present): string {
   const shown: string[] = [];
-  for (const change of named) {
+  for (const change of named.toReversed()) {
     const lines = linesOf(kind, change, present).join('\n');
     if (shown.length > 0 && [...shown, lines].join('\n').length > LINES_CHARACTERS_MAX) break;
-    shown.push(lines);
+    shown.unshift(lines);
   }
   if (shown.length === count) return codeBlock(shown);
   const persons = [...countByPerson]

@@ -153,7 +153,9 @@ describe('notices', () => {
     const { remove, messages } = start();
     for (let at = 0; at < 1_000; at++) remove(`s${at}`, WEEK_MS, at < 990 ? 'script' : 'ann');
     const all = await messages(5 * MINUTE_MS);
-    expect(all).toMatchObject([{ notices: [{ count: 1_000, streams: ['s0', 's1', 's2', 's3', 's4'] }] }]);
+    expect(all).toMatchObject([
+      { notices: [{ count: 1_000, streams: ['s995', 's996', 's997', 's998', 's999'] }] },
+    ]);
     expect(all[0]?.text).toContain(
       'and 995 more. In all: 990 by script, 10 by ann\n```\nList: `sexton stream list --state deleted`',
     );
