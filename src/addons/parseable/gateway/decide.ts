@@ -268,7 +268,7 @@ export function deletedHint(stream: StreamKey, knowledge: Knowledge): string {
   if (dead === undefined) return '';
   return (
     `\n${dead.error}\nEvents that are sent to it meanwhile stay hidden. For streams that are deleted and created again at once, ` +
-    'an admin can declare throwaway names: sexton policy set --throwaway-prefix test-\n'
+    'an admin can declare throwaway names; see docs/parseable/gateway.md#throwaway-streams\n'
   );
 }
 

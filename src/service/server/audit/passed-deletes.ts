@@ -50,7 +50,7 @@ export async function confirmWhole(
   if (sign === undefined) return;
   const message =
     `${standingOf(stream)}, but it is NOT SAFE: ${sign}. Its name is or was throwaway, and a delete may have come first. ` +
-    `To remove the record, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'`;
+    `Only events that it gets from now on are protected. To destroy the stream with those, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'`;
   throw new SextonError('PURGE_STARTED', message);
 }
 

@@ -38,7 +38,7 @@ const FILTERS = `allTenants namePrefix pageSize pageToken showDeleted states pha
 const SETTINGS = `incarnation etag requestId validateOnly labels prefixPerLife checkPrefix gracePeriod allowMissing reason
   discardNewWrites minimumAge includeUsage adoptAs force execute nodeId ttl uploadDeadline coversEarlier settled settleTime
   listHiddenFiles retentionOnly releasedOnly damageIds includeCheckMemos deletedByNode nodeFinished mayRemain days forWriter note
-  tombstoneRevision age sender previousClusterUid previousRevision`;
+  tombstoneRevision age sender previousClusterUid previousRevision unlessThrowaway`;
 /** The owner and the scope of the session limit these. */
 const OF_SESSION = `sessionId sequence drainedRevision takenUp renewOnly countsDeletes nodeDown libraryLevel objection nodeProblem
   nodeKind nodeFault forgotten occupied unsettled keepsNoData nodeVersion safeHolds retentionProblem holdsRevision
