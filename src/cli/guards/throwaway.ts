@@ -49,7 +49,7 @@ export async function explainPrefixes(
 ): Promise<void> {
   io.stderr(
     `New streams that begin with ${added.join(' or ')} are throwaway: a delete through the gateway erases them at once, ` +
-      "with no undo, budget, receipt or alarm. 'sexton stream hold' protects one.\n",
+      "with no undo, budget, receipt or alarm. 'sexton stream hold NAME' protects one.\n",
   );
   const kept: string[] = [];
   for await (const stream of client.listStreams({ states: ['ACTIVE', 'DELETED', 'PURGING'] }))
