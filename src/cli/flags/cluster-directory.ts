@@ -23,7 +23,7 @@ export const CLUSTER = flag(
   "the directory that 'sexton cluster init' has made; default: ~/.config/sexton/cluster",
 );
 
-/** Undefined: the user has no such directory. Throws INVALID_ARGUMENT if one is named, and is none. */
+/** Undefined: the user has no such directory. Throws INVALID_ARGUMENT if the named one is not a cluster directory. */
 export function findClusterDirectory(named: string | undefined, env: NodeJS.ProcessEnv): string | undefined {
   const path = clusterDirectoryPath(named, env);
   if (path !== undefined && isClusterDirectory(path)) return path;

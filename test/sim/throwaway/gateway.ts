@@ -51,7 +51,7 @@ export class Gateway {
     return this.#deps.link.unknownBecause() === undefined;
   }
 
-  /** Its session expires, but a delete that it has sent goes on. */
+  /** Its session expires, but a delete that it has sent continues. */
   die(): void {
     this.#ending.abort();
   }

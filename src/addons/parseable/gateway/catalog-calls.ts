@@ -41,7 +41,7 @@ export async function currentIncarnation(
   return inParseable === undefined || inParseable.stream.state === 'PURGED' ? current : inParseable;
 }
 
-/** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: there are none. `throwaway`: the catalog leaves them to Parseable. */
+/** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: the prefix is empty. `throwaway`: the catalog leaves them to Parseable. */
 export async function adopt(
   client: CatalogClient,
   stream: StreamKey,

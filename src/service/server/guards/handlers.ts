@@ -76,7 +76,7 @@ export function guardHandlers({
   };
 }
 
-/** S9: a member of the last release could not read an entry with throwaway prefixes. Below their level there are none to remove. */
+/** S9: a member of the last release could not read an entry with throwaway prefixes. Below their level, the policy has no prefix to remove. */
 async function readableByAll(
   purges: NodeApi['purges'],
   request: WriteRequest<SetPolicy>,

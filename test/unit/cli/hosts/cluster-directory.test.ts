@@ -211,7 +211,7 @@ describe('other commands', () => {
     expect(connection([], { SEXTON_DATA_DIR: 'of-parseable' })).toEqual(['local', undefined, undefined]);
   });
 
-  it('do not fall back to another cluster if the named directory is none', () => {
+  it('do not fall back to another cluster if the named directory is not valid', () => {
     expect(() => connection(['--cluster', home])).toThrow('is not a cluster directory');
   });
 

@@ -210,7 +210,7 @@ describe.runIf(process.platform === 'linux')('an archive', () => {
     expect(statSync(join(root, 'lib/libatomic.so.1')).mode & 0o777).toBe(0o644);
   });
 
-  it('is told from other files, and from one that is cut off', async () => {
+  it('differs from other files, and from a truncated one', async () => {
     const bytes = readFileSync((await make(checkout())).path);
     writeFileSync(at('host:whole'), bytes);
     await expect(readArchive(at('host:whole'))).resolves.toMatchObject({ arch: 'x64' });

@@ -30,7 +30,7 @@ describe('throwaway prefixes', () => {
     expect(validateCommand(declare(prefix))).toMatchObject([{ field: 'throwaway_prefixes' }]);
   });
 
-  it('are kept in the log, also if there are none', () => {
+  it('are kept in the log, also as an empty list', () => {
     for (const command of [declare('test-', 'acme/tmp_'), declare()])
       expect(decodeCommand(encodeCommand(command))).toEqual(command);
   });
