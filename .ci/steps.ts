@@ -114,7 +114,16 @@ export const STEPS: readonly Step[] = [
   step('readme', 'last', 'test/system/readme/run.sh', {
     seesVersion: true,
     needs: `${BESIDE_PARSEABLE} grpcurl curl mount`,
-    files: ['test/system/readme', 'README.md', '.gitignore', 'src', 'deploy', 'docs/example'],
+    files: [
+      'test/system/readme',
+      'README.md',
+      'docs/getting-started.md',
+      'docs/client.md',
+      '.gitignore',
+      'src',
+      'deploy',
+      'docs/example',
+    ],
   }),
   system('hosts', 'last', 'hosts', {
     seesVersion: true,

@@ -97,8 +97,7 @@ client.createStream({ name: 'web' }).then(({ state }) => console.log(state)).fin
 it.each(['as printed', 'minified'])(
   "runs the README's program %s, and retries a refused part",
   async (form) => {
-    const contents = firstProgramIn('README.md');
-    expect(firstProgramIn('docs/client.md')).toBe(contents);
+    const contents = firstProgramIn('docs/client.md');
     const outfile = join(project, 'upload.mjs');
     if (form === 'minified') {
       const banner = {
@@ -175,7 +174,7 @@ it('compiles in a strict project, together with all examples, and runs those of 
   const examples = ['docs/client.md', 'proto/INGEST_CLIENT.md'].flatMap(examplesIn);
   expect(examples.length).toBeGreaterThan(6);
   cpSync(join(installed, 'example/ingest-node'), join(project, 'ingest-node'), { recursive: true });
-  examples.push({ name: 'upload', text: firstProgramIn('README.md') });
+  examples.push({ name: 'upload', text: firstProgramIn('docs/client.md') });
   examples.push({
     name: 'ingest-node',
     text: readFileSync(join(installed, 'example/ingest-node.ts'), 'utf8'),

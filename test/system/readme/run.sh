@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Types every command of the README into one shell, in a fresh clone of HEAD, with the real programs that it names.
+# Types every command of the README and of the tours in Getting started and the client's page into one shell, in a fresh clone
+# of HEAD, with the real programs that they name.
 # Needs root on Linux, minio and grpcurl on the PATH, and the program of Parseable in SEXTON_TEST_PARSEABLE.
 set -euo pipefail
 
@@ -23,11 +24,19 @@ cd "$checkout"
 npm() { if [[ $1 =~ ^(ci|install)$ ]]; then nsenter --net=/proc/self/fd/9 npm "$@"; else command npm "$@"; fi; }
 sudo() { "$@"; }
 
+# A newcomer takes both tours before the README's steps for production.
+pages() {
+  sed '/^## In production$/,$d' README.md
+  sed -n '/^## Next$/q; /^```sh$/,$p' docs/getting-started.md
+  sed '/^## Install$/,$d' docs/client.md
+  sed -n '/^## In production$/,$p' README.md
+}
+
 # The lines of `sh` blocks, those after a prompt, and the commands in the text that begin with npm or echo.
 commands() {
-  awk '/^```/ { kind = kind ? "" : substr($0, 4); next }
+  pages | awk '/^```/ { kind = kind ? "" : substr($0, 4); next }
     kind == "sh" || (kind == "console" && sub(/^\$ /, ""))
-    !kind && match($0, /`(npm|echo) [^`]*`/) { print substr($0, RSTART + 1, RLENGTH - 2) }' README.md
+    !kind && match($0, /`(npm|echo) [^`]*`/) { print substr($0, RSTART + 1, RLENGTH - 2) }'
 }
 
 declare -A terminals
@@ -69,7 +78,7 @@ for line in "${lines[@]}"; do
     'npm test') echo 'The step ci runs this.' ;;
     'npm start'*) press_ctrl_c cluster && open_terminal cluster "$line" 'Press Ctrl-C' ;;
     'npm run -s example') open_terminal example "$line" '^stored ' && press_ctrl_c example ;;
-    *'node upload.mjs'*) sed -n '/^```js$/,/^```$/{/^```/!p}' <"$checkout"/README.md >upload.mjs && eval "$line" ;;
+    *'node upload.mjs'*) sed '1,/^```js$/d; /^```$/,$d' <"$checkout"/docs/client.md >upload.mjs && eval "$line" ;;
     # Both sections that install the command begin in a new terminal, and on another machine.
     *'npm link') press_ctrl_c cluster && unset SEXTON_ENDPOINTS && rm -rf "$XDG_CONFIG_HOME" && cd "$checkout" && eval "$line" ;;
     'sexton cluster apply') echo 'It needs hosts, so test/system/hosts runs it.' ;;
