@@ -19,6 +19,7 @@ export interface Place {
 }
 
 export const TAKE_OVER = 'SEXTON_TAKE_OVER_BUCKET_FROM';
+export const BUCKET_REPLACES = 'SEXTON_BUCKET_REPLACES';
 
 export const FILE_VARIABLES: Variables = {
   SEXTON_TLS_CERT_FILE: `${CONFIG_DIRECTORY}/tls.crt`,

@@ -16,9 +16,8 @@ export class WebhookUrl {
   constructor(topic: Topic, setting: string, deps: { readonly clock: Clock; readonly logger: Logger }) {
     const field = `--${topic}-webhook`;
     if (!setting.startsWith(FILE)) {
+      validateWebhookSetting(field, setting);
       this.#current = unwrapped(setting);
-      const problem = problemOf(this.#current);
-      if (problem !== undefined) throw invalidArgument(field, `${problem}; for a file, write file:PATH`);
       return;
     }
     const path = setting.slice(FILE.length);
@@ -45,6 +44,12 @@ export class WebhookUrl {
   close(): void {
     this.#file?.close();
   }
+}
+
+/** Reads no file, which may exist only on the member's host. Throws INVALID_ARGUMENT. */
+export function validateWebhookSetting(field: string, setting: string): void {
+  const problem = setting.startsWith(FILE) ? undefined : problemOf(unwrapped(setting));
+  if (problem !== undefined) throw invalidArgument(field, `${problem}; for a file, write file:PATH`);
 }
 
 function urlIn(content: Buffer): string {

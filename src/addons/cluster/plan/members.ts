@@ -34,12 +34,18 @@ export function directoryOf(host: HostFacts, member: MemberView): DataDirectory 
 }
 
 /** Undefined: no member has finished its first start. */
-export function newestClusterId({ hosts }: Facts): string | undefined {
+export function newestClusterId({ hosts }: Pick<Facts, 'hosts'>): string | undefined {
   const started = hosts
     .flatMap(({ directories }) => directories)
     .filter(({ isInitialized }) => isInitialized)
     .map(({ clusterId }) => clusterId);
   return started.toSorted((a, b) => generationOf(b) - generationOf(a))[0];
+}
+
+/** The cluster in the host's settings, unless that is `clusterId`. */
+export function otherClusterOn({ env }: HostFacts, clusterId: string | undefined): string | undefined {
+  const own = env?.['SEXTON_CLUSTER_ID'];
+  return clusterId === undefined || own === clusterId ? undefined : own;
 }
 
 /** A restore has made directories for a cluster that has not started yet. */

@@ -1,12 +1,14 @@
 /** Plans the changes of a cluster that has a leader: members that are down first, then new members, then one restart at a time. */
 import { EXIT_STATUS } from '../../../shared/fatal.js';
+import { hostOf } from '../../../shared/host-port.js';
 import { refusal } from '../failure.js';
-import { differingNames, memberEnv } from '../member-env.js';
+import { BUCKET_REPLACES, differingNames, listedMembers, memberEnv } from '../member-env.js';
 import {
   directoryOf,
   hasLostData,
   lastDirectoryIn,
   memberAt,
+  otherClusterOn,
   pendingChanges,
   placeIn,
   runsProgram,
@@ -18,6 +20,8 @@ import type { Facts, HostFacts, LeaderView, Part, Problem, Step, Wanted } from '
 
 const APPLY = 'sexton cluster apply';
 const RESTORE = 'sexton cluster restore';
+
+const STORE_SETTING = /^(SEXTON_OBJECT_STORE$|AWS_|AZURE_)/;
 
 type Need =
   | { readonly kind: 'problem'; readonly problem: Problem }
@@ -86,7 +90,11 @@ export function planRunning(
   const owners = [leader.clusterId, ...[takeOverIn(facts, leader.clusterId) ?? []].flat()];
   const checks = started
     .filter((host) => pendingChanges(host, wanted).length > 0 || !voters.some((voter) => voter.host === host))
-    .map(({ name }): Step => ({ kind: 'check', host: name, owners, needsStore: true }));
+    .map((host): Step => {
+      // A cluster without a working store must be able to correct its settings.
+      const needsMarker = leader.isStoreReady && mayLeaveBucket(host, wanted);
+      return { kind: 'check', host: host.name, owners, needsStore: true, needsMarker };
+    });
   const waiting = needs.filter(
     ({ host, need }) =>
       !started.includes(host) &&
@@ -101,13 +109,33 @@ export function planRunning(
       ...(wanted.applied.hasRun ? [] : [{ kind: 'setFirstPolicy' } as const]),
     ],
     problems,
-    notes:
-      waiting.length === 0
+    notes: [
+      ...(waiting.length === 0
         ? []
         : [
             `Nothing is restarted or added on ${waiting.map(({ host }) => host.name).join(', ')} until every host is well.`,
-          ],
+          ]),
+      ...facts.hosts.flatMap((host) => replacedClusterNote(host, leader)),
+    ],
   };
+}
+
+/** A host that was away during a restore boots with its old member, and so may others that are no longer in HOSTS. */
+function replacedClusterNote(host: HostFacts, leader: LeaderView): readonly string[] {
+  const { name, env } = host;
+  const old = otherClusterOn(host, leader.clusterId);
+  if (old === undefined) return [];
+  const others = listedMembers(env)
+    .map(({ address }) => hostOf(address))
+    .filter((other) => other !== name && memberAt(leader, other) === undefined);
+  const stop = others.length === 0 ? '' : ` Run 'systemctl disable --now sexton' on ${others.join(', ')}.`;
+  return [`${name} still has its member of ${old}, which ${leader.clusterId} has replaced.${stop}`];
+}
+
+/** The new settings could name another bucket, and nobody has said that they should. */
+function mayLeaveBucket(host: HostFacts, wanted: Wanted): boolean {
+  const changes = pendingChanges(host, wanted);
+  return changes.some((name) => STORE_SETTING.test(name)) && !changes.includes(BUCKET_REPLACES);
 }
 
 function needOf(

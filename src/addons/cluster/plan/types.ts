@@ -101,6 +101,8 @@ export interface LeaderView {
   readonly featureLevelMax: number;
   /** The catalog has gone back in time, and its recovery is not finished. */
   readonly isOutdated: boolean;
+  /** The leader can use its bucket, and finds its marker there. */
+  readonly isStoreReady: boolean;
 }
 
 export interface Facts {
@@ -132,6 +134,8 @@ export type Step =
       readonly host: string;
       readonly owners: readonly string[] | undefined;
       readonly needsStore: boolean;
+      /** A bucket without a marker stops the command. */
+      readonly needsMarker?: boolean;
     }
   /** Without a majority, no member becomes ready alone. */
   | { readonly kind: 'startTogether'; readonly host: string; readonly place: Place }

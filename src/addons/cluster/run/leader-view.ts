@@ -6,6 +6,7 @@ import { SECOND_MS } from '../../../shared/time-units.js';
 import { ADMIN_TOKEN_FILE, AUTHORITY_FILE } from '../directory/location.js';
 import { addressOf } from '../host.js';
 import { listedMembers } from '../member-env.js';
+import { newestClusterId, otherClusterOn } from '../plan/members.js';
 import type { Facts, HostFacts, LeaderView } from '../plan/types.js';
 
 /** Long enough for an election, and for a busy machine. */
@@ -47,13 +48,32 @@ export function callFailure(error: unknown): SextonError {
   return error;
 }
 
-/** `unreachable`: hosts that do not answer ssh. Their members may run all the same. */
+type MemberFacts = Pick<Facts, 'leader' | 'silentMembers' | 'versions'>;
+
+/**
+ * A replaced cluster may run beside the newest one. Its leader counts only if the newest has none.
+ * `unreachable`: hosts that do not answer ssh. Their members may run all the same.
+ */
 export async function askMembers(
   directory: string,
   hosts: readonly HostFacts[],
   unreachable: readonly string[],
   signal: AbortSignal,
-): Promise<Pick<Facts, 'leader' | 'silentMembers' | 'versions'>> {
+): Promise<MemberFacts> {
+  const newest = newestClusterId({ hosts });
+  const current = hosts.filter((host) => otherClusterOn(host, newest) === undefined);
+  const answer = await askOn(directory, current, unreachable, signal);
+  return answer.leader === undefined && current.length < hosts.length
+    ? askOn(directory, hosts, unreachable, signal)
+    : answer;
+}
+
+async function askOn(
+  directory: string,
+  hosts: readonly HostFacts[],
+  unreachable: readonly string[],
+  signal: AbortSignal,
+): Promise<MemberFacts> {
   const running = hosts.filter(({ process }) => process !== undefined);
   // The members of a host that is no longer in HOSTS may still be a majority.
   const unlisted = hosts
@@ -92,6 +112,7 @@ export function leaderViewOf(status: LeaderStatus): LeaderView {
     leaderId,
     featureLevelMax: status.featureLevelMax,
     isOutdated: status.alarms.some(({ kind }) => OUTDATED.includes(kind)),
+    isStoreReady: status.objectStore.ready,
     members: status.members.map(
       ({ member: { memberId: id, address, directoryId, role }, reachable, state, trailingEntries }) => ({
         id,

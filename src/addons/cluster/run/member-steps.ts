@@ -1,13 +1,14 @@
 /** Tests, starts and restarts the member on one host. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SextonClient } from '../../../client/index.js';
+import { OWNERSHIP_MARKER_KEY } from '../../../service/objectstore/reserved-keys.js';
 import { allInOrder } from '../../../shared/all-in-order.js';
 import { MINUTE_MS } from '../../../shared/time-units.js';
 import { ClusterFailure } from '../failure.js';
 import { addressOf } from '../host.js';
-import { memberEnv, type Place, TAKE_OVER, type Variables } from '../member-env.js';
+import { BUCKET_REPLACES, memberEnv, type Place, TAKE_OVER, type Variables } from '../member-env.js';
 import type { CheckResult, StartFailure } from '../on-host/protocol.js';
-import { DATA_LOST_STATUSES, placeIn, votersInTheWay } from '../plan/members.js';
+import { DATA_LOST_STATUSES, otherClusterOn, placeIn, votersInTheWay } from '../plan/members.js';
 import type { LeaderView, Step } from '../plan/types.js';
 import { archiveFor, type Context } from './context.js';
 import { askHost } from './host-calls.js';
@@ -18,20 +19,21 @@ const ASK_EVERY_MS = 500;
 
 type StepOf<Kind> = Extract<Step, { kind: Kind }>;
 
+/** A host that still has its member of a replaced cluster must not get the call. */
 export function withCluster<T>(
-  { directory, wanted }: Context,
+  { directory, wanted, facts }: Context,
   use: (client: SextonClient) => Promise<T>,
 ): Promise<T> {
-  return withAdmin(
-    directory.path,
-    wanted.hosts.map(({ name }) => addressOf(name)),
-    use,
+  const strays = facts.hosts.filter((host) => otherClusterOn(host, facts.leader?.clusterId) !== undefined);
+  const names = new Set(wanted.hosts.map(({ name }) => name)).difference(
+    new Set(strays.map(({ name }) => name)),
   );
+  return withAdmin(directory.path, [...names].map(addressOf), use);
 }
 
 export async function check(
   context: Context,
-  { host, owners, needsStore }: Omit<StepOf<'check'>, 'kind'>,
+  { host, owners, needsStore, needsMarker }: Omit<StepOf<'check'>, 'kind'>,
 ): Promise<CheckResult> {
   const { ssh, wanted, facts } = context;
   const request = { env: wanted.chosenFor(host), peers: facts.hosts.map(({ name }) => name) };
@@ -46,6 +48,11 @@ export async function check(
   if (storeProblem !== undefined)
     throw new ClusterFailure(
       `${host} cannot use the store with these settings, so no member was restarted. Check settings.env in the cluster directory: ${storeProblem}`,
+    );
+  if (needsMarker === true && owner === undefined)
+    throw new ClusterFailure(
+      `${host}: these settings name a bucket without this cluster's marker, so no member was restarted. Check SEXTON_OBJECT_STORE in settings.env. ` +
+        `To move the bucket, copy ${OWNERSHIP_MARKER_KEY} with the data. To give up the old one, set ${BUCKET_REPLACES} to the bucket_id in that file`,
     );
   return result;
 }

@@ -419,7 +419,9 @@ function onlyStream(
 function missingVoterText({ voters, learners }: AlarmFacts): string {
   const learner = learners.find(({ promotionObstacle }) => promotionObstacle === undefined) ?? learners[0];
   if (learner === undefined)
-    return voters.length === 2 ? ". Add a third voter with 'sexton member add --address HOST:PORT'" : '';
+    return voters.length === 2
+      ? ". Add a third voter: put its host into HOSTS and run 'sexton cluster apply', or by hand run 'sexton member add --address HOST:PORT'"
+      : '';
   return learner.promotionObstacle === undefined
     ? `. Member ${learner.id} is a learner, and does not vote until you run 'sexton member promote ${learner.id}'`
     : `. Member ${learner.id} is a learner that cannot vote yet: ${learner.promotionObstacle}`;

@@ -53,6 +53,40 @@ function loseEntries(world: World) {
 }
 
 describe('apply', () => {
+  it.each<[string, Record<string, string>, boolean, boolean]>([
+    ['another bucket', { SEXTON_OBJECT_STORE: 's3://lgos' }, true, true],
+    ['another endpoint', { AWS_ENDPOINT_URL: 'http://other' }, true, true],
+    ['a correction of a store that does not work', { SEXTON_OBJECT_STORE: 's3://right' }, false, false],
+    [
+      'a bucket that is given up',
+      { SEXTON_OBJECT_STORE: 's3://new', SEXTON_BUCKET_REPLACES: 'id' },
+      true,
+      false,
+    ],
+    ['another setting', { SEXTON_LOG_LEVEL: 'debug' }, true, false],
+  ])('looks for the marker, or not, before %s', (_name, settings, isStoreReady, needsMarker) => {
+    const world = changed((w) => {
+      w.wanted.chosenFor = () => ({ ...CHOSEN, ...settings });
+      w.leader!.isStoreReady = isStoreReady;
+    });
+    expect(apply(world).steps.find(({ kind }) => kind === 'check')).toMatchObject({ needsMarker });
+  });
+
+  it('names a host that still has its member of a replaced cluster, and the others of that cluster', () => {
+    expect(apply(new World()).notes).toEqual([]);
+    const world = changed((w) => {
+      w.members.pop();
+      const old = { SEXTON_CLUSTER_ID: 'logs-0', SEXTON_MEMBERS: '1=a:7401,2=x:7401,3=c:7401' };
+      Object.assign(w.host('c'), {
+        env: { ...w.host('c').env, ...old },
+        directories: [directory('logs-0', 3)],
+      });
+    });
+    expect(apply(world).notes).toEqual([
+      "c still has its member of logs-0, which logs-1 has replaced. Run 'systemctl disable --now sexton' on x.",
+    ]);
+  });
+
   it.each<Row>([
     ['blank hosts', (w) => w.blank(), FIRST_START],
     ['a second run', () => undefined, ''],

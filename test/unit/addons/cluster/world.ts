@@ -101,6 +101,7 @@ export class World {
     leaderId: 1,
     featureLevelMax: 47,
     isOutdated: false,
+    isStoreReady: true,
   };
   unreachable: Facts['unreachable'] = [];
   silentMembers = new Map<string, string>();
