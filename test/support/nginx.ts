@@ -9,10 +9,7 @@ export function hasNginx(): boolean {
 
 /** The manual's configuration for two gateways. */
 export function siteOfManual(port: number, gatewayPorts: readonly number[]): string {
-  const manual = readFileSync(new URL('../../docs/parseable/gateway.md', import.meta.url), 'utf8');
-  const site = /```nginx\n([^`]+)```/.exec(manual)?.[1];
-  if (site === undefined) throw new Error('the manual has no configuration for nginx');
-  return site
+  return readFileSync(new URL('../../deploy/nginx/parseable-gateway.conf', import.meta.url), 'utf8')
     .replace('listen 80;', `listen 127.0.0.1:${port};`)
     .replaceAll(/gateway-(\d):8080/g, (_, number: string) => `127.0.0.1:${gatewayPorts[Number(number) - 1]}`);
 }

@@ -1,15 +1,12 @@
-/** The guide's dry runs must give the program what its units give it. */
+/** The dry run in the comment of a unit must give the program what the unit gives it. */
 import { expect, it } from 'vitest';
 import { readText } from '../deploy/deploy-files.js';
-
-const lines = readText('docs/parseable/setup.md')
-  .replace(/\\\n\s*/g, '')
-  .split('\n');
 
 it.each(['run', 'gateway'])(
   'the dry run of %s has the user, the directory and the settings of its unit',
   (name) => {
     const unit = readText(`deploy/systemd/sexton-parseable-${name}.service`);
+    const lines = unit.replace(/^# */gm, '').replaceAll('\\\n', '').split('\n');
     const words = (pattern: RegExp, flag: string): string[] =>
       (unit.match(pattern) ?? []).map((value) => `${flag} ${value}`);
     const command = [
