@@ -7,7 +7,7 @@ import type { Release } from './releases.js';
 const FILE = new URL('recordings/surface.txt', import.meta.url);
 const USER_PAGES = ['README.md', 'proto/INGEST_CLIENT.md', 'deploy', 'docs', ':!docs/internals'];
 
-/** What has been removed on purpose since that release. The upgrade guide has the step for each. */
+/** What has been removed on purpose since that release. The changelog has the step for each. */
 const WITHDRAWN: ReadonlySet<string> = new Set();
 
 export function recordedSurface(): string[] {

@@ -22,7 +22,7 @@ const guide = (title: string): string => section('docs/operating/deploy.md', tit
 const PROGRAM = lines(blocks(byHand('Install the program'), 'install').install, 'build', 'link');
 const BUCKETS = blocks(guide('2. Create the buckets'), 'create');
 const SECRETS = blocks(byHand('Create certificates and tokens'), 'create', 'distribute');
-const NODE = blocks(byHand('Start the nodes'), 'start');
+const NODE = blocks(byHand('Start the members'), 'start');
 const POLICY = blocks(byHand('Set a policy'), 'set');
 const BACKUPS = blocks(guide('5. Check the backups'), 'check');
 

@@ -40,10 +40,8 @@ it.runIf(hasOpenssl)('creates one certificate for the service, the members and t
 it('checks the members before each command that restarts them unseen by the chart', () => {
   const routine = PAGE.slice(PAGE.indexOf('## The routine')).replaceAll('&&\n', '&&');
   const commands = routine.match(/^kubectl .*(rollout restart|rollback|apply -k).*|^helm rollback.*/gm) ?? [];
-  // The switch to TLS stops all three on purpose.
-  const rollouts = commands.filter((command) => !command.includes('--replicas 0'));
-  expect([commands.length, rollouts.length]).toEqual([4, 3]);
-  for (const command of rollouts) expect(command).toMatch(/^kubectl -n sexton rollout status \S+ \S+ \S+ &&/);
+  expect(commands).toHaveLength(3);
+  for (const command of commands) expect(command).toMatch(/^kubectl -n sexton rollout status \S+ \S+ \S+ &&/);
 });
 
 /** Runs a block as a terminal does, without `-e`. Each command that contains `failing` fails. Returns what was removed or deleted. */

@@ -106,9 +106,6 @@ it('the manual names only metrics that a node exports', async () => {
 it('the manual names only flags that exist', () => {
   // The benchmarks and the simulator have flags of their own.
   const code = ['src/cli', 'test/bench', 'test/sim'].map((folder) => textOf(folder, '.ts')).join('\n');
-  const removedByAnUpgradeStep = ['--session-ttl'];
-  const named = namesIn(manual, /`(--[a-z][a-z-]+)/g).filter(
-    (flag) => !removedByAnUpgradeStep.includes(flag),
-  );
+  const named = namesIn(manual, /`(--[a-z][a-z-]+)/g);
   expect(named.filter((flag) => !new RegExp(`${flag}(?![\\w-])`).test(code))).toEqual([]);
 });

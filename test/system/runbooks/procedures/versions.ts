@@ -6,7 +6,7 @@ import { adapt, blocks, byHand, inlineScript, lines, section, settingScript } fr
 import type { Version } from '../site.js';
 import { onEach, type Stage } from './stage.js';
 
-const TEXT = section('docs/operating/upgrade.md', 'One node at a time');
+const TEXT = section('docs/operating/upgrade.md', 'One member at a time');
 const BY_HAND = byHand('Upgrade');
 const CHECK = { ...lines(inlineScript(TEXT), 'cluster'), ...lines(inlineScript(BY_HAND), 'store') };
 const BLOCKS = { ...blocks(TEXT, 'apply'), ...blocks(BY_HAND, 'save', 'roll') };
