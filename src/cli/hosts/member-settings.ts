@@ -1,7 +1,6 @@
 /** Checks a member's variables by the flags of `serve`, before any host gets them. */
 import { InvalidArgumentError } from 'commander';
 import type { Variables } from '../../addons/cluster/member-env.js';
-import { validateWebhookSetting } from '../../addons/webhook/webhook-url.js';
 import { invalidArgument } from '../../shared/errors.js';
 import { isSwitchedOff, isSwitchedOn } from '../flags/environment.js';
 import { SERVE_FLAGS } from '../serve/flags.js';
@@ -14,7 +13,6 @@ export function validateMemberSettings(variables: Variables): readonly string[] 
     const field = `${name} in the cluster directory`;
     if (!flags.includes('<') && !isSwitchedOn(value) && !isSwitchedOff(value))
       throw invalidArgument(field, 'must be true or false');
-    if (name.endsWith('_WEBHOOK') && value !== 'off') validateWebhookSetting(field, value);
     try {
       parse(value);
     } catch (error) {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parseVariables } from '../../../shared/env-file.js';
 import { invalidArgument } from '../../../shared/errors.js';
 import { decodeText, FileProblem, readUserFile } from '../../../shared/user-file.js';
+import { validateWebhookSetting } from '../../webhook/webhook-url.js';
 import { type Host, hostText, parseHosts } from '../host.js';
 import { GRPC_PORT } from '../layout.js';
 import { envFileText, isGenerated, TAKE_OVER, type Variables } from '../member-env.js';
@@ -98,6 +99,10 @@ export function refuseUnusable(where: string, variables: Variables): void {
       `SEXTON_HTTP_LISTEN in ${where}`,
       'must not be off, because a restart waits for /readyz',
     );
+  for (const name of ['SEXTON_ALARM_WEBHOOK', 'SEXTON_NOTICE_WEBHOOK']) {
+    const setting = variables[name] || 'off';
+    if (setting !== 'off') validateWebhookSetting(`${name} in ${where}`, setting);
+  }
   const listen = variables['SEXTON_LISTEN'] ?? '';
   if (listen !== '' && !listen.endsWith(`:${GRPC_PORT}`))
     throw invalidArgument(`SEXTON_LISTEN in ${where}`, `must have the port ${GRPC_PORT}`);

@@ -112,10 +112,7 @@ describe('the settings', () => {
   it.each([
     ['SEXTON_MEMBER_ID=2', "is set by 'sexton cluster' itself"],
     ['SEXTON_BACKUP_KEEP=many', 'SEXTON_BACKUP_KEEP in the cluster directory: is not valid'],
-    [
-      'SEXTON_ALARM_WEBHOOK=chat.example/hook',
-      'SEXTON_ALARM_WEBHOOK in the cluster directory: must be a URL',
-    ],
+    ['SEXTON_ALARM_WEBHOOK=chat.example/hook', 'settings.env: must be a URL'],
     ['SEXTON_HTTP_LISTEN=off', 'again in line'],
     ['SEXTON_LOG_LEVEL: debug', 'has no NAME=value in line'],
     ['AWS_SECRET_ACCESS_KEY="open', 'a quote that is not closed'],
