@@ -141,6 +141,16 @@ groups:
             It started {{ $value }} times in 30 minutes. Read the last lines of its log before each start: they name the
             cause and what to do. Check also whether the system ended it for its use of memory.
 
+      - alert: SextonGatewayRestartLoop
+        expr: max by (job, namespace) (sexton_alarms{kind="restart_loop", member="0"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A gateway of {{ $labels.job }} restarts again and again'
+          description: >-
+            `sexton status` names it. Read the last lines of its log before each start, and check whether the system ended it
+            for its use of memory.
+
       - alert: SextonMemberWithoutLeader
         expr: sexton_has_leader == 0 and on (job, namespace) max by (job, namespace) (sexton_has_leader) == 1
         for: 5m
@@ -198,11 +208,14 @@ groups:
             at the network between the two members.
 
       - alert: SextonFrequentElections
-        expr: max by (job, namespace) (changes(sexton_term[1h])) > 5
+        expr: >-
+          max by (job, namespace) (changes(sexton_term[1h])) > 5
+          or max by (job, namespace) (sexton_alarms{kind="frequent_elections"}) > 0
+        for: 1m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.job }} elected a leader {{ $value }} times within an hour'
+          summary: '{{ $labels.job }} keeps electing a new leader'
           description: >-
             Writes pause during each election. Usual causes are a slow disk, a node without enough CPU, and an unstable
             network: compare the disk, the event loop and the connections of the nodes on the dashboard.

@@ -25,6 +25,9 @@ export type Reasons = Partial<
 const WRONG_CLOCK_MS = 400;
 
 const IN_EVERY_WORLD: Reasons = {
+  // These two end ten minutes after their last cause, which is longer than a world waits.
+  RESTART_LOOP: () => true,
+  FREQUENT_ELECTIONS: ({ leader }) => leader.core!.term > 5,
   MEMBER_UNREACHABLE: ({ isAway }, { memberId }) => isAway(memberId),
   NO_FAULT_TOLERANCE: ({ voters, isAway }) =>
     voters.filter(({ member }) => !isAway(member)).length <= quorumSize(voters.length),

@@ -4,9 +4,9 @@
  */
 import type { AlarmSubject } from '../../service/node/api/alarm.js';
 import { OVERDUE_FOUND_AFTER_MS } from '../../shared/vocabulary/alarm-table.js';
+import { RECURRING_ENDED_AFTER_MS, Recurrences } from '../../shared/recurrences.js';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../shared/time-units.js';
-import { describeFault, type Fault, faultsIn, keyOf, type Observation } from './faults.js';
-import { Recurrences } from './recurrences.js';
+import { describeFault, type Fault, faultsIn, isPostedByOwner, keyOf, type Observation } from './faults.js';
 
 /** News waits this long for the other alarms of the same incident. */
 const GATHER_MS = 15 * SECOND_MS;
@@ -14,8 +14,6 @@ const GATHER_MS = 15 * SECOND_MS;
 const JOINS_AFTER_MS = MINUTE_MS;
 /** An alarm that returns within this time has not ended. */
 const ENDED_AFTER_MS = MINUTE_MS;
-/** The same for one that comes and goes. */
-const RECURRING_ENDED_AFTER_MS = 10 * MINUTE_MS;
 const REMIND_EVERY_MS = DAY_MS;
 /** Another leader may have posted the end of an alarm that is back now, so a member that leads again reminds sooner. */
 const REMIND_AFTER_ELECTION_MS = 30 * MINUTE_MS;
@@ -29,6 +27,8 @@ export interface NewsItem extends Pick<Fault, 'kind' | 'memberId' | 'causes'> {
   readonly state: 'raised' | 'lasting' | 'ended';
   /** It comes and goes, and may be absent at this moment. */
   readonly recurs?: boolean;
+  /** No earlier message had it. */
+  readonly isUnposted?: boolean;
 }
 
 interface Tracked extends Fault {
@@ -63,15 +63,22 @@ export class AlarmNews {
     this.#track(seen, nowMs);
     // Only a leader knows whether the alarms of the cluster last.
     const known = [...this.#tracked.values()].filter(
-      ({ kind, presence }) => presence !== 'unknown' && (seen.role === 'leader' || kind === 'NO_LEADER'),
+      ({ kind, presence }) => presence !== 'unknown' && (seen.role === 'leader' || isPostedByOwner(kind)),
     );
     // An alarm that has not lasted yet joins a new one, so that it needs no message of its own a little later.
     const hasRaised = known.some(({ stage }) => stage === 'due');
     const items = known
       .filter(({ stage, lastedMs = 0 }) => stage !== 'waiting' || (hasRaised && lastedMs >= JOINS_AFTER_MS))
-      .map(({ kind, memberId, causes, stage, endsAtMs, recurs }): NewsItem => {
+      .map(({ kind, memberId, causes, stage, endsAtMs, recurs, postedSubjects }): NewsItem => {
         const state = nowMs >= endsAtMs ? 'ended' : stage === 'posted' ? 'lasting' : 'raised';
-        return { kind, memberId, causes, state, recurs };
+        return {
+          kind,
+          memberId,
+          causes,
+          state,
+          recurs,
+          isUnposted: stage !== 'posted' && postedSubjects.size === 0,
+        };
       });
     if (items.every(({ state }) => state === 'lasting')) {
       // News that an election has interrupted keeps its time, because the next term may be short too.
@@ -106,15 +113,16 @@ export class AlarmNews {
     const before = this.#before;
     this.#before = seen;
     this.#recurrences.expire(nowMs);
-    if (seen.role === 'follower') this.#remindAfterMs = REMIND_AFTER_ELECTION_MS;
-    const found = new Map(faultsIn(seen, before, this.#memberId).map((fault) => [keyOf(fault), fault]));
+    if (seen.role === 'follower' && this.#tracked.values().some(({ kind }) => !isPostedByOwner(kind)))
+      this.#remindAfterMs = REMIND_AFTER_ELECTION_MS;
+    const found = new Map(faultsIn(seen, this.#memberId).map((fault) => [keyOf(fault), fault]));
     const isSettledLeader = seen.role === 'leader' && before?.role === 'leader' && seen.term === before.term;
     for (const [key, tracked] of this.#tracked) {
       if (found.has(key)) continue;
-      const isOfCluster = tracked.kind !== 'NO_LEADER';
-      const keptUntilMs = tracked.isEvent === true ? tracked.endsAtMs : tracked.seenMs + FOLLOWER_KEEPS_MS;
-      const isForgotten = isOfCluster && seen.role === 'follower' && nowMs >= keptUntilMs;
-      const mayBeMissed = isOfCluster && tracked.isEvent !== true && !isSettledLeader;
+      const isOfCluster = !isPostedByOwner(tracked.kind);
+      const isForgotten =
+        isOfCluster && seen.role === 'follower' && nowMs >= tracked.seenMs + FOLLOWER_KEEPS_MS;
+      const mayBeMissed = isOfCluster && !isSettledLeader;
       const next = isForgotten ? undefined : withoutSighting(tracked, mayBeMissed, nowMs);
       if (next === undefined) this.#tracked.delete(key);
       else this.#tracked.set(key, next);
@@ -125,7 +133,7 @@ export class AlarmNews {
   #withSighting(key: string, fault: Fault, nowMs: number): Tracked {
     const tracked = this.#tracked.get(key);
     const { stage = 'waiting', postedSubjects = NO_SUBJECTS } = tracked ?? {};
-    const continued = tracked?.presence === 'seen' && fault.isEvent !== true ? tracked : undefined;
+    const continued = tracked?.presence === 'seen' ? tracked : undefined;
     const counted = [...fault.subjects.values().take(COUNTED_SUBJECTS_MAX)];
     for (const subject of counted)
       if (continued?.subjects.has(subject) !== true) this.#recurrences.add(`${key} ${subject}`, nowMs);

@@ -17,13 +17,20 @@ export type NoticeKind = (typeof NOTICE_KINDS)[number];
 const NAMED_MAX = 5;
 const PERSONS_MAX = 10;
 
+/** The notices of one person. */
+export interface Share {
+  readonly count: number;
+  readonly sinceMs: number;
+  readonly latest: Change;
+}
+
 export interface Notices {
   readonly kind: NoticeKind;
   readonly count: number;
   /** The latest ones, because a new leader repeats earlier ones that are known already. */
   readonly named: readonly Change[];
   /** For the first persons. '' = access control is off. */
-  readonly countByPerson: ReadonlyMap<string, number>;
+  readonly shares: ReadonlyMap<string, Share>;
 }
 
 export type Digest = ReadonlyMap<NoticeKind, Notices>;
@@ -34,11 +41,16 @@ export function personOf({ by, note }: Change): string {
 }
 
 export function withNotice(digest: Digest, kind: NoticeKind, change: Change): Digest {
-  const { count = 0, named = [], countByPerson: before } = digest.get(kind) ?? {};
+  const { count = 0, named = [], shares: before } = digest.get(kind) ?? {};
   const person = personOf(change);
-  const countByPerson = new Map(before);
-  if (countByPerson.has(person) || countByPerson.size < PERSONS_MAX)
-    countByPerson.set(person, (countByPerson.get(person) ?? 0) + 1);
-  const kept = [...named, change].slice(-NAMED_MAX);
-  return new Map(digest).set(kind, { kind, count: count + 1, named: kept, countByPerson });
+  const shares = new Map(before);
+  const share = shares.get(person);
+  if (share !== undefined || shares.size < PERSONS_MAX) {
+    const sinceMs = Math.min(share?.sinceMs ?? Infinity, change.timeMs);
+    shares.set(person, { count: (share?.count ?? 0) + 1, sinceMs, latest: change });
+  }
+  const all = [...named, change];
+  // Deletes whose events are dropped arrive in the order of their deadlines.
+  if (kind === 'DELETE') all.sort((a, b) => a.timeMs - b.timeMs);
+  return new Map(digest).set(kind, { kind, count: count + 1, named: all.slice(-NAMED_MAX), shares });
 }

@@ -4,11 +4,10 @@
  */
 import { type AlarmSeverity, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { counted, cutMessage, printable } from '../../shared/text.js';
-import { MINUTE_MS } from '../../shared/time-units.js';
+import { RECURRENCES_TEXT } from '../../shared/recurrences.js';
 import type { NewsItem } from './alarm-news.js';
 import { codeBlock, fitted, heading, inertMessage } from './chat-text.js';
 import { describeFault } from './faults.js';
-import { RECURRENCE_WINDOW_MS, RECURRENCES_MIN } from './recurrences.js';
 
 /** For all causes of one alarm in the text, and for each cause in the fields. */
 const CAUSE_CHARACTERS_MAX = 1_500;
@@ -91,15 +90,28 @@ function textOf(sender: Sender, items: readonly NewsItem[]): string {
 }
 
 /** An end has its last cause too: the receiver may have missed the alarm, and an end does not always mean a repair. */
-function paragraphOf({ kind, state, memberId, causes, recurs = false }: NewsItem): string {
+function paragraphOf({
+  kind,
+  state,
+  memberId,
+  causes,
+  recurs = false,
+  isUnposted = false,
+}: NewsItem): string {
   const { severity, title, advice, next } = describeFault(kind);
   const shown = cutMessage(causes.map(inertMessage).join('\n'), CAUSE_CHARACTERS_MAX);
+  if (state === 'ended' && isUnposted)
+    return [
+      `CAME AND WENT \`${kind}\`: ${title}`,
+      'It ended before it could be posted, which does not always mean a repair. Its advice may no longer apply:',
+      codeBlock([shown]),
+      `Check: \`${next}\``,
+    ].join('\n');
   if (state === 'ended') return `ENDED \`${kind}\`. Its last message was:\n${codeBlock([shown])}`;
   const lines = advice === undefined ? [shown] : [shown, advice(`member ${memberId}`)];
   const label = `${severity.toUpperCase()}${state === 'lasting' ? ', still' : ''}`;
   const notes = [
-    recurs &&
-      `It has happened ${RECURRENCES_MIN} times or more in ${RECURRENCE_WINDOW_MS / MINUTE_MS} minutes, so all may look well in between.`,
+    recurs && `It has happened ${RECURRENCES_TEXT}, so all may look well in between.`,
     causes.some((cause) => inertMessage(cause) !== printable(cause)) &&
       'Some signs were replaced above. `sexton status` has the original.',
   ].filter((note) => note !== false);

@@ -1,16 +1,21 @@
 /** Words the notices. A stream is shown as it is at the time of the post, so that no command offers what is no longer possible. */
 import type { Change, RecentChanges } from '../../service/node/calls/recent-changes.js';
-import { byteSize, counted, cutMessage, qualifiedName } from '../../shared/text.js';
+import { byteSize, counted, cutMessage, qualifiedName, shellWord } from '../../shared/text.js';
 import { exactDuration } from '../../shared/time-units.js';
-import { undeleteCommand } from '../../shared/vocabulary/undelete-command.js';
+import { notedUserOf } from '../../shared/vocabulary/deleter.js';
+import { keepCommand } from '../../shared/vocabulary/undelete-command.js';
 import { codeBlock, fitted, heading, inert, inertCommand } from './chat-text.js';
-import { type Digest, NOTICE_KINDS, type NoticeKind, type Notices, personOf } from './digest.js';
+import { type Digest, NOTICE_KINDS, type NoticeKind, type Notices, personOf, type Share } from './digest.js';
 import { envelope, type PostedNotices, type Sender, type WebhookMessage } from './message.js';
 
 /** For a person or a reason. */
 const WORDS_CHARACTERS_MAX = 100;
 /** For the lines of one kind, so that long names leave room for the other kinds. The latest notice is always shown. */
 const LINES_CHARACTERS_MAX = 1_200;
+/** Commands that undelete all of one person's deletes. */
+const UNDO_COMMANDS_MAX = 3;
+const MAY_REPEAT =
+  'The leader has changed or restarted, so notices of the last hour may be repeated here. The newest stand last: compare their times.';
 const DELETED = 'sexton stream list --state deleted';
 const POLICIES = 'sexton policy history';
 
@@ -53,6 +58,9 @@ const WORDINGS: Readonly<Record<NoticeKind, Wording>> = {
 
 export interface Present {
   readonly recordOf: RecentChanges['recordOf'];
+  readonly isNameActive: RecentChanges['isNameActive'];
+  /** The digest has notices that an earlier leader may have posted. */
+  readonly mayRepeat: boolean;
   /** Undefined: no scan has measured the stream. */
   readonly willFree: (stream: StreamRecord) => { readonly bytes: number } | undefined;
 }
@@ -65,7 +73,7 @@ export function noticeMessage(
 ): WebhookMessage {
   const all = NOTICE_KINDS.flatMap((kind) => digest.get(kind) ?? []);
   const text = fitted(
-    `${heading(sender.clusterId)} ${all.map(titleOf).join(', ')}`,
+    `${heading(sender.clusterId)} ${all.map(titleOf).join(', ')}${present.mayRepeat ? `\n${MAY_REPEAT}` : ''}`,
     all.map((notices) => `${all.length > 1 ? `${titleOf(notices)}:\n` : ''}${blockOf(notices, present)}`),
     () => `The rest does not fit. \`${DELETED}\` shows every stream that waits for its purge.`,
   );
@@ -80,7 +88,7 @@ function fieldsOf({ kind, count, named }: Notices): PostedNotices {
   return { kind, count, streams: named.flatMap(({ stream }) => (stream ? qualifiedName(stream) : [])) };
 }
 
-function blockOf({ kind, count, named, countByPerson }: Notices, present: Present): string {
+function blockOf({ kind, count, named, shares }: Notices, present: Present): string {
   const shown: string[] = [];
   for (const change of named.toReversed()) {
     const lines = linesOf(kind, change, present).join('\n');
@@ -88,16 +96,36 @@ function blockOf({ kind, count, named, countByPerson }: Notices, present: Presen
     shown.unshift(lines);
   }
   if (shown.length === count) return codeBlock(shown);
-  const persons = [...countByPerson]
-    .sort(([, a], [, b]) => b - a)
-    .map(([person, share]) => `${share.toLocaleString('en-US')} by ${wordsOf(person) || 'unknown callers'}`);
-  const others = count - countByPerson.values().reduce((sum, share) => sum + share, 0);
+  const largestFirst = [...shares].sort(([, a], [, b]) => b.count - a.count);
+  const persons = largestFirst.map(
+    ([person, share]) => `${share.count.toLocaleString('en-US')} by ${wordsOf(person) || 'unknown callers'}`,
+  );
+  const others = count - shares.values().reduce((sum, share) => sum + share.count, 0);
   if (others > 0) persons.push(`${others.toLocaleString('en-US')} by others`);
   const rest = `and ${(count - shown.length).toLocaleString('en-US')} more. In all: ${persons.join(', ')}`;
-  return `${codeBlock([...shown, rest])}\nList: \`${WORDINGS[kind].list}\``;
+  const undo = kind === 'DELETE' ? largestFirst.flatMap(([, share]) => undoOf(share, present)) : [];
+  const lines = [...shown, rest, ...undo.slice(0, UNDO_COMMANDS_MAX)];
+  return `${codeBlock(lines)}\nList: \`${WORDINGS[kind].list}\``;
 }
 
-function linesOf(kind: NoticeKind, change: Change, { recordOf, willFree }: Present): readonly string[] {
+/** Empty for a single delete, and if even the latest one is past its point of no return. */
+function undoOf({ count, sinceMs, latest }: Share, { recordOf }: Present): readonly string[] {
+  const state = latest.stream && recordOf(latest.stream.incarnation)?.state;
+  if (count === 1 || (state !== 'DELETED' && state !== 'ACTIVE')) return [];
+  // Beside Parseable, the principal is the gateway, and only the note names the person.
+  const deleter = notedUserOf({ deleteNote: latest.note }) || (latest.by ?? '');
+  const command = `sexton stream undelete --deleted-by=${shellWord(deleter)} --since ${new Date(sinceMs).toISOString()}`;
+  const whose = wordsOf(deleter) || 'unknown callers';
+  return [
+    `To undo every delete by ${whose} since ${timeText(sinceMs)} (--dry-run shows them):\n  ${inertCommand(command)}`,
+  ];
+}
+
+function linesOf(
+  kind: NoticeKind,
+  change: Change,
+  { recordOf, isNameActive, willFree }: Present,
+): readonly string[] {
   const { stream, reason, policy, timeMs, tombstoneRevision } = change;
   const person = wordsOf(personOf(change));
   const act = `${WORDINGS[kind].verb}${person && ` by ${person}`} at ${timeText(timeMs)}`;
@@ -112,7 +140,11 @@ function linesOf(kind: NoticeKind, change: Change, { recordOf, willFree }: Prese
     return [`${line}. It was undeleted since`];
   if (record.state === 'ACTIVE') return [line];
   if (record.state !== 'DELETED') return [`${line}. It can no longer be undeleted`];
-  return [`${line}. ${outlookOf(record)}. To keep it:`, `  ${inertCommand(undeleteCommand(stream))}`];
+  const isNameInUse = isNameActive(record);
+  const obstacle = isNameInUse ? 'Its name is in use again, so an undelete is refused. ' : '';
+  const outlook = `${line}. ${obstacle}${outlookOf(record)}`;
+  if (isNameInUse && record.hold !== undefined) return [outlook];
+  return [`${outlook}. To keep it:`, `  ${inertCommand(keepCommand(stream, isNameInUse))}`];
 }
 
 function outlookOf({ hold, awaitsApproval, purge, purgeAfterMs = 0 }: StreamRecord): string {

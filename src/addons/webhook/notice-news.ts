@@ -34,6 +34,7 @@ export class NoticeNews {
     remindedMs: 0,
   };
   #digest: Digest = new Map();
+  #mayRepeat = false;
   #newsSinceMs: number | undefined;
 
   constructor(deps: NoticeNewsDeps) {
@@ -50,11 +51,12 @@ export class NoticeNews {
       if (this.#digest.size === 0) return undefined;
       this.#newsSinceMs ??= clock.monotonicMs();
       if (clock.monotonicMs() - this.#newsSinceMs < GATHER_MS) return undefined;
-      const present = { recordOf: (id: number) => changes.recordOf(id), willFree };
+      const present = { ...changes, willFree, mayRepeat: this.#mayRepeat };
       return {
         message: noticeMessage(sender, this.#digest, present, clock.wallMs()),
         posted: () => {
           this.#digest = new Map();
+          this.#mayRepeat = false;
           this.#newsSinceMs = undefined;
         },
       };
@@ -78,6 +80,7 @@ export class NoticeNews {
         digest = withNotice(digest, 'REMINDER', change);
       remindedMs = nowMs;
     }
+    if (term !== this.#read.term && digest !== this.#digest) this.#mayRepeat = true;
     this.#digest = digest;
     this.#read = { term, revision: changes.revision, remindedMs };
   }

@@ -101,6 +101,10 @@ export function readCurrent(reader: CatalogReader, tenant: string, name: string)
   );
 }
 
+export function isNameActive(reader: CatalogReader, { tenant, name }: StreamSelector): boolean {
+  return readCurrent(reader, tenant, name)?.state === 'ACTIVE';
+}
+
 /**
  * Finds an incarnation by name. With a number, it can be any incarnation of that name that is not forgotten.
  * Otherwise STREAM_NOT_FOUND, or INCARNATION_MISMATCH if the name has a current incarnation but not the requested one.

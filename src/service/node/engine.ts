@@ -46,6 +46,7 @@ import { StaleAddresses } from './membership/stale-addresses.js';
 import type { BackupLocation } from './monitoring/backup-comparison.js';
 import { DigestMonitor } from './monitoring/digest-monitor.js';
 import { FeatureLevels } from './monitoring/feature-levels.js';
+import { Instability } from './monitoring/instability.js';
 import { LaggingVoters } from './monitoring/lagging-voters.js';
 import { LostEntries } from './monitoring/lost-entries.js';
 import type { BucketRelation } from './monitoring/bucket-majority.js';
@@ -122,6 +123,7 @@ export interface EngineParts {
   readonly watches: WatchHub;
   readonly reports: PeerReports;
   readonly agreement: MemberAgreement;
+  readonly instability: Instability;
   readonly laggingVoters: LaggingVoters;
   readonly disks: MemberDisks;
   readonly featureLevels: FeatureLevels;
@@ -357,12 +359,27 @@ function buildParts(deps: EngineDeps): EngineParts {
     httpAddress: options.httpAddress,
     storeProblem: () => storeProblemOf(memberId),
     agreement,
-    alarms: () => ownAlarms(memberId, [...lostEntries.alarms, ...digests.alarms], deps.processAlarms?.()),
+    alarms: () =>
+      ownAlarms(
+        memberId,
+        [...lostEntries.alarms, ...digests.alarms, ...instability.electionAlarms],
+        deps.processAlarms?.(),
+      ),
     defaultGracePeriodMs: options.defaultGracePeriodMs,
     send,
     measured: () => {
       if (proposals.hasBatch) driver.wake();
     },
+    restarted: (member) => instability.memberRestarted(member),
+  });
+  const instability: Instability = new Instability({
+    memberId,
+    clock,
+    members: memberIds,
+    leaderTerm: () => (core.leader === undefined ? undefined : core.term),
+    appliedIndex,
+    sessions: (isWanted) => leadership.sessions?.list({ isWanted }).map(({ record }) => record) ?? [],
+    reports,
   });
   const laggingVoters = new LaggingVoters({ clock, status: () => core.status(), reports });
   const lagging = (): readonly MemberId[] => laggingVoters.members;
@@ -456,6 +473,7 @@ function buildParts(deps: EngineDeps): EngineParts {
     watches,
     reports,
     agreement,
+    instability,
     laggingVoters,
     disks,
     featureLevels,
@@ -518,6 +536,7 @@ function tick(options: NodeOptions, parts: EngineParts): void {
   parts.lostEntries.tick();
   parts.membership.tick();
   parts.agreement.tick();
+  parts.instability.tick();
   parts.reports.tick();
   // Every member reads the time. The next leader therefore knows it already, and a changed clock is noticed.
   parts.clusterClock.membersMs();

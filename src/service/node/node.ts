@@ -34,7 +34,6 @@ import type { BackupLocation } from './monitoring/backup-comparison.js';
 import { DiskWatch } from './monitoring/disk-watch.js';
 import { NodePhase } from './node-phase.js';
 import { ClusterCalls } from './status/cluster-calls.js';
-import { startsOf } from './status/starts.js';
 import { speaksForCluster } from './status/views.js';
 import type { ClusterClock } from './time/cluster-clock.js';
 
@@ -231,12 +230,6 @@ export class SextonNode implements NodeApi {
   alarms(space?: DiskSpace): Promise<readonly AlarmView[]> {
     if (space !== undefined) this.#disk.measured(space);
     return this.#cluster.alarms();
-  }
-
-  /** See {@link startsOf}. */
-  starts(): ReadonlyMap<string, number> {
-    const { engine } = this;
-    return engine === undefined ? new Map() : startsOf(engine);
   }
 
   /** Calls `read` with what is applied here. Throws SextonError unless this node takes part in its cluster. */

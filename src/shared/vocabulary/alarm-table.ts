@@ -167,6 +167,19 @@ export const ALARMS = {
     next: MEMBERS,
     mayNameStreams: false,
   },
+  RESTART_LOOP: {
+    severity: 'warning',
+    title: 'A member or a gateway keeps restarting.',
+    next: 'sexton doctor',
+    mayNameStreams: true,
+  },
+  FREQUENT_ELECTIONS: {
+    severity: 'warning',
+    waitMs: MINUTE_MS,
+    title: 'The leader keeps changing.',
+    next: 'sexton status --verbose',
+    mayNameStreams: false,
+  },
   CALLS_REFUSED: {
     severity: 'warning',
     waitMs: 2 * MINUTE_MS,
@@ -402,30 +415,14 @@ export const ALARMS = {
   },
 } satisfies Readonly<Record<string, AlarmDescription>>;
 
-/** Only the webhook has these, and Prometheus has rules of its own for them. No leader can raise the first, and the others need a memory. */
-export const WEBHOOK_ALARMS = {
-  NO_LEADER: {
-    severity: 'critical',
-    waitMs: 5 * MINUTE_MS,
-    title: 'A member has no leader.',
-    next: 'sexton status',
-    mayNameStreams: false,
-  },
-  RESTART_LOOP: {
-    severity: 'warning',
-    waitMs: MINUTE_MS,
-    title: 'A member or a gateway keeps restarting.',
-    next: 'sexton doctor',
-    mayNameStreams: false,
-  },
-  FREQUENT_ELECTIONS: {
-    severity: 'warning',
-    waitMs: MINUTE_MS,
-    title: 'The leader keeps changing.',
-    next: 'sexton status --verbose',
-    mayNameStreams: false,
-  },
-} as const satisfies Readonly<Record<string, AlarmDescription>>;
+/** No leader can raise this one. `status` and the page find it themselves, and Prometheus has a rule of its own. */
+export const NO_LEADER = {
+  severity: 'critical',
+  waitMs: 5 * MINUTE_MS,
+  title: 'A member has no leader.',
+  next: 'sexton status',
+  mayNameStreams: false,
+} as const satisfies AlarmDescription;
 
 /** A new leader needs this long to find an overdue purge again: five minutes without progress, and two to notice it. */
 export const OVERDUE_FOUND_AFTER_MS = 7 * MINUTE_MS;

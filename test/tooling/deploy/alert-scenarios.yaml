@@ -393,6 +393,17 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 45m
         exp_samples: []
+  - name: a gateway keeps restarting
+    interval: 1m
+    input_series:
+      - series: sexton_alarms{job="logs", instance="b", kind="restart_loop", member="0"}
+        values: 0 0 1x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: ALERTS{alertstate="firing", alertname="SextonGatewayRestartLoop", severity="warning", job="logs"}
+            value: 1
   - name: elections follow each other
     interval: 1m
     input_series:

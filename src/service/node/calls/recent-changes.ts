@@ -9,7 +9,13 @@ import {
   streamKey,
 } from '../../catalog/keys.js';
 import { deleteOf } from '../../catalog/history/decisions.js';
-import { decodeEvent, decodeStream, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import {
+  decodeEvent,
+  decodeStream,
+  isNameActive,
+  readStreamByIncarnation,
+  readSummary,
+} from '../../catalog/queries.js';
 import { firstDeadlineOf, tombstoneOf } from '../../catalog/streams/milestones.js';
 import type { Incarnation, Revision, StreamRecord } from '../../catalog/types.js';
 import type { CatalogView, NodeStorage } from '../../storage/node-storage.js';
@@ -34,6 +40,7 @@ export interface RecentChanges {
   reminders(afterMs: number, untilMs: number): AsyncIterable<Change>;
   /** Undefined: the stream is forgotten. */
   recordOf(incarnation: Incarnation): StreamRecord | undefined;
+  isNameActive(stream: StreamRecord): boolean;
 }
 
 interface Source {
@@ -48,6 +55,7 @@ export function recentChangesIn(source: Source): RecentChanges {
     after: (revision, sinceMs) => changesAfter(source, revision, sinceMs),
     reminders: (afterMs, untilMs) => remindersBetween(view, afterMs, untilMs),
     recordOf: (incarnation) => readStreamByIncarnation(view, incarnation),
+    isNameActive: (stream) => isNameActive(view, stream),
   };
 }
 

@@ -67,6 +67,8 @@ export interface PeerReportsDeps {
   readonly send: (to: MemberId, item: PeerItem) => void;
   /** A clock was measured: the time may be known now. */
   readonly measured?: () => void;
+  /** A report has shown a younger process than the one before. */
+  readonly restarted?: (member: MemberId) => void;
 }
 
 interface Measurement extends ClockMeasurement {
@@ -84,8 +86,6 @@ interface Peer {
   /** Its last report, and when it arrived. */
   report: { readonly report: PeerReport; readonly atMs: number } | undefined;
   measurements: Measurement[];
-  /** How often a report has shown a younger process than the one before. */
-  restarts: number;
   /** It has answered a report of this process, so both directions have worked. */
   wasLinked: boolean;
   isFar: boolean;
@@ -133,11 +133,6 @@ export class PeerReports implements ClockReadings {
     return peer !== undefined && peer.heardAtMs - peer.heardSinceMs > this.#reportedSilenceMs;
   }
 
-  /** Those that this process has noticed. */
-  restartsOf(member: MemberId): number {
-    return this.#peers.get(member)?.restarts ?? 0;
-  }
-
   /** How long the member has been heard without applying an entry. Undefined: it has never been heard. */
   standstillMsOf(member: MemberId): number | undefined {
     const peer = this.#peers.get(member);
@@ -151,7 +146,7 @@ export class PeerReports implements ClockReadings {
     // A duplicate contains no new information.
     if (report.sequence === peer.report?.report.sequence) return;
     if (report.appliedIndex !== peer.report?.report.appliedIndex) peer.appliedAtMs = nowMs;
-    if ((report.runningMs ?? Infinity) < (peer.report?.report.runningMs ?? 0)) peer.restarts++;
+    if ((report.runningMs ?? Infinity) < (peer.report?.report.runningMs ?? 0)) this.#deps.restarted?.(from);
     peer.report = { report, atMs: nowMs };
     this.#deps.agreement.receive(from, report);
     this.#measure(from, peer, report, nowMs);
@@ -375,7 +370,6 @@ export class PeerReports implements ClockReadings {
       appliedAtMs: heardAtMs,
       report: undefined,
       measurements: [],
-      restarts: 0,
       wasLinked: false,
       isFar: false,
       isAnswered: false,

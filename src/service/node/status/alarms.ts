@@ -6,7 +6,7 @@ import type { MarkedStream, PurgeStatus } from '../../purge/purge-status.js';
 import type { MemberId } from '../../raft/types.js';
 import { inQuotes, qualifiedName } from '../../../shared/text.js';
 import { approveCommand } from '../../../shared/vocabulary/deleted-stream.js';
-import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
+import { keepCommand } from '../../../shared/vocabulary/undelete-command.js';
 import { senderText } from '../../../shared/vocabulary/late-events.js';
 import type { AlarmView, AlarmKind } from '../api/alarm.js';
 import type { LinkView, PeerView } from '../api/cluster-api.js';
@@ -193,11 +193,13 @@ function seconds(ms: number): string {
 export function guardAlarms(
   { awaitingApproval, gracePeriodRaised }: Guards,
   pending?: Pick<PendingPurges, 'shortGrace' | 'held' | 'tombstones' | 'firsts' | 'notedUsers'>,
+  isNameActive?: (stream: StreamRecord) => boolean,
 ): AlarmView[] {
   const { shortGrace = [], held, tombstones, firsts, notedUsers } = pending ?? {};
   const deletesOf = (guard: Guard): Deletes => ({
     tombstones: tombstones?.[guard] ?? [],
     first: firsts?.[guard],
+    isNameActive,
     users: notedUsers?.[guard] ?? [],
   });
   return [
@@ -230,13 +232,14 @@ function totalOf(counts: readonly PrincipalCount[]): number {
 interface Deletes {
   readonly tombstones: readonly Revision[];
   readonly first: StreamRecord | undefined;
+  readonly isNameActive: ((stream: StreamRecord) => boolean) | undefined;
   readonly users: readonly NotedUser[];
 }
 
 function alarmAbout(
   kind: AlarmKind,
   counts: readonly PrincipalCount[],
-  { tombstones, first, users }: Deletes,
+  { tombstones, first, isNameActive, users }: Deletes,
   what: string,
   more = '',
 ): AlarmView[] {
@@ -252,7 +255,7 @@ function alarmAbout(
   // The advice is to undelete by name, because --deleted-by would also bring back what the principal has deleted on purpose.
   const advice =
     total === 1 && first !== undefined
-      ? `if ${qualifiedName(first)} was deleted by mistake, run ${inQuotes(undeleteCommand(first))}, and otherwise have an admin run ${inQuotes(approveCommand(first))}`
+      ? `if ${qualifiedName(first)} was deleted by mistake, run ${inQuotes(keepCommand(first, isNameActive?.(first) === true))}, and otherwise have an admin run ${inQuotes(approveCommand(first))}`
       : "list them with 'sexton stream list --awaits-approval', run 'sexton stream undelete NAME' for each that was deleted by mistake, and have an admin approve the rest with 'sexton purge approve NAME'";
   const message = `${total === 1 ? '1 stream is' : `${total} streams are`} ${what} (${principals.join(', ')}): ${advice}${more}`;
   return [{ kind, memberId: undefined, message, raisedMs: undefined, subjects: tombstones }];

@@ -2,7 +2,7 @@
 import { readRecovery } from '../../catalog/cluster/recovery.js';
 import { NEWEST_LEVEL } from '../../catalog/features.js';
 import { readGuards } from '../../catalog/guards/state.js';
-import { readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
+import { isNameActive, readStreamByIncarnation, readSummary } from '../../catalog/queries.js';
 import type { Incarnation, StreamRecord } from '../../catalog/types.js';
 import type { PurgeStatus, PurgeStopKind, RecreatedStream } from '../../purge/purge-status.js';
 import { quorumSize } from '../../raft/quorum.js';
@@ -176,7 +176,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...recoveryAlarms(summary, sources.recoveryNote?.(), sessions?.absentWriters()),
       // A new leader may still be measuring the other clocks.
       ...(facts.isNewLeader && ownOffsetMs === undefined ? [] : timeAlarms(time, options.clockOffsetAlarmMs)),
-      ...guardAlarms(readGuards(storage.catalog), pending),
+      ...guardAlarms(readGuards(storage.catalog), pending, (stream) => isNameActive(storage.catalog, stream)),
       ...alarms(facts),
       // If the leader fails too, the cause is not with a follower.
       ...(purge.stopKind === 'storage' || purge.stopKind === 'foreignMarker'
@@ -191,6 +191,7 @@ export function leaderView(sources: ViewSources, pending: PendingPurges | undefi
       ...undecidedDeleteAlarms(summary, pending?.undecided, nowMs),
       ...extendedPurgeAlarms(pending?.extended ?? [], nowMs),
       ...engine.agreement.alarms,
+      ...engine.instability.restartAlarms,
       ...linkAlarms(links, options.memberId, (id) => engine.reports.hasSettled(id)),
       ...clockAlarms(peers, purge.store?.capabilities, options.clockOffsetAlarmMs, time),
       ...(sources.serviceAlarms?.() ?? []),
@@ -235,6 +236,7 @@ function alarmsOfNode({ engine, options, processAlarms }: OwnAlarmSources): read
     ...engine.lostEntries.alarms,
     ...engine.digests.alarms,
     ...engine.disks.troubles().map(slowDiskAlarm),
+    ...engine.instability.electionAlarms,
   ];
   return ownAlarms(options.memberId, found ?? [], processAlarms?.());
 }

@@ -108,13 +108,14 @@ describe('notices', () => {
   it('announce a delete within a minute, with the command that undoes it', async () => {
     const { apply, messages } = start();
     const note = 'user ann at 10.0.0.1';
+    await messages(MINUTE_MS);
     apply(create('web'), markDeleted('web', { gracePeriodMs: WEEK_MS, by: 'parseable', note }));
     expect((await messages(MINUTE_MS)).map(({ text }) => text.split('\n'))).toEqual([
       [
         'Sexton cluster `logs`: 1 stream deleted',
         '',
         '```',
-        'web (3.0 GiB): deleted by parseable (user ann) at 2023-11-14T22:13:20Z. Its purge is due at 2023-11-21T22:13:20Z. To keep it:',
+        'web (3.0 GiB): deleted by parseable (user ann) at 2023-11-14T22:14:20Z. Its purge is due at 2023-11-21T22:14:20Z. To keep it:',
         '  sexton stream undelete web --incarnation 2',
         '```',
       ],
@@ -156,9 +157,46 @@ describe('notices', () => {
     expect(all).toMatchObject([
       { notices: [{ count: 1_000, streams: ['s995', 's996', 's997', 's998', 's999'] }] },
     ]);
-    expect(all[0]?.text).toContain(
-      'and 995 more. In all: 990 by script, 10 by ann\n```\nList: `sexton stream list --state deleted`',
+    expect(all[0]?.text.split('\n').slice(-7)).toEqual([
+      'and 995 more. In all: 990 by script, 10 by ann',
+      'To undo every delete by script since 2023-11-14T22:13:20Z (--dry-run shows them):',
+      '  sexton stream undelete --deleted-by=script --since 2023-11-14T22:13:20.000Z',
+      'To undo every delete by ann since 2023-11-14T22:13:20Z (--dry-run shows them):',
+      '  sexton stream undelete --deleted-by=ann --since 2023-11-14T22:13:20.000Z',
+      '```',
+      'List: `sexton stream list --state deleted`',
+    ]);
+  });
+
+  it("undo the deletes of one of Parseable's users, and not all of the gateway", async () => {
+    const { apply, messages } = start();
+    const by = { gracePeriodMs: WEEK_MS, by: 'parseable', note: 'user ann at 10.0.0.1' };
+    for (let at = 0; at < 6; at++) apply(create(`s${at}`), markDeleted(`s${at}`, by));
+    expect((await messages(MINUTE_MS))[0]?.text).toContain("undelete --deleted-by='user ann' --since ");
+  });
+
+  it('offer a hold if the name is in use again', async () => {
+    const { apply, remove, messages } = start();
+    remove('web');
+    apply(create('web'));
+    const [{ text } = { text: '' }] = await messages(MINUTE_MS);
+    expect(text).toContain('\n  sexton stream hold web --incarnation 2 --reason deleted-by-mistake\n');
+    expect(text).not.toContain('sexton stream undelete');
+  });
+
+  it('name a new delete behind any number of repeats, and say that they may repeat', async () => {
+    const { first, startMember, remove, messages, elect } = start();
+    startMember(2);
+    for (let at = 0; at < 20; at++) remove(`s${at}`);
+    await messages(5 * MINUTE_MS);
+    remove('precious');
+    first.abort();
+    elect(2);
+    expect((await messages(5 * MINUTE_MS))[0]?.text).toMatch(
+      /may be repeated[^]*\nprecious: deleted by ann at 2023-11-14T22:18:20Z/,
     );
+    remove('later');
+    expect((await messages(5 * MINUTE_MS))[0]?.text).toMatch(/: 1 stream deleted\n\n```\nlater: /);
   });
 
   it.each([

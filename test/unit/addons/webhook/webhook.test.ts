@@ -17,7 +17,7 @@ const alarm = (kind: AlarmView['kind'], memberId?: number): AlarmView => ({
   raisedMs: undefined,
 });
 const leadingIn = (term: number, ...alarms: AlarmView[]) =>
-  ({ role: 'leader', term, alarms, starts: new Map() }) satisfies Observation;
+  ({ role: 'leader', term, alarms }) satisfies Observation;
 const leading = (...alarms: AlarmView[]): Observation => leadingIn(1, ...alarms);
 const MEMBER_DOWN = [alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', 3)];
 const URGENT = alarm('GRACE_PERIOD_SHORT');
@@ -62,7 +62,7 @@ function start() {
       for (const step of steps(round)) posts.push(...(await during(...step)));
     return posts;
   };
-  return { webhook, receiver, during, repeat };
+  return { webhook, receiver, during, repeat, texts: () => accepted.map(({ text }) => text).join('\n') };
 }
 
 describe('the webhook', () => {
@@ -100,8 +100,8 @@ describe('the webhook', () => {
       [90 * SECOND_MS, leading(...MEMBER_DOWN)],
       [20 * SECOND_MS, leading()],
       [90 * SECOND_MS, leading(alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', 2))],
-      [20 * SECOND_MS, { role: 'leaderless', term: 1 }],
-      [HOUR_MS, { role: 'follower', term: 1 }],
+      [20 * SECOND_MS, { role: 'leaderless', term: 1, alarms: [] }],
+      [HOUR_MS, { role: 'follower', term: 1, alarms: [] }],
       [50 * SECOND_MS, leading(alarm('RETENTION_NOT_SUSPENDED'))],
       [2 * HOUR_MS, leading(alarm('INSECURE', 1), alarm('RESIDUE_FOUND'))],
     ];
@@ -175,8 +175,8 @@ describe('the webhook', () => {
     const { during } = start();
     const overdue = alarm('PURGE_OVERDUE');
     expect(await during(HOUR_MS, leading(overdue))).toEqual(['raised PURGE_OVERDUE']);
-    expect(await during(5 * MINUTE_MS, { role: 'leaderless', term: 1 })).toEqual([]);
-    expect(await during(HOUR_MS, { role: 'leaderless', term: 1 })).toEqual(['raised NO_LEADER']);
+    expect(await during(5 * MINUTE_MS, { role: 'leaderless', term: 1, alarms: [] })).toEqual([]);
+    expect(await during(HOUR_MS, { role: 'leaderless', term: 1, alarms: [] })).toEqual(['raised NO_LEADER']);
     // A new leader needs minutes to find this alarm again.
     expect(await during(6 * MINUTE_MS, leadingIn(2))).toEqual(['ended NO_LEADER']);
     expect(await during(HOUR_MS, leadingIn(2))).toEqual(['ended PURGE_OVERDUE']);
@@ -185,17 +185,13 @@ describe('the webhook', () => {
   it('leaves the alarms to a new leader', async () => {
     const { during } = start();
     await during(MINUTE_MS, leading(URGENT));
-    expect(await during(DAY_MS + HOUR_MS, { role: 'follower', term: 1 })).toEqual([]);
+    expect(await during(DAY_MS + HOUR_MS, { role: 'follower', term: 1, alarms: [] })).toEqual([]);
   });
 });
 
 describe('a fault that comes and goes', () => {
   const down = (memberId: number) =>
     leading(alarm('NO_FAULT_TOLERANCE'), alarm('MEMBER_UNREACHABLE', memberId));
-  const starting = (name: string, start: number): Observation => ({
-    ...leadingIn(1),
-    starts: new Map([[name, start]]),
-  });
 
   it('is posted once, and ends when it has stayed away', async () => {
     const { during, repeat } = start();
@@ -228,28 +224,26 @@ describe('a fault that comes and goes', () => {
       [30 * SECOND_MS, down(3)],
       [10 * MINUTE_MS, leading()],
     ]);
-    const ofGateways = await repeat(20, (gateway) => [
-      [10 * SECOND_MS, starting(`gateway ${gateway}`, 1)],
-      [10 * SECOND_MS, starting(`gateway ${gateway}`, 2)],
-    ]);
-    expect([...ofNodes, ...ofMember, ...ofGateways]).toEqual([]);
+    expect([...ofNodes, ...ofMember]).toEqual([]);
   });
 
-  it.each([5 * SECOND_MS, 5 * MINUTE_MS])(
-    'is a process that starts every %i ms, and raises no alarm',
-    async (everyMs) => {
-      const { during, repeat } = start();
-      expect(await repeat(40, (round) => [[everyMs, starting('member 3', round)]])).toEqual([
-        'raised RESTART_LOOP',
-      ]);
-      expect(await during(HOUR_MS, leading())).toEqual(['ended RESTART_LOOP']);
-    },
-  );
+  it('is posted once by the member that has counted the elections, whoever leads', async () => {
+    const { during, repeat } = start();
+    const alarms = [alarm('FREQUENT_ELECTIONS', 1)];
+    const roles = ['follower', 'leader'] as const;
+    const posts = await repeat(200, (term) =>
+      roles.slice(0, term < 100 ? 1 : 2).map((role) => [20 * SECOND_MS, { role, term, alarms }]),
+    );
+    expect(posts).toEqual(['raised FREQUENT_ELECTIONS']);
+    expect(await during(HOUR_MS, { role: 'follower', term: 200, alarms: [] })).toEqual([
+      'ended FREQUENT_ELECTIONS',
+    ]);
+  });
 
   it('has the short terms of a member add up, and is not repeated in each', async () => {
     const posts = await start().repeat(12, (round) => [
       [6 * MINUTE_MS, leadingIn(2 * round + 1, alarm('PURGE_OVERDUE'))],
-      [20 * MINUTE_MS, { role: 'follower', term: 2 * round + 2 }],
+      [20 * MINUTE_MS, { role: 'follower', term: 2 * round + 2, alarms: [] }],
     ]);
     expect(posts[0]).toBe('raised PURGE_OVERDUE');
     // Each is half an hour or more after the one before.
@@ -259,12 +253,9 @@ describe('a fault that comes and goes', () => {
   it('is posted although no term outlasts the wait for more news', async () => {
     const posts = await start().repeat(40, (round) => [
       [10 * SECOND_MS, leadingIn(2 * round + 1, URGENT)],
-      [20 * SECOND_MS, { role: 'follower', term: 2 * round + 2 }],
+      [20 * SECOND_MS, { role: 'follower', term: 2 * round + 2, alarms: [] }],
     ]);
-    expect(posts).toEqual([
-      'raised GRACE_PERIOD_SHORT',
-      'raised FREQUENT_ELECTIONS, lasting GRACE_PERIOD_SHORT',
-    ]);
+    expect(posts).toEqual(['raised GRACE_PERIOD_SHORT']);
   });
 
   it('is posted by one in ten starts of a crashing leader, if the catalog shows that it has lasted', async () => {
@@ -280,9 +271,13 @@ describe('a fault that comes and goes', () => {
   });
 
   it('is not posted as raised after its end', async () => {
-    const { during } = start();
+    const { during, texts } = start();
     await during(10 * SECOND_MS, leading(URGENT));
     expect(await during(HOUR_MS, leading())).toEqual(['ended GRACE_PERIOD_SHORT']);
+    expect(texts()).toMatch(/CAME AND WENT `GRACE_PERIOD_SHORT`: Data will be[^]*Check: `sexton stream list/);
+    await during(HOUR_MS, leading(URGENT));
+    await during(HOUR_MS, leading());
+    expect(texts()).toContain('ENDED `GRACE_PERIOD_SHORT`');
   });
 });
 
@@ -343,14 +338,13 @@ describe('a receiver that fails', () => {
 });
 
 describe('what a member observes', () => {
-  const alarms = [alarm('PURGES_STOPPED'), alarm('WEBHOOK_FAILED', 1)];
-  const seenWith = (gauges: object, isRemoved = false, ofNotices: ProcessAlarm[] = []) =>
+  const alarms = [alarm('PURGES_STOPPED'), alarm('WEBHOOK_FAILED', 1), alarm('FREQUENT_ELECTIONS', 2)];
+  const seenWith = (gauges: object, isRemoved = false, ofNotices: ProcessAlarm[] = [], memberId = 1) =>
     observe(
       {
         alarms: async () => alarms,
         gauges: () => gauges as NodeGauges,
-        starts: () => new Map(),
-        memberId: 1,
+        memberId,
         cluster: { isRemoved: () => isRemoved },
       },
       ofNotices,
@@ -371,9 +365,17 @@ describe('what a member observes', () => {
     );
   });
 
+  it('has its own alarm about elections as a follower too', async () => {
+    const { alarms: seen } = await seenWith({ core: { role: 'follower', leader: 1 } }, false, [], 2);
+    expect(seen).toEqual([alarm('FREQUENT_ELECTIONS', 2)]);
+  });
+
   it('misses a leader unless it was removed', async () => {
-    expect(await seenWith({ core: { role: 'follower', leader: 2 } })).toEqual({ role: 'follower' });
-    expect(await seenWith({ core: { role: 'follower' } })).toEqual({ role: 'leaderless' });
-    expect(await seenWith({}, true)).toEqual({ role: 'follower' });
+    expect(await seenWith({ core: { role: 'follower', leader: 2 } })).toMatchObject({
+      role: 'follower',
+      alarms: [],
+    });
+    expect(await seenWith({ core: { role: 'follower' } })).toMatchObject({ role: 'leaderless', alarms: [] });
+    expect(await seenWith({}, true)).toMatchObject({ role: 'follower', alarms: [] });
   });
 });

@@ -1,9 +1,12 @@
 /** Counts how often each fault has begun lately. Pure: the monotonic time is an argument. */
-import { MINUTE_MS } from '../../shared/time-units.js';
+import { MINUTE_MS } from './time-units.js';
 
-export const RECURRENCE_WINDOW_MS = 30 * MINUTE_MS;
+const RECURRENCE_WINDOW_MS = 30 * MINUTE_MS;
 /** A member counts in its memory, so its own restart starts the count again. Rolling restarts therefore stay below this, however many. */
-export const RECURRENCES_MIN = 5;
+const RECURRENCES_MIN = 5;
+export const RECURRENCES_TEXT = `${RECURRENCES_MIN} times or more in ${RECURRENCE_WINDOW_MS / MINUTE_MS} minutes`;
+/** A fault that comes and goes has ended when it has stayed away for this long. */
+export const RECURRING_ENDED_AFTER_MS = 10 * MINUTE_MS;
 
 export class Recurrences {
   /** Oldest first, and never empty. */
