@@ -1,10 +1,10 @@
-/** The shippers, and their settings as the manual has them. */
-import assert from 'node:assert/strict';
+/** The shippers, and their settings as the files in deploy/shippers have them. */
 import { parse, stringify } from 'yaml';
+import { readText } from '../../tooling/deploy/deploy-files.js';
 import type { Credentials } from '../parseable/parseable-node.js';
-import { adapt, section } from '../runbooks/page.js';
+import { adapt } from '../runbooks/page.js';
 
-/** `default` lacks the lines that have a comment in the manual. */
+/** `default` lacks the lines that end with a comment. */
 export type Tuning = 'default' | 'manual';
 
 export interface Target {
@@ -40,12 +40,14 @@ export const PAGE = 'docs/parseable/shippers.md';
 /** A line with a comment. If it opens a section, also the indented lines and the bracket or tag that closes it. */
 const PROTECTION = /^( *)\S.* # .*\n(?:(?:\1 .*\n)+(?:\1(?:\)|<\/).*\n)?)?/gm;
 
-/** The block below that heading, once for each stream. */
-function blocksOf(title: string, tuning: Tuning, target: Target): string[] {
+/** The comment that opens a file. */
+const INTRODUCTION = /^(?:#.*\n)+\n/;
+
+/** The settings of that file, once for each stream. */
+function blocksOf(name: string, tuning: Tuning, target: Target): string[] {
   const { url, credentials, file, directory, streams } = target;
   const { username, password } = credentials;
-  const block = /^```\w+\n([^]*?)^```$/m.exec(section(PAGE, title))?.[1];
-  assert(block !== undefined, `${PAGE} has no settings below "${title}"`);
+  const block = readText(`deploy/shippers/${name}`).replace(INTRODUCTION, '');
   const text = tuning === 'manual' ? block : block.replaceAll(PROTECTION, '');
   const examples = {
     '/var/log/web.log': file,
@@ -69,8 +71,8 @@ function merged(one: unknown, other: unknown): unknown {
   return both;
 }
 
-const yamlOf = (title: string, tuning: Tuning, target: Target): unknown =>
-  blocksOf(title, tuning, target)
+const yamlOf = (name: string, tuning: Tuning, target: Target): unknown =>
+  blocksOf(name, tuning, target)
     .map((block): unknown => parse(block))
     .reduce(merged);
 
@@ -86,7 +88,7 @@ export const SHIPPERS: readonly Shipper[] = [
     settingsFile: 'syslog-ng.conf',
     // The streams share their source, so that one could stall the other.
     settings: (tuning, target) =>
-      blocksOf('syslog-ng', tuning, target).reduce(
+      blocksOf('syslog-ng.conf', tuning, target).reduce(
         (text, block, at) => text + (at === 0 ? block : block.replace(/^source .*\n/m, '')),
         '@version: 3.38\n',
       ),
@@ -105,7 +107,7 @@ export const SHIPPERS: readonly Shipper[] = [
     reloadSignal: 'SIGUSR2',
     settingsFile: 'fluent.conf',
     settings: (tuning, target) =>
-      `<system>\nroot_dir ${target.directory}\n</system>\n${blocksOf('Fluentd', tuning, target).join('')}`,
+      `<system>\nroot_dir ${target.directory}\n</system>\n${blocksOf('fluentd.conf', tuning, target).join('')}`,
     args: (settingsFile) => ['--no-supervisor', '--config', settingsFile],
   },
   {
@@ -120,7 +122,7 @@ export const SHIPPERS: readonly Shipper[] = [
     settings: (tuning, target) => {
       // All Collectors would open the same port for their own metrics.
       const quiet = { service: { telemetry: { metrics: { level: 'none' } } } };
-      return stringify(merged(yamlOf('OpenTelemetry Collector', tuning, target), quiet));
+      return stringify(merged(yamlOf('otelcol.yaml', tuning, target), quiet));
     },
     args: (settingsFile) => [`--config=${settingsFile}`],
   },
@@ -132,7 +134,7 @@ export const SHIPPERS: readonly Shipper[] = [
     column: 'log',
     retriesForMs: 5_000,
     settingsFile: 'fluent-bit.yaml',
-    settings: (tuning, target) => stringify(yamlOf('Fluent Bit', tuning, target)),
+    settings: (tuning, target) => stringify(yamlOf('fluent-bit.yaml', tuning, target)),
     args: (settingsFile) => ['--config', settingsFile],
   },
 ];
