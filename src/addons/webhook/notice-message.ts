@@ -15,7 +15,7 @@ const LINES_CHARACTERS_MAX = 1_200;
 /** Commands that undelete all of one person's deletes. */
 const UNDO_COMMANDS_MAX = 3;
 const MAY_REPEAT =
-  'The leader has changed or restarted, so notices of the last hour may be repeated here. The newest stand last: compare their times.';
+  'This member has just become the leader, so notices of the last hour may be repeated here. The newest stand last: compare their times.';
 const DELETED = 'sexton stream list --state deleted';
 const POLICIES = 'sexton policy history';
 
