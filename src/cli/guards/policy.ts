@@ -1,7 +1,7 @@
 /** `sexton policy ...`: the cluster's rules for deletes. */
 import type { PolicyAnswer, SextonClient } from '../../client/index.js';
 import { invalidArgument } from '../../shared/errors.js';
-import { DAY_MS } from '../../shared/time-units.js';
+import { DAY_MS, MINUTE_MS } from '../../shared/time-units.js';
 import { clientCommand, type ClientFlags } from '../client-command.js';
 import { commandGroup } from '../command.js';
 import { formatDuration } from '../duration.js';
@@ -13,9 +13,11 @@ import { by, count, counted, time } from '../terminal/format.js';
 import { printAnswer, warningOfNotes } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
 import { policyHistoryCommand } from './history.js';
-import { explainPrefixes, prefixesOf, protectExisting } from './throwaway.js';
+import { explainPrefixes, prefixesOf, warnOfDropped } from './throwaway.js';
 
 const PURGES_PER_HOUR_MAX = 1_000_000;
+/** The cluster lists each existing stream that a new throwaway prefix matches. */
+const ADOPTIONS_TIMEOUT_MS = 10 * MINUTE_MS;
 
 const SET_HELP = `
 A rule that is not named stays as it is. The policy applies to later deletes.
@@ -132,17 +134,22 @@ async function set(io: CliIo, flags: SetFlags, client: SextonClient): Promise<vo
   };
   if (flags.validateOnly) {
     io.stderr('Nothing was changed. The cluster would be asked for these rules:\n');
+    warnOfDropped(io, policy?.throwawayPrefixes ?? [], throwawayPrefixes);
     const shown = { ...rules, throwawayPrefixes: throwawayPrefixes ?? policy?.throwawayPrefixes };
     printAnswer(io, flags, { policy: shown }, () => renderFields(ruleFields(shown)));
     return;
   }
   const added =
     throwawayPrefixes?.filter((prefix) => policy?.throwawayPrefixes.includes(prefix) !== true) ?? [];
-  if (added.length > 0) await protectExisting(client, added);
   await client.guards.setPolicy(
     { ...rules, throwawayPrefixes },
-    { ...warningOfNotes(io), ...(policy && { etag: policy.etag }) },
+    {
+      ...warningOfNotes(io),
+      ...(policy && { etag: policy.etag }),
+      ...(added.length > 0 && { timeoutMs: ADOPTIONS_TIMEOUT_MS }),
+    },
   );
+  warnOfDropped(io, policy?.throwawayPrefixes ?? [], throwawayPrefixes);
   if (added.length > 0) await explainPrefixes(io, client, added);
   await show(io, flags, client);
 }

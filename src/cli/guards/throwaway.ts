@@ -1,12 +1,8 @@
-/** What `sexton policy set` does around a new throwaway prefix. The prefix must not apply to anything that exists already. */
+/** What `sexton policy set` says about a change of the throwaway prefixes. */
 import type { SextonClient } from '../../client/index.js';
-import { ignoreReasons, invalidArgument, SextonError } from '../../shared/errors.js';
+import { invalidArgument } from '../../shared/errors.js';
 import { printable, streamWord } from '../../shared/text.js';
-import {
-  hasThrowawayName,
-  isThrowawayFolder,
-  throwawayPrefixesProblem,
-} from '../../shared/vocabulary/throwaway.js';
+import { hasThrowawayName, throwawayPrefixesProblem } from '../../shared/vocabulary/throwaway.js';
 import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
 
@@ -21,25 +17,11 @@ export function prefixesOf(values: readonly string[]): readonly string[] {
   return values;
 }
 
-/** Adopts the matching streams that the helper has not adopted yet. Refuses a folder that cannot be protected in this way. */
-export async function protectExisting(client: SextonClient, added: readonly string[]): Promise<void> {
-  const unadopted = [];
-  for await (const item of client.auditStorage({})) {
-    if (item.kind === 'summary' && !item.complete) {
-      const message = `the policy is not changed, because the bucket may have more streams with such a name: ${item.incompleteReason}`;
-      throw new SextonError('STORAGE_NOT_READY', message);
-    }
-    if (item.kind !== 'finding' || !isThrowawayFolder(added, item.prefix)) continue;
-    if (item.finding === 'UNKNOWN_STREAM' && item.adoptable) unadopted.push(item);
-    else if (item.finding === 'UNKNOWN_STREAM' || item.finding === 'FOREIGN') {
-      const description = `matches the folder '${item.prefix}', which Sexton cannot protect (${item.note}). A delete of that name would erase it`;
-      throw invalidArgument(FLAG, description);
-    }
-  }
-  for (const { tenant, name, prefix } of unadopted)
-    await client
-      .adoptStream({ tenant, name, prefix, as: 'ACTIVE', execute: true, unlessThrowaway: true })
-      .catch(ignoreReasons('STREAM_EXISTS', 'PREFIX_EMPTY'));
+/** The flags replace the whole list. `after`: undefined if it stays. */
+export function warnOfDropped(io: CliIo, before: readonly string[], after: readonly string[] = before): void {
+  const dropped = before.filter((prefix) => !after.includes(prefix));
+  if (dropped.length > 0)
+    io.stderr(`note: the new list drops ${dropped.join(' ')}; to keep a prefix, repeat it with ${FLAG}\n`);
 }
 
 export async function explainPrefixes(

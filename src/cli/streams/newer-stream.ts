@@ -14,7 +14,7 @@ export function withAdoption(
   stream: Pick<Stream, 'tenant' | 'name'>,
   command: string,
 ): unknown {
-  if (!(error instanceof SextonError)) return error;
+  if (!(error instanceof SextonError) || 'throwaway' in error.metadata) return error;
   if (error.reason !== 'STREAM_NOT_FOUND' && error.metadata['state'] !== 'PURGED') return error;
   return new SextonError(error.reason, `${error.rawMessage}. ${adoptionAdvice(stream, command)}`, {
     metadata: error.metadata,

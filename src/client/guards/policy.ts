@@ -17,8 +17,9 @@ export interface PolicyRules {
   /** How long receipts are kept. Default 400 days. 1 day to 10 years. */
   readonly receiptRetentionMs?: number | undefined;
   /**
-   * Beside Parseable, a stream whose name begins with one of these stays outside the catalog, and its delete is final. Adopt the
-   * existing ones that should stay protected first. Default: the prefixes stay as they are.
+   * Beside Parseable, a stream whose name begins with one of these stays outside the catalog, and its delete is final. The call
+   * first adopts the existing ones, so large ones need a longer `timeoutMs`. It refuses a prefix that matches a foreign folder or the
+   * backups. Default: the prefixes stay as they are.
    */
   readonly throwawayPrefixes?: readonly string[] | undefined;
 }

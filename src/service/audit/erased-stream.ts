@@ -6,6 +6,8 @@ import { notReady, readBucketFacts } from './bucket-facts.js';
 import { Contents } from './contents.js';
 import { type Lister, ListingFailed } from './lister.js';
 
+export type Erasure = 'IN_PROGRESS' | 'EMPTY' | 'NO_METADATA' | 'CREATED_AGAIN';
+
 /**
  * What shows that the stream is erased. Undefined: it is not. `folder`: the folder of Parseable's that is the stream's prefix, or
  * contains it. Rejects with STORAGE_NOT_READY.
@@ -15,31 +17,31 @@ export async function signOfErasure(
   stream: StreamRecord,
   folder: string,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<Erasure | undefined> {
   const { description } = deps.store;
   const { lister } = await openLister(deps, signal);
   // Parseable writes its marker before it answers, and removes it last. The markers are therefore read before the objects.
   const { isParseable, hasMetadata, deletions } = await readBucketFacts(lister, deps, description);
   if (!isParseable) return undefined;
-  if (deletions?.markerOf(folder) !== undefined) return 'Parseable is erasing it';
+  if (deletions?.markerOf(folder) !== undefined) return 'IN_PROGRESS';
   try {
     // A deleted stream may be adopted residue, which has never had metadata.
     if (hasMetadata && stream.prefix === folder && stream.state === 'ACTIVE')
       return await signInMetadata(lister, stream);
     const isEmptied = stream.origin === 'ADOPTED' && (await lister.peek(stream.prefix, 1)).length === 0;
-    return isEmptied ? 'its folder is empty' : undefined;
+    return isEmptied ? 'EMPTY' : undefined;
   } catch (error) {
     throw error instanceof ListingFailed ? notReady(description, error.message, error) : error;
   }
 }
 
-async function signInMetadata(lister: Lister, stream: StreamRecord): Promise<string | undefined> {
+async function signInMetadata(lister: Lister, stream: StreamRecord): Promise<Erasure | undefined> {
   const contents = new Contents(stream.prefix);
   await contents.noteStreamJson(lister);
   const bytes = contents.streamJsonKey === undefined ? undefined : await lister.get(contents.streamJsonKey);
-  if (bytes === undefined) return 'Parseable has no metadata of it';
+  if (bytes === undefined) return 'NO_METADATA';
   // The next event creates an erased stream again.
   const createdMs = CAUTIOUS_KEYS.parseMetadata(bytes)?.createdMs ?? 0;
   const isYounger = stream.origin === 'ADOPTED' && createdMs > stream.createTimeMs;
-  return isYounger ? 'Parseable has created it again since its adoption' : undefined;
+  return isYounger ? 'CREATED_AGAIN' : undefined;
 }

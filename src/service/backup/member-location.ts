@@ -1,9 +1,10 @@
 /** Finds backups by the settings of a member, for commands that run without one. Nothing here writes, so root can run it. */
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { findHome } from '../objectstore/local/home.js';
 import {
   type ObjectStoreConfig,
+  parseBucketPath,
   parseObjectStoreUrl,
   resolveObjectStoreConfig,
 } from '../objectstore/object-store-url.js';
@@ -19,6 +20,7 @@ import {
   BackupDirectory,
   type BackupFile,
   type BackupPlace,
+  localPath,
   openBackupPlace,
   openPrefix,
   openBackupFile,
@@ -44,8 +46,26 @@ export async function openMemberPlace(stores: MemberStores): Promise<BackupPlace
     );
   if (config.kind === 'local')
     return new BackupDirectory(join(await findHome(resolve(config.directory)), BACKUP_PREFIX));
-  const bucket = config.kind === 's3' ? `s3://${config.bucket}` : `azure://${config.container}`;
-  return openPrefix({ bucket, config }, BACKUP_PREFIX);
+  return openPrefix({ bucket: bucketUrlOf(config), config }, BACKUP_PREFIX);
+}
+
+/** The prefix of a backup location in the store of the logs. Undefined: it lies elsewhere. Buckets of one name count as the same. */
+export function prefixInStore(
+  logs: ObjectStoreConfig,
+  location: string | undefined,
+  env: Environment,
+): string | undefined {
+  if (location === undefined) return undefined;
+  const named = parseBucketPath(location, env, '--backup-to');
+  if (logs.kind !== 'local')
+    return named?.bucket === bucketUrlOf(logs) ? named.path.replace(/\/?$/, '/') : undefined;
+  if (named !== undefined) return undefined;
+  const prefix = `${relative(logs.directory, localPath(location))}/`;
+  return prefix.startsWith('../') ? undefined : prefix;
+}
+
+function bucketUrlOf(config: Exclude<ObjectStoreConfig, { kind: 'local' }>): string {
+  return config.kind === 's3' ? `s3://${config.bucket}` : `azure://${config.container}`;
 }
 
 /** Undefined: the settings name no bucket of the logs, or it has no marker. */

@@ -62,6 +62,8 @@ export abstract class ParseableModel {
   clusterInfoStatus = 200;
   clusterInfoError: string | undefined;
   hasHotTier = false;
+  /** Whether {@link EDITOR} has the role of an admin too. */
+  isEditorAdmin = true;
   /** The streams that have a folder in the hot tier. It outlasts {@link streams}. */
   readonly inHotTier = new Set<string>();
   /** The tenant of the credentials, which every call gets whatever it names. Undefined: the deployment has no tenants. */
@@ -151,6 +153,8 @@ export abstract class ParseableModel {
           store: this.store && { path: this.store },
         });
       }
+      case 'GET /api/v1/role/default':
+        return this.isEditorAdmin && headers.authorization === EDITOR ? json(null) : FORBIDDEN;
       case 'GET /api/v1/cluster/info':
         return this.mode === 'Distributed (Query)'
           ? { ...json(this.clusterInfoError ?? this.clusterInfo), status: this.clusterInfoStatus }

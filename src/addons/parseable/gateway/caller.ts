@@ -77,6 +77,13 @@ export class Caller {
     return tenant.kind === 'allowed' ? this.mayRead(headers, signal) : tenant;
   }
 
+  /** Whether this client is an admin of Parseable. No other role may read the default role. */
+  async isAdmin(headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
+    const answer = await this.#call('GET', '/api/v1/role/default', headers, signal);
+    if ('reason' in answer) return refused(answer);
+    return answer.status === 200 ? { kind: 'allowed' } : notAllowed('whether the caller is an admin', answer);
+  }
+
   /** Whether this client has a login that may do more than send events. Parseable denies a wrong login and a shipper's alike. */
   async mayRead(headers: IncomingHttpHeaders, signal: AbortSignal): Promise<Allowed> {
     const answer = await this.#call('GET', '/api/v1/about', headers, signal);

@@ -7,6 +7,7 @@
  *   the stream, it is not touched, whatever lies below the prefix.
  * - A held stream is not deleted.
  * - A throwaway stream is not adopted, and Parseable gets its delete (pass-delete.ts).
+ * - So does the delete of `pstats`, but only an admin's: it is final, and erases the statistics of held streams too.
  * - A repetition changes nothing: for a stream that is DELETED or PURGING the request succeeds.
  */
 import type { IncomingHttpHeaders } from 'node:http';
@@ -16,6 +17,7 @@ import { SextonError } from '../../../shared/errors.js';
 import { lateEventsText, replaceCommand, senderText } from '../../../shared/vocabulary/late-events.js';
 import { undeleteCommand } from '../../../shared/vocabulary/undelete-command.js';
 import { clearOrder, orderDelete, otherPrefixText } from '../catalog-access.js';
+import { STATISTICS_STREAM } from '../field-statistics.js';
 import { prefixOf, nameOf, type StreamKey } from '../stream-key.js';
 import { refused, type Caller, type Declined } from './caller.js';
 import {
@@ -53,6 +55,10 @@ export async function deleteStream(
 ): Promise<DeleteOutcome> {
   const allowed = await deps.caller.mayChangeStreams(stream, headers, signal);
   if (allowed.kind !== 'allowed') return allowed;
+  if (stream.name === STATISTICS_STREAM) {
+    const admin = await deps.caller.isAdmin(headers, signal);
+    if (admin.kind !== 'allowed') return admin;
+  }
   try {
     const incarnation = await retryOnConflict(() => incarnationToDelete(deps, stream, headers, signal));
     if (incarnation === 'throwaway') return { kind: 'throwaway' };

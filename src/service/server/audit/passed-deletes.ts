@@ -5,7 +5,7 @@
  * A gateway counts a delete from before it asks the catalog, and reports no later revision until Parseable has answered. An expired
  * session is awaited until it is gone, as for a purge (P3).
  */
-import { signOfErasure } from '../../audit/erased-stream.js';
+import { type Erasure, signOfErasure } from '../../audit/erased-stream.js';
 import { wasEverThrowaway } from '../../catalog/guards/throwaway.js';
 import { describeName } from '../../catalog/refusals.js';
 import { ancestorsOf } from '../../catalog/streams/ownership.js';
@@ -20,6 +20,12 @@ import { type CallScope, storeWaitMs } from '../grpc/call-scope.js';
 import type { AuditRunner } from './audit-storage.js';
 
 const POLL_MS = 50;
+
+const SIGNS: Readonly<Record<Exclude<Erasure, 'CREATED_AGAIN'>, string>> = {
+  IN_PROGRESS: 'Parseable is erasing it',
+  EMPTY: 'its folder is empty',
+  NO_METADATA: 'Parseable has no metadata of it',
+};
 
 export interface PassedDeletesDeps extends Pick<NodeApi, 'purges' | 'sessions'> {
   readonly audits: AuditRunner;
@@ -36,22 +42,29 @@ export async function exposedFolder(
   return [...ancestorsOf(prefix), prefix].find((folder) => wasEverThrowaway(guards, folder));
 }
 
-/** For the leader. Rejects with PURGE_STARTED if a delete came first, and with OUTCOME_UNKNOWN while one may be on its way. */
-export async function confirmWhole(
+/** For the leader. Undefined: no delete came first. Rejects with OUTCOME_UNKNOWN while one may be on its way. */
+export async function findErasure(
   deps: PassedDeletesDeps,
   stream: StreamRecord,
   folder: string,
   call: CallScope,
-): Promise<void> {
+): Promise<Erasure | undefined> {
   // The wait must not keep other urgent calls waiting.
   call.leaveWindow?.('early');
   await awaitGateways(deps, stream, call);
-  const sign = await signOfErasure(deps.audits.recentlyProbedDeps, stream, folder, call.signal);
-  if (sign === undefined) return;
+  return signOfErasure(deps.audits.recentlyProbedDeps, stream, folder, call.signal);
+}
+
+export function erasedError(stream: StreamRecord, erasure: Erasure): SextonError {
+  if (erasure === 'CREATED_AGAIN') return new SextonError('PURGE_STARTED', createdAgainText(stream));
   const message =
-    `${standingOf(stream)}, but it is NOT SAFE: ${sign}. Its name is or was throwaway, and a delete may have come first. ` +
+    `${standingOf(stream)}, but it is NOT SAFE: ${SIGNS[erasure]}. Its name is or was throwaway, and a delete may have come first. ` +
     `Only events that it gets from now on are protected. To destroy the stream with those, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'`;
-  throw new SextonError('PURGE_STARTED', message);
+  return new SextonError('PURGE_STARTED', message);
+}
+
+export function createdAgainText(stream: StreamRecord): string {
+  return `${standingOf(stream)}, but its earlier events are lost: its name is or was throwaway, and a delete came first. Parseable has created it again, and the events since then are protected`;
 }
 
 async function awaitGateways(

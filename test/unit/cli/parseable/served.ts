@@ -12,13 +12,14 @@ import { openSession } from '../../service/catalog/support/memory-catalog.js';
 import { report } from '../../service/node/leader/session-world.js';
 import { run } from '../run.js';
 
-export async function served() {
+export async function served({ backupPrefix }: { readonly backupPrefix?: string } = {}) {
   const node = new FakeNode({ memberId: 1 });
   node.raiseFeatureLevel();
   const bucket = new MemoryObjectStore({ clock: systemClock });
   const audits = {
     store: bucket.as('node'),
     random: systemRandom,
+    backupPrefix,
     metrics: { auditFinished: () => undefined },
   };
   const grpc = await startGrpc(node, { audits, scans: () => new FakeScans() });
@@ -34,5 +35,5 @@ export async function served() {
   };
   const sexton = (line: string, env: NodeJS.ProcessEnv = {}) =>
     run([...line.split(' '), `--endpoints=${grpc.address}`], { env });
-  return { node, bucket, openFor, sexton };
+  return { node, bucket, openFor, sexton, address: grpc.address };
 }

@@ -1,10 +1,18 @@
 /** What the commands do with throwaway streams, against real handlers and a bucket in memory. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { SextonClient } from '../../../../src/client/index.js';
 import { NEWEST_LEVEL } from '../../../../src/service/catalog/features.js';
 import { served } from './served.js';
 
-async function deployment() {
-  const world = await served();
+const POLICY = {
+  defaultGracePeriodMs: undefined,
+  minGracePeriodMs: 0,
+  purgesPerHourMax: undefined,
+  receiptRetentionMs: 86_400_000,
+};
+
+async function deployment(settings?: Parameters<typeof served>[0]) {
+  const world = await served(settings);
   const { node, bucket } = world;
   node.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: 'test' });
   bucket.put('.parseable/.parseable.json', '{"deployment_id":"D","server_mode":"All"}');
@@ -25,6 +33,7 @@ it('policy set protects the streams that exist, and the other commands know the 
   expect((await sexton('check test-new')).stderr).toContain('is a throwaway name');
   expect((await sexton('doctor')).stdout).toMatch(/^OK .*throwaway.*test-$/m);
   expect((await sexton('policy set --min-grace-period 1h')).stdout).toMatch(/^throwaway prefixes +test-$/m);
+  expect((await sexton('policy set --throwaway-prefix test-n-')).stderr).toContain('drops test-;');
   expect((await sexton('policy set --throwaway-prefix off')).stdout).toMatch(/^throwaway prefixes +none$/m);
 });
 
@@ -37,6 +46,51 @@ it('policy set refuses a prefix that matches a foreign folder', async () => {
   expect((await sexton('policy get')).stdout).toContain("none; 'sexton policy set' sets one");
 });
 
+it('the library protects existing streams too, but not those of an earlier prefix', async () => {
+  const { address, create } = await deployment();
+  const client = new SextonClient({ endpoints: address });
+  onTestFinished(() => client.close());
+  for (const name of ['test-old', 'web']) create(name);
+  await client.guards.setPolicy({ throwawayPrefixes: ['test-'] });
+  create('test-a-new');
+  await client.guards.setPolicy({ throwawayPrefixes: ['test-', 'test-a-'] });
+  expect((await Array.fromAsync(client.listStreams())).map(({ name }) => name)).toEqual(['test-old']);
+});
+
+it('no prefix makes the location of the backups throwaway, even while it is empty', async () => {
+  const { sexton, node, address, create } = await deployment({ backupPrefix: 'test-safe/backups/' });
+  expect((await sexton('policy set --throwaway-prefix test-')).stderr).toMatch(/'test-safe\/'.*backups/);
+  expect(await sexton('policy set --throwaway-prefix tmp-')).toMatchObject({ status: 0 });
+  node.apply({ kind: 'setPolicy', policy: POLICY, ifRevision: undefined, throwawayPrefixes: ['test-'] });
+  const client = new SextonClient({ endpoints: address });
+  onTestFinished(() => client.close());
+  for (const name of ['test-safe', 'test-a']) {
+    create(name);
+    const { throwaway } = await client.adoptStream({
+      name,
+      prefix: `${name}/`,
+      as: 'ACTIVE',
+      unlessThrowaway: true,
+    });
+    expect(throwaway).toBe(name === 'test-a');
+  }
+});
+
+it('a hold reports once that a delete came first, and then succeeds for the new stream', async () => {
+  const { sexton, bucket, create } = await deployment();
+  create('test-a');
+  await sexton('policy set --throwaway-prefix test-');
+  bucket.put('test-a/.stream/.stream.json', '{"created-at":"2999-01-01T00:00:00Z"}');
+  const hold = (id: string) => sexton(`stream hold test-a --reason=case --request-id=${id}`);
+  const first = crypto.randomUUID();
+  for (const answer of [await hold(first), await hold(first)])
+    expect(answer.stderr).toMatch(/^error: .PURGE_STARTED.*earlier events are lost/);
+  expect(await hold(crypto.randomUUID())).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('earlier events are lost'),
+  });
+});
+
 it('stream hold adopts a throwaway stream, but no other', async () => {
   const { sexton, create } = await deployment();
   await sexton('policy set --throwaway-prefix test-');
@@ -47,4 +101,7 @@ it('stream hold adopts a throwaway stream, but no other', async () => {
   expect((await sexton('stream delete test-a')).stderr).toContain('STREAM_HELD');
   for (const name of ['web', 'test-missing'])
     expect((await sexton(`stream hold ${name} --reason=case`)).stderr).toContain('STREAM_NOT_FOUND');
+  const { stderr } = await sexton('stream hold test-missing --reason=case');
+  expect(stderr).toContain('throwaway name');
+  expect(stderr).not.toContain('adopt');
 });

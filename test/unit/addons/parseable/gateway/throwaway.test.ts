@@ -27,6 +27,17 @@ async function world(settings: Parameters<typeof gateway>[0] = {}) {
   return { node, at, send, exists };
 }
 
+it('passes the delete of the statistics only for an admin', async () => {
+  const { node, at, send } = await world();
+  node.create('pstats');
+  Object.assign(at.calls, { adoptStream: () => Promise.resolve({ throwaway: true }) });
+  node.isEditorAdmin = false;
+  expect([await send('DELETE', 'pstats'), await send('GET', 'pstats/info')]).toEqual([403, 200]);
+  node.isEditorAdmin = true;
+  expect(await send('DELETE', 'pstats')).toBeLessThan(300);
+  expect(await send('GET', 'pstats/info')).not.toBe(200);
+});
+
 describe('a throwaway stream', () => {
   it('is created and deleted in Parseable alone', async () => {
     const { at, send, exists } = await world();
