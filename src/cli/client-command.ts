@@ -172,11 +172,11 @@ export function reportError(
   io: CliIo,
   error: unknown,
   output: OutputFormat = 'table',
-  nextCommand = nextForFile(error),
+  nextCommand: string | null | undefined = nextForFile(error),
 ): number {
   const status = exitStatusOf(error);
   if (output === 'json') {
-    io.stderr(jsonLine({ error: describeError(io, error, nextCommand) }));
+    io.stderr(jsonLine({ error: describeError(io, error, nextCommand ?? undefined) }));
     return status;
   }
   const text = errorText(error);

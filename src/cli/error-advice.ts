@@ -149,6 +149,8 @@ function nextForCase(
 ): string | undefined {
   const isPolicy = command?.parent?.name() === 'policy';
   if (isPolicy && (reason === 'ETAG_MISMATCH' || reason === 'OUTCOME_UNKNOWN')) return 'sexton policy get';
+  const waitingPurge = metadata['waiting_purge'];
+  if (waitingPurge !== undefined) return `${PURGES} ${shellWord(waitingPurge)}`;
   // A refusal with a state is about the stream that the call has named.
   const argument = command?.args.length === 1 ? command.args[0] : undefined;
   const stream = 'state' in metadata ? (named ?? argument) : undefined;
@@ -166,7 +168,8 @@ function nextForCase(
   )
     return `sexton stream hold ${shellWord(stream)} --reason recovery`;
   // A new stream may be in the bucket before it is in the catalog. This command only lists such streams.
-  if (reason === 'STREAM_NOT_FOUND' && command?.name() === 'hold') return 'sexton adopt --all';
+  if (reason === 'STREAM_NOT_FOUND' && command?.name() === 'hold' && !('throwaway' in metadata))
+    return 'sexton adopt --all';
   if (reason === 'OUTCOME_UNKNOWN' && command?.name() === 'adopt') return STREAMS;
   if (reason === 'STORAGE_NOT_READY' && command?.name() === 'inspect') return 'sexton inspect --help';
   // A caller with limits may audit only its own folders.
@@ -211,8 +214,13 @@ export function adviceLine(io: CliIo, error: SextonError, named?: string): strin
   return repeatAdvice(io, error) ?? (command && `Next: ${command}`);
 }
 
-/** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one. */
-export function localAdviceLine(io: CliIo, error: unknown, command: string | undefined): string | undefined {
+/** Like {@link adviceLine}, for an error without a reason. `command`: the next command, if the caller knows one; null: the message has the advice. */
+export function localAdviceLine(
+  io: CliIo,
+  error: unknown,
+  command: string | null | undefined,
+): string | undefined {
+  if (command === null) return undefined;
   if (command !== undefined) return `Next: ${forCaller(io, command)}`;
   if (exitStatusOf(error) === EXIT_STATUS.BUG)
     return `Please report this bug with the output of '${VERSION}'.`;

@@ -208,6 +208,12 @@ function fromBareCode(
   const codeName = status[code] ?? String(code);
   const metadata = { ...more, grpc_code: codeName };
   const text = cutMessage(callErrorText({ code, details: message }), MESSAGE_CHARACTERS_MAX);
+  if (reason === 'UNIMPLEMENTED')
+    return new SextonError(
+      reason,
+      `the node does not know this call; if it runs an older release, upgrade the members (${text})`,
+      { metadata, cause },
+    );
   if (facts.readOnly || refusal) return new SextonError(reason, text, { metadata, cause });
   if (facts.sent === false) {
     const unsent = reason === 'CANCELLED' || reason === 'DEADLINE_EXCEEDED' ? reason : 'UNREACHABLE';

@@ -4,7 +4,7 @@
  * The helper gives `pstats` a retention instead (sync/retention-keeper.ts).
  */
 import { WRITER_LAYOUT } from '../../service/bucket-layout/layouts.js';
-import type { SextonClient, Stream } from '../../client/index.js';
+import type { PurgeWait, SextonClient, Stream } from '../../client/index.js';
 import { holderOf } from '../../shared/vocabulary/session-holders.js';
 import { counted, quoted, streamWord } from '../../shared/text.js';
 import { DAY_MS } from '../../shared/time-units.js';
@@ -130,21 +130,26 @@ export function isParseableStream(stream: Stream): boolean {
   return stream.prefix === prefixOf(stream);
 }
 
-/** For the answer to a delete, because its caller may be removing a leaked secret. */
+/** For the answer to a delete, because its caller may be removing a leaked secret. `waits`: the leader's answer, or none if it is not known. */
 export function afterDeleteLines(
   stream: Stream,
+  waits: readonly PurgeWait[],
   withFlags = (command: string): string => command,
 ): readonly string[] {
   if (stream.state !== 'DELETED' || !isParseableStream(stream)) return [];
-  const due = new Date(stream.purgeAfterMs ?? 0).toISOString();
+  // Every guard and every failure comes before the grace period.
+  const [first] = waits;
+  const dueMs = first?.kind === 'GRACE_PERIOD' || first?.kind === 'EXTENSION' ? first.endTimeMs : undefined;
+  const details = withFlags(`sexton purge list ${streamWord(stream)}`);
+  const delay = waits.some(({ needsDecision }) => needsDecision)
+    ? `, which waits for a decision: ${details}`
+    : `. To see what that waits for: ${details}`;
   const outlook =
-    stream.hold !== undefined ||
-    stream.purge?.awaitsApproval === true ||
-    stream.purge?.pauseTimeMs !== undefined
-      ? `waits for a decision: ${withFlags(`sexton purge list ${streamWord(stream)}`)}`
-      : `is due at ${due}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`;
+    dueMs === undefined
+      ? delay
+      : `, which is due at ${new Date(dueMs).toISOString()}. An admin can purge it at once (with access control, not the one who deleted it): ${withFlags(`sexton purge now ${streamWord(stream)}`)}`;
   return [
-    `Without the gateway, SQL can read the stream until its purge, which ${outlook}`,
+    `Without the gateway, SQL can read the stream until its purge${outlook}`,
     `By default, Parseable also keeps values of the events in its stream ${STATISTICS_STREAM}, until the retention of that stream ends. 'purge now' gives the date, and shows how to remove them at once.`,
   ];
 }

@@ -119,7 +119,7 @@ const STREAM_TABLE: ListFormat<Row> = {
     KIND_TEXT[kind],
     decidedBy || '-',
     note || '-',
-    reason || '-',
+    reasonText(kind, reason),
   ],
 };
 
@@ -129,9 +129,15 @@ const POLICY_TABLE: ListFormat<Row> = {
     time(decideTimeMs),
     KIND_TEXT[kind] + (kind === 'PAUSE' || kind === 'RESUME' ? ' all purges' : ''),
     decidedBy || '-',
-    policy === undefined ? reason || '-' : rulesText(policy),
+    policy === undefined ? reasonText(kind, reason) : rulesText(policy),
   ],
 };
+
+/** A resume has the reason of the pause that it has ended. A stream may have another pause, which stays. */
+function reasonText(kind: DecisionKind, reason: string): string {
+  if (reason === '') return '-';
+  return kind === 'RESUME' ? `ended only this pause: ${reason}` : reason;
+}
 
 function rulesText({
   defaultGracePeriodMs,

@@ -15,7 +15,7 @@ import { flag, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
 import { refuseWhileInUse } from '../purges/in-use.js';
-import { purgesOf } from '../purges/named-purges.js';
+import { asLeaderSees } from '../purges/named-purges.js';
 import { isFencedForEver, waitForPurge } from '../purges/wait-for-purge.js';
 import { graceWaitOf, waitsOf, waitText } from '../purges/waits.js';
 import { contentsOf, sessionsOf } from '../streams/delete-preview.js';
@@ -247,11 +247,6 @@ async function progressOf(
       return { stream, waitsFor };
     await setTimeout(BEGIN_POLL_MS, undefined, { signal: io.interrupt });
   }
-}
-
-/** A stream that is ACTIVE or PURGED is not in the list of purges. */
-async function asLeaderSees(client: SextonClient, target: Stream): Promise<Stream> {
-  return (await purgesOf(client, [target])).purges[0]?.stream ?? reread(client, target);
 }
 
 function answerText(stream: Stream, waitsFor: readonly string[]): string {

@@ -1,13 +1,17 @@
 /** `sexton purge finish-recovery`: the one step of a recovery that destroys data. */
-import type { RecoveryAnswer, Stream } from '../../client/index.js';
+import type { RecoveryAnswer, SextonClient, Stream } from '../../client/index.js';
+import { SextonError } from '../../shared/errors.js';
 import { EXIT_STATUS } from '../../shared/fatal.js';
 import { printable, quoted } from '../../shared/text.js';
 import { clientCommand } from '../client-command.js';
 import { REQUEST_ID, VALIDATE_ONLY, writeOptions } from '../flags/common.js';
 import { flag, switchFlag } from '../flags/flag.js';
+import type { CliIo } from '../io.js';
 import { count, counted, pauseText, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { renderFields } from '../terminal/table.js';
+import { asLeaderSees, hasPurge } from './named-purges.js';
+import { graceWaitOf, waitsOf } from './waits.js';
 
 const HELP = `
 After a restore or a rollback, earlier deletes stay paused until this command. It lists each lost undelete, hold, pause and
@@ -39,15 +43,28 @@ export const finishRecoveryCommand = clientCommand({
     // The long call below would wait for an hour for a cluster that is down.
     await client.leaderStatus();
     const validateOnly = flags.validateOnly || !flags.yes;
-    const answer = await client.finishRecovery({
+    const outcome = await client.finishRecovery({
       ...writeOptions(flags),
       validateOnly,
       ignore: flags.ignore,
     });
+    const answer = { ...outcome, inherited: await withWaits(io, client, outcome.inherited) };
     printAnswer(io, flags, answer, () => answerText(answer));
     return answer.objectionCount > 0 ? EXIT_STATUS.REFUSED : EXIT_STATUS.OK;
   },
 });
+
+/** The recovery may be finished by now, so a failure must not look like its own. */
+async function withWaits(io: CliIo, client: SextonClient, streams: readonly Stream[]): Promise<Stream[]> {
+  const seen: Stream[] = [];
+  try {
+    for (const stream of streams) seen.push(await asLeaderSees(client, stream));
+  } catch (error) {
+    if (!(error instanceof SextonError)) throw error;
+    io.stderr(`warning: the leader has not said what the purges wait for: ${printable(error.message)}\n`);
+  }
+  return [...seen, ...streams.slice(seen.length)];
+}
 
 function answerText(answer: RecoveryAnswer): string {
   if (!answer.outdated && !answer.finished) return 'no recovery is open; nothing was changed\n';
@@ -59,7 +76,12 @@ function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
   const more = inheritedCount - inherited.length;
   return (
     `The end of the recovery releases ${counted(inheritedCount, 'earlier delete', 'earlier deletes')}:\n` +
-    renderFields(inherited.map((stream) => [printable(qualifiedName(stream)), fateOf(stream)])) +
+    renderFields(
+      inherited.map((stream) => [
+        printable(qualifiedName(stream)),
+        printable(`${stream.prefix}, deleted at ${time(stream.deleteTimeMs)}: ${fateOf(stream)}`),
+      ]),
+    ) +
     (more > 0 ? `and ${count(more)} more; 'sexton purge list --limit 100000' has them\n` : '')
   );
 }
@@ -90,14 +112,15 @@ function writersText({ absentWriters, absentWriterCount }: RecoveryAnswer): stri
   );
 }
 
-function fateOf({ state, prefix, hold, purge, deleteTimeMs, purgeAfterMs = 0 }: Stream): string {
-  const deadline =
-    state === 'PURGING' || purgeAfterMs <= Date.now() ? 'DUE AT ONCE' : `due at ${time(purgeAfterMs)}`;
-  const due = purge?.awaitsApproval ? `${deadline}, if an admin approves` : deadline;
-  // The recovery's own pause has the time of the delete.
-  const hasOwnPause = (purge?.pauseTimeMs ?? deleteTimeMs) !== deleteTimeMs;
-  const fate = hold !== undefined ? 'kept by its hold' : hasOwnPause ? 'kept by its pause' : due;
-  return `${prefix}, deleted at ${time(deleteTimeMs)}: ${fate}`;
+/** What happens after the end of the recovery. A block or a node's delay can end at any moment, so such a purge counts as due. */
+function fateOf(stream: Stream): string {
+  if (!hasPurge(stream)) return `it is ${stream.state} now`;
+  if (stream.purge?.waitsFor.length === 0) return 'it MAY BE DUE AT ONCE';
+  const grace = graceWaitOf(stream);
+  const waits = waitsOf(stream).filter((wait) => wait !== grace && wait.kind !== 'RECOVERY');
+  const due = grace === undefined ? 'DUE AT ONCE' : `due at ${time(grace.endTimeMs)}`;
+  const fate = waits.some(({ needsDecision }) => needsDecision) ? 'kept until a person decides' : due;
+  return [fate, ...waits.map(({ message }) => message)].join('; ');
 }
 
 function outcomeText({ finished, objections, objectionCount }: RecoveryAnswer): string {

@@ -24,6 +24,13 @@ export async function purgesOf(
   }
 }
 
+/** A stream that is ACTIVE or PURGED is not in the list of purges, and is read again. */
+export async function asLeaderSees(client: SextonClient, stream: Stream): Promise<Stream> {
+  const { tenant, name, incarnation } = stream;
+  const [purge] = (await purgesOf(client, [stream])).purges;
+  return (purge ?? (await client.getStream({ tenant, name, incarnation }))).stream;
+}
+
 export function hasPurge({ state }: Stream): boolean {
   return state === 'DELETED' || state === 'PURGING';
 }

@@ -89,7 +89,8 @@ function tooLate(stream: Stream, graceEndMs: number | undefined, limitMs: number
       : `, and its objects are removed after ${time(graceEndMs)}`;
   return new SextonError(
     'DEADLINE_EXCEEDED',
-    `${qualifiedName(stream)} is deleted${after}; --wait allows ${formatDuration(limitMs)}. 'sexton purge list ${streamWord(stream)}' shows what it waits for`,
+    `${qualifiedName(stream)} is deleted${after}; --wait allows ${formatDuration(limitMs)}`,
+    { metadata: { waiting_purge: streamWord(stream) } },
   );
 }
 

@@ -10,7 +10,9 @@ import { writeOptions, gracePeriodFlag, REQUEST_ID, VALIDATE_ONLY } from '../fla
 import { flag, onlyGiven, switchFlag } from '../flags/flag.js';
 import { duration } from '../flags/parsers.js';
 import type { CliIo } from '../io.js';
+import { withLivePhase } from '../purges/named-purges.js';
 import { waitForPurge } from '../purges/wait-for-purge.js';
+import { graceWaitOf, waitsOf } from '../purges/waits.js';
 import { counted, qualifiedName, time } from '../terminal/format.js';
 import { printAnswer } from '../terminal/print.js';
 import { deletePreview, gracePeriodText } from './delete-preview.js';
@@ -85,21 +87,27 @@ async function deleteOne(io: CliIo, name: string, flags: DeleteFlags, client: Se
   let deleted = await client.deleteStream(input, writeOptions(flags));
   if (deleted?.state === 'PURGED') io.stderr(purgedBeforeNote(deleted));
   else if (deleted?.state === 'DELETED' && before?.etag === deleted.etag)
-    io.stderr(graceNote(io, deleted, 'was deleted already, and nothing was changed'));
+    io.stderr(await graceNote(io, client, deleted, 'was deleted already, and nothing was changed'));
   else if (deleted?.purge?.gracePeriodRaised === true && wait !== undefined)
-    io.stderr(graceNote(io, deleted, "must be kept for the policy's minimum"));
+    io.stderr(await graceNote(io, client, deleted, "must be kept for the policy's minimum"));
   if (deleted !== undefined && wait !== undefined && !validateOnly)
     deleted = await waitForPurge(io, client, deleted, { limitMs: wait });
   if (deleted !== undefined) await printChange(io, flags, client, deleted);
   else printAnswer(io, flags, null, () => `there is no stream '${printable(name)}'\n`);
-  if (deleted !== undefined && !validateOnly) await tellWhatStays(io, deleted, 'this stream');
+  if (deleted !== undefined && !validateOnly) await tellWhatStays(io, client, deleted, 'this stream');
   return EXIT_STATUS.OK;
 }
 
-async function tellWhatStays(io: CliIo, stream: Stream, subject: string): Promise<void> {
+async function tellWhatStays(
+  io: CliIo,
+  client: SextonClient,
+  stream: Stream,
+  subject: string,
+): Promise<void> {
   if (hasDefaultPrefix(stream)) return;
   const { afterDeleteLines } = await import('../../addons/parseable/field-statistics.js');
-  const lines = afterDeleteLines(stream, (command) =>
+  const live = await withLivePhase(io, client, stream);
+  const lines = afterDeleteLines(live, waitsOf(live), (command) =>
     forAdmin(io, `${command} --incarnation ${stream.incarnation}`),
   );
   // Other log systems can have the same prefixes.
@@ -115,13 +123,15 @@ async function streamIfAny(client: SextonClient, input: DeleteStreamInput): Prom
   return answer?.stream;
 }
 
-function graceNote(io: CliIo, stream: Stream, cause: string): string {
+async function graceNote(io: CliIo, client: SextonClient, stream: Stream, cause: string): Promise<string> {
   const name = printable(qualifiedName(stream));
-  if ((stream.purgeAfterMs ?? 0) <= Date.now())
-    return `note: ${name} ${cause}: its grace period has ended. 'sexton purge list ${printable(streamWord(stream))}' shows what it waits for\n`;
+  const live = await withLivePhase(io, client, stream);
+  const grace = graceWaitOf(live);
+  if (grace === undefined || grace !== waitsOf(live)[0])
+    return `note: ${name} ${cause}. 'sexton purge list ${printable(streamWord(stream))}' shows what its purge waits for\n`;
   const purgeNow = forAdmin(io, `sexton purge now ${streamWord(stream)} --incarnation ${stream.incarnation}`);
   return (
-    `note: ${name} ${cause}: its grace period ends at ${time(stream.purgeAfterMs)}. ` +
+    `note: ${name} ${cause}: its grace period ends at ${time(grace.endTimeMs)}. ` +
     `An admin can end it earlier (with access control, not the one who deleted it): ${printable(purgeNow)}\n`
   );
 }
@@ -167,6 +177,11 @@ async function deleteMany(io: CliIo, flags: DeleteFlags, client: SextonClient): 
     io.stderr(
       `to undelete them, and any that match and are deleted later: ${printable(forCaller(io, undo))}\n`,
     );
-  await tellWhatStays(io, last, 'these streams, the following applies to each, as shown for the last one');
+  await tellWhatStays(
+    io,
+    client,
+    last,
+    'these streams, the following applies to each, as shown for the last one',
+  );
   return status;
 }

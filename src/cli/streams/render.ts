@@ -53,7 +53,7 @@ export const { columns: STREAM_COLUMNS, row: streamRow } = streamTable({
 
 export const HELD_TABLE = streamTable({
   'HELD SINCE': ({ hold }) => time(hold?.holdTimeMs),
-  'HELD BY': (stream) => stream.holds.map(({ heldBy }) => heldBy || '-').join('; '),
+  'HELD BY': (stream) => listed(stream.holds.map(({ heldBy }) => heldBy)),
   REASON: (stream) => stream.holds.map(({ reason }) => reason).join('; '),
 });
 
@@ -65,8 +65,12 @@ export const PAUSED_TABLE = streamTable({
 });
 
 function pausesText({ purge }: Stream, field: 'pausedBy' | 'reason'): string {
-  const pauses = [purge?.pause, ...(purge?.laterPause ? [purge.laterPause] : [])];
-  return pauses.map((pause) => pause?.[field] || '-').join('; ');
+  return listed([purge?.pause?.[field], purge?.laterPause?.[field]]);
+}
+
+/** A recovery's pause has no principal, and neither has any guard without access control. */
+function listed(texts: readonly (string | undefined)[]): string {
+  return texts.filter(Boolean).join('; ') || '-';
 }
 
 export const DELETED_TABLE = streamTable({

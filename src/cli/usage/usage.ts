@@ -220,6 +220,7 @@ function reportNoResults(io: CliIo, flags: UsageFlags, text: string, wouldScanFa
     io,
     new Error(`${text}. An operator can start one with '${SCAN_NOW}'`),
     errorFormat(flags),
+    null,
   );
 }
 

@@ -239,7 +239,7 @@ it('usage does not tell a caller who may be a reader to scan', async () => {
   await writeFile(join(directory, 'token'), 'abc');
   const { stderr } = await sexton(`usage --token-file ${join(directory, 'token')}`);
   expect(stderr).toMatch(
-    /An operator can start one with 'sexton usage --scan'\nNext: sexton usage --help\nAdd to each .* credentials: --endpoints \S+\n$/,
+    /An operator can start one with 'sexton usage --scan'\nAdd to each .* credentials: --endpoints \S+\n$/,
   );
 });
 

@@ -1,5 +1,12 @@
 /** Shared by deletes, creates and retentions: the stream's prefix, its current incarnation, adoption, and errors as answers. */
-import type { SextonClient, Stream, StreamAnswer, Timed } from '../../../client/index.js';
+import type {
+  CallOptions,
+  PurgeWait,
+  SextonClient,
+  Stream,
+  StreamAnswer,
+  Timed,
+} from '../../../client/index.js';
 import { SextonError } from '../../../shared/errors.js';
 import { readName } from '../catalog-access.js';
 import { nameOf, type StreamKey, prefixOf } from '../stream-key.js';
@@ -39,6 +46,16 @@ export async function currentIncarnation(
 ): Promise<Timed<StreamAnswer> | undefined> {
   const { inParseable, current } = await readName(client, stream, signal);
   return inParseable === undefined || inParseable.stream.state === 'PURGED' ? current : inParseable;
+}
+
+/** What the leader says that the purge waits for. Empty: the purge has just ended, or the leader is too old to say. */
+export async function waitsOf(
+  client: CatalogClient,
+  { tenant, name, incarnation }: Stream,
+  options: CallOptions,
+): Promise<readonly PurgeWait[]> {
+  const { purges } = await client.listPurgesPage({ tenant, name }, options);
+  return purges.find(({ stream }) => stream.incarnation === incarnation)?.stream.purge?.waitsFor ?? [];
 }
 
 /** Adopts the objects below the stream's prefix as an ACTIVE stream. Undefined: the prefix is empty. `throwaway`: the catalog leaves them to Parseable. */

@@ -20,6 +20,7 @@ import {
   catalogRefusal,
   currentIncarnation,
   retryOnConflict,
+  waitsOf,
   type CatalogClient,
 } from './catalog-calls.js';
 import { deadRefusal, fencedRefusal } from './decide.js';
@@ -77,20 +78,15 @@ async function notReusable(
   signal: AbortSignal,
 ): Promise<Refusal | undefined> {
   const { stream: incarnation, clusterTimeMs = Infinity } = current;
-  const dead = deadRefusal(stream, incarnation, 409, current.clusterTimeMs ?? -Infinity);
-  if (dead !== undefined) return blocked(dead, incarnation, await waitsOf(client, incarnation, signal));
+  const dead = deadRefusal(
+    stream,
+    { ...incarnation, isHeld: incarnation.hold !== undefined },
+    409,
+    current.clusterTimeMs ?? -Infinity,
+  );
+  if (dead !== undefined) return blocked(dead, incarnation, await waitsOf(client, incarnation, { signal }));
   const isFenced = incarnation.state === 'PURGED' && (incarnation.reusableAfterMs ?? 0) > clusterTimeMs;
   return isFenced ? fencedRefusal(stream, incarnation, 409, clusterTimeMs) : undefined;
-}
-
-/** Empty: the purge has just ended, or the leader is too old to say. */
-async function waitsOf(
-  client: CatalogClient,
-  { tenant, name, incarnation }: Stream,
-  signal: AbortSignal,
-): Promise<readonly PurgeWait[]> {
-  const { purges } = await client.listPurgesPage({ tenant, name }, { signal });
-  return purges.find(({ stream }) => stream.incarnation === incarnation)?.stream.purge?.waitsFor ?? [];
 }
 
 /**

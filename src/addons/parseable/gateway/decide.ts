@@ -238,7 +238,12 @@ function untilRecovery(stream: StreamKey, { facts: _deadline, ...dead }: Refusal
 /** Undefined: the stream is neither DELETED nor PURGING. */
 export function deadRefusal(
   stream: StreamKey,
-  { state, incarnation, purgeAfterMs }: Pick<NameState, 'state' | 'incarnation' | 'purgeAfterMs'>,
+  {
+    state,
+    incarnation,
+    purgeAfterMs,
+    isHeld,
+  }: Pick<NameState, 'state' | 'incarnation' | 'purgeAfterMs' | 'isHeld'>,
   status: number,
   clusterTimeMs: number,
 ): Refusal | undefined {
@@ -248,7 +253,7 @@ export function deadRefusal(
   }
   if (state !== 'DELETED') return undefined;
   // A pause, a hold or a node that is away keeps a stream DELETED beyond its grace period.
-  const isAhead = purgeAfterMs !== undefined && purgeAfterMs > clusterTimeMs;
+  const isAhead = isHeld !== true && purgeAfterMs !== undefined && purgeAfterMs > clusterTimeMs;
   const until = isAhead ? new Date(purgeAfterMs).toISOString() : undefined;
   const command = `sexton stream undelete ${streamWord(stream)} --incarnation ${incarnation}`;
   return {

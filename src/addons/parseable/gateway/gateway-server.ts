@@ -12,14 +12,17 @@ import {
   type ServerResponse,
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import type { PurgeWait, Stream } from '../../../client/index.js';
 import type { Clock } from '../../../shared/clock.js';
 import { bindError } from '../../../shared/bind-error.js';
+import { SextonError } from '../../../shared/errors.js';
 import type { Logger } from '../../../shared/logger.js';
 import { afterDeleteLines } from '../field-statistics.js';
 import { nameOf, type StreamKey } from '../stream-key.js';
 import { Answers } from './answers.js';
 import type { Forwarded } from './attempt.js';
 import type { Caller, Declined } from './caller.js';
+import { waitsOf } from './catalog-calls.js';
 import type { CatalogLink } from './catalog-link.js';
 import { ClientConnections } from './client-connections.js';
 import { closePort } from './close-port.js';
@@ -410,13 +413,26 @@ export class GatewayServer {
       const { incarnation, revision, purgeAfterMs } = outcome.stream;
       if (outcome.isNew)
         logger.info({ stream: nameOf(stream), incarnation, purgeAfterMs }, 'stream deleted in the catalog');
-      await link.reached(revision, OWN_CHANGE_WAIT_MS);
+      const [waits] = await Promise.all([
+        this.#waitsAfterDelete(outcome.stream),
+        link.reached(revision, OWN_CHANGE_WAIT_MS),
+      ]);
       // The first line is Parseable's own answer.
       const more = [
         ...inUseLines(outcome.stream, link.lateEvents.recent(stream)),
-        ...afterDeleteLines(outcome.stream),
+        ...afterDeleteLines(outcome.stream, waits),
       ].join('\n');
       this.#answers.text(exchange.res, 200, `log stream ${stream.name} deleted${more && `\n${more}\n`}`);
+    }
+  }
+
+  /** The delete is committed. Without the leader's answer in time, the text names no date. */
+  async #waitsAfterDelete(stream: Stream): Promise<readonly PurgeWait[]> {
+    try {
+      return await waitsOf(this.#deps.deletes.client, stream, { timeoutMs: OWN_CHANGE_WAIT_MS });
+    } catch (error) {
+      if (!(error instanceof SextonError)) throw error;
+      return [];
     }
   }
 

@@ -33,6 +33,8 @@ export interface NameState {
   readonly discardsNewWrites?: boolean | undefined;
   /** An admin has ended the grace period. */
   readonly hasGraceEnded?: boolean | undefined;
+  /** A hold stops the clock of the grace period. */
+  readonly isHeld?: boolean | undefined;
   /** For DELETED: the stream can be undeleted until then. */
   readonly purgeAfterMs: number | undefined;
   /** For PURGED: another incarnation may own the prefix from then on. */
@@ -189,6 +191,7 @@ export class StreamStates {
               deleteTimeMs,
               discardsNewWrites: purge?.discardNewWrites,
               hasGraceEnded: purge?.graceEnd !== undefined,
+              isHeld: stream.hold !== undefined,
               hasParseablePrefix,
             },
           ]),

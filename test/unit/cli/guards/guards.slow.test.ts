@@ -1,5 +1,5 @@
 /** Holds, the policy, approvals, receipts, and the commands for many streams. */
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readGuards } from '../../../../src/service/catalog/guards/state.js';
 import { readCurrent } from '../../../../src/service/catalog/queries.js';
 import { parseTime } from '../../../../src/cli/flags/parsers.js';
@@ -40,17 +40,13 @@ describe('purge now', () => {
   });
 
   it('is named by a second delete, which says that it changed nothing', async () => {
-    onTestFinished(() => void vi.useRealTimers());
-    const noteAt = async (nowMs: number) => {
-      vi.setSystemTime(nowMs);
-      return (await sexton('stream delete web --grace-period 0s')).stderr;
-    };
-    const { purgeAfterMs = 0 } = readCurrent(world.node.catalog, '', 'web')!;
+    const note = async () => (await sexton('stream delete web --grace-period 0s')).stderr;
     expect((await sexton('stream delete test-b --grace-period 1d')).stderr).toBe('');
-    expect(await noteAt(purgeAfterMs - 1)).toMatch(
+    expect(await note()).toMatch(
       /nothing was changed.*: sexton purge now web --incarnation \d+ --endpoints \S+\n$/,
     );
-    expect(await noteAt(purgeAfterMs)).toMatch(/its grace period has ended. 'sexton purge list web'/);
+    await sexton('purge pause --all');
+    expect(await note()).toMatch(/nothing was changed. 'sexton purge list web'/);
   });
 
   it('previews each stream, asks once, and says what the purges still wait for', async () => {
@@ -89,8 +85,8 @@ describe('purge now', () => {
     await sexton('purge now web --discard-new-writes', { ask: () => Promise.resolve('n') });
     expect(web().purge.discardNewWrites).toBe(false);
     // Nothing purges here, so the wait ends by its limit.
-    expect((await sexton('purge now web --discard-new-writes -y --wait 1s')).stderr).toContain(
-      'DEADLINE_EXCEEDED',
+    expect((await sexton('purge now web --discard-new-writes -y --wait 1s')).stderr).toMatch(
+      /DEADLINE_EXCEEDED.*\nNext: sexton purge list web /,
     );
     expect(web().purge.discardNewWrites).toBe(true);
   });

@@ -41,6 +41,32 @@ describe('purge', () => {
     },
   });
 
+  it("finish-recovery gives the leader's answer for each delete that it releases", async () => {
+    const [node] = (await cluster(1)) as [ScriptedNode];
+    const waits: Record<string, object[]> = {
+      due: [],
+      // The caller's clock is far beyond this time.
+      later: [wait('GRACE_PERIOD', { endTime: seconds(1) })],
+      paused: [wait('CLUSTER_PAUSE', { message: 'all purges are paused', needsDecision: true })],
+    };
+    const deleted = (name: string, purge: object = {}) =>
+      wireStream({ name, state: 'STREAM_STATE_DELETED', purge });
+    node.on('GetLeaderStatus', () => ({}));
+    node.on('FinishRecovery', () => ({
+      outdated: true,
+      inherited: Object.keys(waits).map((name) => deleted(name)),
+      inheritedCount: 3,
+    }));
+    node.on('ListPurges', ({ name }: { name: string }) => ({
+      purges: [
+        { stream: deleted(name, { waitsFor: [wait('RECOVERY', { needsDecision: true }), ...waits[name]!] }) },
+      ],
+    }));
+    expect((await ask([node], ['purge', 'finish-recovery'])).stdout).toMatch(
+      /^due .*: DUE AT ONCE\nlater .*: due at .*\npaused .*: kept until a person decides; all purges are paused$/m,
+    );
+  });
+
   it('list shows the progress of each purge and what delays it', async () => {
     const [node] = (await cluster(1)) as [ScriptedNode];
     node.on('ListPurges', () => purging(1_000));

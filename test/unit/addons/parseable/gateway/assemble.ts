@@ -74,7 +74,7 @@ export async function assembleGateway(
     getStream: (...args) => (calls.getStream ?? absent('getStream'))(...args),
     createStream: (...args) => (calls.createStream ?? absent('createStream'))(...args),
     deleteStream: (...args) => (calls.deleteStream ?? absent('deleteStream'))(...args),
-    listPurgesPage: (...args) => (calls.listPurgesPage ?? absent('listPurgesPage'))(...args),
+    listPurgesPage: (...args) => (calls.listPurgesPage ?? catalog.client.listPurgesPage)(...args),
     listStreams: catalog.client.listStreams,
     storage: {
       listRetentionWork: (...args) =>

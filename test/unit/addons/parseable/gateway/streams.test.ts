@@ -35,6 +35,12 @@ async function world(
 const change = (at: World, method: 'DELETE' | 'PUT', headers: Record<string, string> = {}) =>
   call(at.port, method, '/api/v1/logstream/web', { headers: { authorization: EDITOR, ...headers } });
 
+const GRACE = { kind: 'GRACE_PERIOD', endTimeMs: DELETED.purgeAfterMs };
+const waitingFor =
+  (...waitsFor: object[]) =>
+  () =>
+    Promise.resolve({ purges: [{ stream: { ...DELETED, purge: { waitsFor } } }] });
+
 const adopted = (): Promise<AdoptAnswer> =>
   Promise.resolve({
     stream: ACTIVE,
@@ -59,6 +65,7 @@ describe('DELETE /api/v1/logstream/NAME', () => {
         asked.push(input);
         return Promise.resolve(DELETED);
       },
+      listPurgesPage: waitingFor(GRACE),
     });
     expect(await change(at, 'DELETE')).toMatchObject({
       status: 200,
@@ -71,6 +78,18 @@ describe('DELETE /api/v1/logstream/NAME', () => {
     ]);
     expect(node.calls()).toEqual([TENANT_PROBE, PROBE]);
     expect(node.streams.has('web')).toBe(true);
+  });
+
+  it.each([
+    ['all purges are paused', waitingFor({ kind: 'CLUSTER_PAUSE', needsDecision: true }, GRACE)],
+    ['the purge is blocked', waitingFor({ kind: 'BLOCK', message: 'secret' }, GRACE)],
+    ['the leader does not answer', () => Promise.reject(new SextonError('NO_LEADER', 'as ordered'))],
+  ])('names no deadline if %s', async (_, listPurgesPage) => {
+    const { world: at } = await world();
+    Object.assign(at.calls, { getStream: () => answerOf(DELETED), listPurgesPage });
+    const { status, body } = await change(at, 'DELETE');
+    expect([status, body]).toEqual([200, expect.stringContaining('sexton purge list web')]);
+    expect(body).not.toMatch(/due at|sexton purge now|secret/);
   });
 
   it('does nothing for a caller without the permission to delete', async () => {
@@ -341,8 +360,7 @@ describe('PUT /api/v1/logstream/NAME', () => {
   it('says how long a deleted name is blocked, and names the command that shortens this only where it can', async () => {
     const { world: at } = await world();
     const refusalFor = async (...waitsFor: object[]) => {
-      const purges = [{ stream: { ...DELETED, purge: { waitsFor } } }];
-      const listPurgesPage = () => Promise.resolve({ purges });
+      const listPurgesPage = waitingFor(...waitsFor);
       Object.assign(at.calls, { getStream: () => answerOf(DELETED), listPurgesPage });
       const { status, body } = await change(at, 'PUT');
       expect(status).toBe(409);
