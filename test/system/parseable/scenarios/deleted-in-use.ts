@@ -120,7 +120,7 @@ async function untilOneAlarm(stage: Stage, stream: TestStream, user: string): Pr
     const state = (await stream.inCatalog())?.state;
     stage.must(state === 'DELETED', `${stream.name} is ${state}, although nobody has decided`);
     const { alarms } = await stage.world.client.leaderStatus();
-    const naming = alarms.filter(({ message }) => message.startsWith(`stream ${stream.name} `));
+    const naming = alarms.filter(({ message }) => new RegExp(`^stream ${stream.name}[ ,]`).test(message));
     return naming.length > 0 ? naming : undefined;
   });
   const remedies = new RegExp(`from user ${user.slice(0, 20)}.*stream undelete.*--discard-new-writes`);
