@@ -1,4 +1,4 @@
-/** All benchmarks, in the order in which they are listed and run. Each gives a figure in the manual, or runs in a release. */
+/** All benchmarks, in the order in which they are listed and run. */
 import { ageingBench } from './benches/ageing.js';
 import { BACKUP_BENCHES } from './benches/backups.js';
 import { readBench, writeBench } from './benches/calls.js';
