@@ -37,8 +37,12 @@ function spellingsOf(line: string): string[] {
       ?.at(-1) ?? 'sexton';
   const name = lastNameIn(subject);
   switch (kind) {
+    case 'flag': {
+      // Most flags of `serve` are shown only by their variables, in deploy/sexton.env.example.
+      const flag = lastNameIn(rest.at(-1) ?? subject);
+      return [flag, flag.replace('--', 'SEXTON_').replaceAll('-', '_').toUpperCase()];
+    }
     case 'command':
-    case 'flag':
     case 'json':
     case 'exit':
       return [lastNameIn(rest.at(-1) ?? subject)];

@@ -133,7 +133,10 @@ export function addsUp({ flags, add }: Flag): boolean {
 }
 
 export function optionOf(row: Flag): Option {
-  const option = new Option(row.flags, row.description).makeOptionMandatory(row.isRequired === true);
+  // Commander shows only a default that has a value.
+  const isDefaultInWords = row.default === undefined && row.defaultText !== undefined;
+  const description = isDefaultInWords ? `${row.description} (default: ${row.defaultText})` : row.description;
+  const option = new Option(row.flags, description).makeOptionMandatory(row.isRequired === true);
   const { parse, add } = row;
   // Commander always passes the value so far, which a parser could take for an optional parameter of its own.
   if (parse !== undefined && !option.isBoolean()) option.argParser((text) => parse(text));

@@ -96,7 +96,7 @@ export const MEMBER_FLAGS = [
   ),
 ];
 
-/** The order is that of --help and of the table in docs/reference/configuration.md. */
+/** The order is that of --help. */
 export const SERVE_FLAGS = [
   ...MEMBER_FLAGS,
   row(

@@ -4,14 +4,20 @@ import { NEWEST_LEVEL } from '../../../src/service/catalog/features.js';
 import { SERVE_FLAGS } from '../../../src/cli/serve/flags.js';
 import { ALARMS } from '../../../src/shared/vocabulary/alarm-table.js';
 import { EXIT_STATUS } from '../../../src/shared/fatal.js';
+import { run } from '../../unit/cli/run.js';
 import { readText, readUnit } from '../deploy/deploy-files.js';
 
-it('docs/reference/configuration.md has every flag of `sexton serve`, as its help describes it', () => {
-  const rows = SERVE_FLAGS.map(
-    ({ flags, env, description, defaultText = 'required' }) =>
-      `| \`${flags}\` | \`${env}\` | ${defaultText} | ${description} |`,
+it('the help of `sexton serve`, to which the manual refers, has every flag with its default and its variable', async () => {
+  const help = (await run(['serve', '--help'])).stdout.replaceAll(/\s+/g, ' ');
+  const entries = SERVE_FLAGS.map(({ flags, env, description, defaultText }) =>
+    [
+      flags,
+      description,
+      ...(defaultText === undefined ? [] : [`(default: ${defaultText})`]),
+      `[${env}]`,
+    ].join(' '),
   );
-  expect(readText('docs/reference/configuration.md').match(/^\| `--.* \| `SEXTON_.*$/gm)).toEqual(rows);
+  expect(entries.filter((entry) => !help.includes(entry))).toEqual([]);
 });
 
 it('docs/internals/catalog.md has a row for the newest feature level', () => {
