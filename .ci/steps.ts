@@ -48,7 +48,8 @@ const parseable = (name: string, variable: string): Step =>
     command: `SEXTON_TEST_PARSEABLE=$${variable} tsx test/system/parseable/main.ts`,
     isRandom: true,
     needs: `${variable} minio nginx curl jq faketime hostname mount ${NAMESPACES}`,
-    codeBlocks: ['docs/parseable/setup.md', 'docs/parseable/gateway.md'],
+    files: ['deploy/nginx/parseable-gateway.conf'],
+    codeBlocks: ['docs/parseable/setup.md'],
   });
 
 const worlds = (name: string, flags: string): Step =>
@@ -87,7 +88,7 @@ export const STEPS: readonly Step[] = [
   system('shippers', 'a', 'shippers', {
     isRandom: true,
     needs: `${BESIDE_PARSEABLE} ${SHIPPERS}`,
-    files: ['test/system/parseable', 'docs/parseable/shippers.md'],
+    files: ['test/system/parseable', 'docs/parseable/shippers.md', 'deploy/shippers'],
   }),
 
   system('runbooks', 'b', 'runbooks', RUNBOOKS),
