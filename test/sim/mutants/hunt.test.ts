@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hunt, replay, type Play, type Quarry } from './hunt.js';
+import { failsWithMutant, hunt, replay, type Play, type Quarry } from './hunt.js';
 
 const NONE = new Set<number>();
 
@@ -23,6 +23,12 @@ it('replays only the given seed', async () => {
   expect(await replay(quarry(), 2, NONE)).toBeUndefined();
 });
 
+it('tells a hit from a miss without the control', async () => {
+  const alone = quarry({ withoutMutant: () => Promise.reject(new Error('the control has run')) });
+  expect(await failsWithMutant(alone, 3)).toBe(true);
+  expect(await failsWithMutant(alone, 2)).toBe(false);
+});
+
 it('refuses a hit whose world also fails without the mutant', async () => {
   const broken = quarry({ withoutMutant: failsAt({ 3: 100 }) });
   await expect(replay(broken, 3, NONE)).rejects.toThrow('seed 3 also fails without bug');
@@ -32,6 +38,7 @@ it('refuses a hit whose world also fails without the mutant', async () => {
 it('refuses a hit by an edit that cannot run', async () => {
   const withMutant = () => Promise.resolve({ failure: 'ReferenceError: term is not defined', events: 1 });
   await expect(replay(quarry({ withMutant }), 1, NONE)).rejects.toThrow('no longer fits');
+  await expect(failsWithMutant(quarry({ withMutant }), 1)).rejects.toThrow('no longer fits');
 });
 
 it('finds nothing if no seed shows the bug', async () => {

@@ -30,6 +30,12 @@ const CHEAP_EVENTS = 12_000;
 /** That search may cost as much as this many replays of the best hit. */
 const EFFORT = 6;
 
+/** The cheaper half of {@link replay}. It notices a seed that has stopped showing its bug, but not a world that also fails without it. */
+export async function failsWithMutant(quarry: Quarry, seed: number): Promise<boolean> {
+  const { failure } = await playMutant(quarry, seed);
+  return failure !== undefined;
+}
+
 /**
  * Returns undefined if the seed does not show the bug. Throws if the world fails for another reason. `shared` has the seeds of
  * the other mutants of this kind of world.
@@ -39,7 +45,7 @@ export async function replay(
   seed: number,
   shared: ReadonlySet<number>,
 ): Promise<Hit | undefined> {
-  const outcome = await quarry.withMutant(seed);
+  const outcome = await playMutant(quarry, seed);
   return outcome.failure === undefined ? undefined : confirm(quarry, seed, outcome, shared);
 }
 
@@ -54,7 +60,7 @@ export async function hunt(
   let spentEvents = 0;
   for (const seed of seeds.toSorted((a, b) => Number(shared.has(b)) - Number(shared.has(a)))) {
     if (best !== undefined && (best.events <= CHEAP_EVENTS || spentEvents > EFFORT * best.events)) break;
-    const outcome = await quarry.withMutant(seed);
+    const outcome = await playMutant(quarry, seed);
     if (best !== undefined) spentEvents += outcome.events;
     if (outcome.failure === undefined || outcome.events >= (best?.events ?? Infinity)) continue;
     const hit = await confirm(quarry, seed, outcome, shared);
@@ -63,15 +69,21 @@ export async function hunt(
   return best;
 }
 
-async function confirm(
-  { name, withoutMutant }: Quarry,
-  seed: number,
-  { failure = '', events }: Outcome,
-  shared: ReadonlySet<number>,
-): Promise<Hit> {
+async function playMutant({ name, withMutant }: Quarry, seed: number): Promise<Outcome> {
+  const outcome = await withMutant(seed);
+  const { failure = '' } = outcome;
   // Nothing checks the types of an edit, so it can still use a name that the source has dropped.
   if (/ReferenceError|is not defined|is not a function/.test(failure))
     throw new Error(`the edit of ${name} no longer fits the code around it:\n${failure}`);
+  return outcome;
+}
+
+async function confirm(
+  { name, withoutMutant }: Quarry,
+  seed: number,
+  { events }: Outcome,
+  shared: ReadonlySet<number>,
+): Promise<Hit> {
   const control = await withoutMutant(seed);
   if (control.failure !== undefined)
     throw new Error(`seed ${seed} also fails without ${name}:\n${control.failure}`);

@@ -2,6 +2,7 @@
  * Proves that the simulations can find bugs: every known bug must fail a world that passes without it. `seeds.json` names that world.
  *
  *   npm run test:mutants [-- NAME…]       replays the seeds
+ *   npm run test:mutants -- --no-controls plays each world only with its mutant, and not also without it
  *   npm run hunt [-- NAME…]               also searches a new seed after each miss, and writes it to that file
  *   npm run hunt -- --cheaper [NAME…]     also tries to replace the costly seeds
  */
@@ -10,17 +11,23 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorText } from '../../../src/shared/error-text.js';
-import { hunt, replay, type Quarry } from './hunt.js';
+import { failsWithMutant, hunt, replay, type Quarry } from './hunt.js';
 import { clusterQuarries, reportQuarries } from './quarries.js';
 
 const SEEDS_FILE = join(import.meta.dirname, 'seeds.json');
 
 const { values: flags, positionals: names } = parseArgs({
-  options: { hunt: { type: 'boolean' }, cheaper: { type: 'boolean' }, threads: { type: 'string' } },
+  options: {
+    hunt: { type: 'boolean' },
+    cheaper: { type: 'boolean' },
+    'no-controls': { type: 'boolean' },
+    threads: { type: 'string' },
+  },
   allowPositionals: true,
 });
 const threads = Number(flags.threads ?? availableParallelism());
 if (!Number.isInteger(threads) || threads < 1) throw new Error('--threads must be a whole number from 1');
+if (flags.hunt && flags['no-controls']) throw new Error('a hunt needs its controls: omit --no-controls');
 
 await using resources = new AsyncDisposableStack();
 const clusters = await clusterQuarries(resources);
@@ -45,9 +52,10 @@ function save(): void {
 
 async function isFound(quarry: Quarry): Promise<boolean> {
   const { name, world } = quarry;
+  const seed = seeds[name];
+  if (flags['no-controls']) return seed !== undefined && failsWithMutant(quarry, seed);
   const others = all.filter((other) => other !== quarry && other.world === world);
   const shared = new Set(others.flatMap((other) => seeds[other.name] ?? []));
-  const seed = seeds[name];
   const known = seed === undefined ? undefined : await replay(quarry, seed, shared);
   if (!flags.hunt || (known !== undefined && !flags.cheaper)) return known !== undefined;
   if (known === undefined) console.log(`${name}: missed, searching`);
