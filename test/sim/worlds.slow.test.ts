@@ -39,6 +39,22 @@ it('accepts two deletions of one null version, of which only the second was conf
   expect(await failuresIn(simulator, [116_962_785])).toBeUndefined();
 });
 
+// These seeds have failed, and no scripted test has their faults. A change can alter the events of a seed, but it mostly keeps its plan.
+it.each([
+  ['whatever their seeds draw', undefined, [50_008_461, 69_272_036, 101_001_875, 101_005_787, 101_006_517]],
+  ['a cluster alone', 'cluster', [9_004_386]],
+  ['a Parseable', 'parseable', [120, 69_100_288, 69_100_393, 69_200_161]],
+  ['guards', 'guarded', [16_008_800, 19_012_310, 103_000_327]],
+  ['parts that are away', 'absences', [68_200_182, 69_304_514]],
+  ['an outdated catalog', 'recovery', [68_100_441, 76_100_057, 105_000_183, 123_000_212]],
+  ["Parseable's gateway", 'gateway', [105_000_036]],
+  ['held and late keep-alives', 'relay', [45_571_851, 693_319_459]],
+  ['members on different buckets', 'buckets', [708_001_817]],
+  ['programs that watch a dead or rolled-back member', 'watchers', [69_301_762]],
+] as const)('finds nothing in the worlds with %s that have once failed', async (_, world, seeds) => {
+  expect(await failuresIn(simulator, seeds, world)).toBeUndefined();
+});
+
 /** Returns one trace for each seed, in the order in which the runs end. */
 async function tracesOf(seeds: Iterable<number>, world?: WorldKind): Promise<readonly string[]> {
   const traces: string[] = [];

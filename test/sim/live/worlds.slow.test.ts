@@ -11,7 +11,8 @@ const RARE = [
 
 /** Worlds in which the check or its oracle has been wrong. */
 const ONCE_WRONG = [
-  263, 1206, 1263, 1944, 2113, 4040, 11_887, 101_002_186, 104_001_706, 117_032_942, 240_359_442, 273_151_368,
+  263, 1206, 1263, 1944, 2113, 4040, 11_887, 69_283_338, 101_002_186, 104_001_706, 117_032_942, 240_359_442,
+  273_151_368,
 ];
 
 describe('the check of a stream that is being written', () => {
