@@ -32,9 +32,9 @@ const offline = (online: Step): Step => ({
   needs: `${online.needs} root ip unshare`,
 });
 
-const store = (name: string, needs = name, ...skips: string[]): Step =>
+const store = (lane: Step['lane'], name: string, needs = name, ...skips: string[]): Step =>
   offline(
-    system(`store-${name}`, 'a', 'stores', {
+    system(`store-${name}`, lane, 'stores', {
       command: `SEXTON_TEST_S3_OBJECTS=3000 tsx test/system/stores/main.ts ${name}`,
       needs,
       files: ['test/system/s3', ...VITEST, ...CONTRACTS],
@@ -57,8 +57,10 @@ const worlds = (name: string, flags: string): Step =>
     isRandom: true,
     files: ['test/sim/main.ts', 'test/sim/worker.ts'],
   });
-const WORLDS = { gateway: 20, protections: 20, scenes: 60, disks: 50, relay: 50, buckets: 45, watchers: 20 };
+const COSTLY_WORLDS = { gateway: 20, protections: 20, history: 20, throwaway: 20, watchers: 20 };
+const WORLDS = { ...COSTLY_WORLDS, scenes: 60, disks: 50, relay: 50, buckets: 45 };
 
+const FIRST_PAGES = ['README.md', 'docs/getting-started.md', 'docs/client.md'];
 const BENCH = { needs: 'go git-history', files: ['test/bench', ...PROGRAM] };
 const UPGRADE = { seesVersion: true, needs: 'git-history', files: ['test/system/upgrade', ...PROGRAM] };
 const RUNBOOKS = {
@@ -73,18 +75,8 @@ export const STEPS: readonly Step[] = [
   step('fleet', 'alone', 'tsx test/bench/main.ts sessions-rolling --rounds 1', BENCH),
 
   // Each of the lanes `a` and `b` needs about one core. With a third, the stores would miss their time limits.
-  ...['minio', 'versitygw', 'garage', 'rclone', 's3proxy'].map((name) => store(name)),
-  store('seaweedfs', 'weed'),
-  store('azurite', 'azurite-blob', 'guardS3 is only for S3'),
-  store('ceph', 'radosgw radosgw-admin ceph ceph-authtool ceph-mon ceph-osd monmaptool'),
-  offline(system('policy', 'a', 'policy', { needs: 'minio' })),
-  offline(
-    system('s3-contract', 'a', 'stores/contract', {
-      needs: 'minio',
-      files: [...VITEST, ...CONTRACTS],
-      maySkip: /\D4 skipped/,
-    }),
-  ),
+  ...['minio', 'versitygw', 'garage', 'rclone', 's3proxy'].map((name) => store('a', name)),
+  store('a', 'seaweedfs', 'weed'),
   system('shippers', 'a', 'shippers', {
     isRandom: true,
     needs: `${BESIDE_PARSEABLE} ${SHIPPERS}`,
@@ -102,6 +94,16 @@ export const STEPS: readonly Step[] = [
     command: 'npm run test:page',
     needs: 'chromium minio SEXTON_TEST_PARSEABLE',
   }),
+  store('b', 'azurite', 'azurite-blob', 'guardS3 is only for S3'),
+  store('b', 'ceph', 'radosgw radosgw-admin ceph ceph-authtool ceph-mon ceph-osd monmaptool'),
+  offline(system('policy', 'b', 'policy', { needs: 'minio' })),
+  offline(
+    system('s3-contract', 'b', 'stores/contract', {
+      needs: 'minio',
+      files: [...VITEST, ...CONTRACTS],
+      maySkip: /\D4 skipped/,
+    }),
+  ),
 
   parseable('parseable-3', 'SEXTON_TEST_PARSEABLE'),
   parseable('parseable-2', 'SEXTON_TEST_PARSEABLE_2'),
@@ -115,16 +117,7 @@ export const STEPS: readonly Step[] = [
   step('readme', 'last', 'test/system/readme/run.sh', {
     seesVersion: true,
     needs: `${BESIDE_PARSEABLE} grpcurl curl mount`,
-    files: [
-      'test/system/readme',
-      'README.md',
-      'docs/getting-started.md',
-      'docs/client.md',
-      '.gitignore',
-      'src',
-      'deploy',
-      'docs/example',
-    ],
+    files: ['test/system/readme', ...FIRST_PAGES, '.gitignore', 'src', 'deploy', 'docs/example'],
   }),
   system('hosts', 'last', 'hosts', {
     seesVersion: true,
