@@ -59,6 +59,7 @@ const WORDINGS: Readonly<Record<NoticeKind, Wording>> = {
 export interface Present {
   readonly recordOf: RecentChanges['recordOf'];
   readonly isNameActive: RecentChanges['isNameActive'];
+  readonly areAllPurgesPaused: boolean;
   /** The digest has notices that an earlier leader may have posted. */
   readonly mayRepeat: boolean;
   /** Undefined: no scan has measured the stream. */
@@ -124,7 +125,7 @@ function undoOf({ count, sinceMs, latest }: Share, { recordOf }: Present): reado
 function linesOf(
   kind: NoticeKind,
   change: Change,
-  { recordOf, isNameActive, willFree }: Present,
+  { recordOf, isNameActive, areAllPurgesPaused, willFree }: Present,
 ): readonly string[] {
   const { stream, reason, policy, timeMs, tombstoneRevision } = change;
   const person = wordsOf(personOf(change));
@@ -142,14 +143,22 @@ function linesOf(
   if (record.state !== 'DELETED') return [`${line}. It can no longer be undeleted`];
   const isNameInUse = isNameActive(record);
   const obstacle = isNameInUse ? 'Its name is in use again, so an undelete is refused. ' : '';
-  const outlook = `${line}. ${obstacle}${outlookOf(record)}`;
+  const outlook = `${line}. ${obstacle}${outlookOf(record, areAllPurgesPaused)}`;
   if (isNameInUse && record.hold !== undefined) return [outlook];
   return [`${outlook}. To keep it:`, `  ${inertCommand(keepCommand(stream, isNameInUse))}`];
 }
 
-function outlookOf({ hold, awaitsApproval, purge, purgeAfterMs = 0 }: StreamRecord): string {
+function outlookOf(
+  { hold, awaitsApproval, purge, purgeAfterMs = 0 }: StreamRecord,
+  areAllPurgesPaused: boolean,
+): string {
   if (hold !== undefined) return 'A hold stops its purge';
-  const condition = awaitsApproval ? ', if an admin approves' : purge.paused ? ', if its pause ends' : '';
+  const conditions = [
+    awaitsApproval && 'an admin approves',
+    purge.paused && 'its pause ends',
+    areAllPurgesPaused && 'the pause of all purges ends',
+  ].filter((text) => text !== false);
+  const condition = conditions.length === 0 ? '' : `, if ${conditions.join(' and ')}`;
   return `Its purge is due at ${timeText(purgeAfterMs)}${condition}`;
 }
 

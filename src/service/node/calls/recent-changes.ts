@@ -34,6 +34,7 @@ export interface Change extends StoredDecision {
 /** Everything belongs to one revision. */
 export interface RecentChanges {
   readonly revision: Revision;
+  readonly areAllPurgesPaused: boolean;
   /** The decisions after a revision that were made at `sinceMs` or later. */
   after(revision: Revision, sinceMs: number): AsyncIterable<Change>;
   /** The deletes whose reminder falls after `afterMs`, and not after `untilMs`. */
@@ -52,6 +53,7 @@ export function recentChangesIn(source: Source): RecentChanges {
   const { view } = source;
   return {
     revision: asRevision(view.appliedIndex),
+    areAllPurgesPaused: readSummary(view).purgesPaused,
     after: (revision, sinceMs) => changesAfter(source, revision, sinceMs),
     reminders: (afterMs, untilMs) => remindersBetween(view, afterMs, untilMs),
     recordOf: (incarnation) => readStreamByIncarnation(view, incarnation),

@@ -122,6 +122,14 @@ describe('notices', () => {
     ]);
   });
 
+  it('say that the date of a purge depends on the pause of all purges', async () => {
+    const { apply, remove, messages } = start();
+    apply({ kind: 'setPurgePaused', tenant: '', name: undefined, incarnation: undefined, paused: true });
+    remove('app');
+    const [message] = await messages(2 * MINUTE_MS);
+    expect(message?.text).toContain(', if the pause of all purges ends. To keep it:');
+  });
+
   it('announce an undelete, a release, an ended grace period and a policy, but no create, hold or purge', async () => {
     const { apply, remove, during } = start();
     remove('web');
