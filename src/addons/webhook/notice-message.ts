@@ -154,7 +154,7 @@ function outlookOf(
 ): string {
   if (hold !== undefined) return 'A hold stops its purge';
   const conditions = [
-    awaitsApproval && 'an admin approves',
+    awaitsApproval === true && 'an admin approves',
     purge.paused && 'its pause ends',
     areAllPurgesPaused && 'the pause of all purges ends',
   ].filter((text) => text !== false);
