@@ -27,6 +27,8 @@ export interface NewsItem extends Pick<Fault, 'kind' | 'memberId' | 'causes'> {
   readonly state: 'raised' | 'lasting' | 'ended';
   /** It comes and goes, and may be absent at this moment. */
   readonly recurs?: boolean;
+  /** Since it was last seen. 0: it is there now. */
+  readonly absentMs?: number;
   /** No earlier message had it. */
   readonly isUnposted?: boolean;
 }
@@ -69,7 +71,7 @@ export class AlarmNews {
     const hasRaised = known.some(({ stage }) => stage === 'due');
     const items = known
       .filter(({ stage, lastedMs = 0 }) => stage !== 'waiting' || (hasRaised && lastedMs >= JOINS_AFTER_MS))
-      .map(({ kind, memberId, causes, stage, endsAtMs, recurs, postedSubjects }): NewsItem => {
+      .map(({ kind, memberId, causes, stage, endsAtMs, recurs, seenMs, postedSubjects }): NewsItem => {
         const state = nowMs >= endsAtMs ? 'ended' : stage === 'posted' ? 'lasting' : 'raised';
         return {
           kind,
@@ -77,6 +79,7 @@ export class AlarmNews {
           causes,
           state,
           recurs,
+          absentMs: nowMs - seenMs,
           isUnposted: stage !== 'posted' && postedSubjects.size === 0,
         };
       });

@@ -27,7 +27,7 @@ export interface Share {
 export interface Notices {
   readonly kind: NoticeKind;
   readonly count: number;
-  /** The latest ones, because a new leader repeats earlier ones that are known already. */
+  /** The latest ones of each person, because a new leader repeats earlier ones that are known already. */
   readonly named: readonly Change[];
   /** For the first persons. '' = access control is off. */
   readonly shares: ReadonlyMap<string, Share>;
@@ -52,5 +52,12 @@ export function withNotice(digest: Digest, kind: NoticeKind, change: Change): Di
   const all = [...named, change];
   // Deletes whose events are dropped arrive in the order of their deadlines.
   if (kind === 'DELETE') all.sort((a, b) => a.timeMs - b.timeMs);
-  return new Map(digest).set(kind, { kind, count: count + 1, named: all.slice(-NAMED_MAX), shares });
+  return new Map(digest).set(kind, { kind, count: count + 1, named: withinLimit(all), shares });
+}
+
+/** Drops the oldest notice of the person who has the most, so that a script's thousand deletes do not hide somebody's single one. */
+function withinLimit(named: readonly Change[]): readonly Change[] {
+  if (named.length <= NAMED_MAX) return named;
+  const [most] = [...Map.groupBy(named, personOf).values()].sort((a, b) => b.length - a.length);
+  return named.filter((change) => change !== most?.[0]);
 }

@@ -5,6 +5,7 @@
 import { type AlarmSeverity, worstFirst } from '../../shared/vocabulary/alarm-table.js';
 import { counted, cutMessage, printable } from '../../shared/text.js';
 import { RECURRENCES_TEXT } from '../../shared/recurrences.js';
+import { exactDuration, SECOND_MS } from '../../shared/time-units.js';
 import type { NewsItem } from './alarm-news.js';
 import { codeBlock, fitted, heading, inertMessage } from './chat-text.js';
 import { describeFault } from './faults.js';
@@ -96,6 +97,7 @@ function paragraphOf({
   memberId,
   causes,
   recurs = false,
+  absentMs = 0,
   isUnposted = false,
 }: NewsItem): string {
   const { severity, title, advice, next } = describeFault(kind);
@@ -112,6 +114,7 @@ function paragraphOf({
   const label = `${severity.toUpperCase()}${state === 'lasting' ? ', still' : ''}`;
   const notes = [
     recurs && `It has happened ${RECURRENCES_TEXT}, so all may look well in between.`,
+    absentMs >= SECOND_MS && `It was last seen ${exactDuration(absentMs - (absentMs % SECOND_MS))} ago.`,
     causes.some((cause) => inertMessage(cause) !== printable(cause)) &&
       'Some signs were replaced above. `sexton status` has the original.',
   ].filter((note) => note !== false);

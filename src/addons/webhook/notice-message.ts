@@ -110,16 +110,18 @@ function blockOf({ kind, count, named, shares }: Notices, present: Present): str
 }
 
 /** Empty for a single delete, and if even the latest one is past its point of no return. */
-function undoOf({ count, sinceMs, latest }: Share, { recordOf }: Present): readonly string[] {
+function undoOf({ count, sinceMs, latest }: Share, { recordOf, mayRepeat }: Present): readonly string[] {
   const state = latest.stream && recordOf(latest.stream.incarnation)?.state;
   if (count === 1 || (state !== 'DELETED' && state !== 'ACTIVE')) return [];
   // Beside Parseable, the principal is the gateway, and only the note names the person.
   const deleter = notedUserOf({ deleteNote: latest.note }) || (latest.by ?? '');
   const command = `sexton stream undelete --deleted-by=${shellWord(deleter)} --since ${new Date(sinceMs).toISOString()}`;
   const whose = wordsOf(deleter) || 'unknown callers';
-  return [
-    `To undo every delete by ${whose} since ${timeText(sinceMs)} (--dry-run shows them):\n  ${inertCommand(command)}`,
-  ];
+  const which = `every delete by ${whose} since ${timeText(sinceMs)}`;
+  // Repeated notices reach back an hour, to deletes that were meant.
+  return mayRepeat
+    ? [`To list ${which} (without --dry-run, it undoes them):\n  ${inertCommand(`${command} --dry-run`)}`]
+    : [`To undo ${which} (--dry-run shows them):\n  ${inertCommand(command)}`];
 }
 
 function linesOf(

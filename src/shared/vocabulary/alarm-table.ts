@@ -170,7 +170,7 @@ export const ALARMS = {
   RESTART_LOOP: {
     severity: 'warning',
     title: 'A member or a gateway keeps restarting.',
-    next: 'sexton doctor',
+    next: 'sexton status --verbose',
     mayNameStreams: true,
   },
   FREQUENT_ELECTIONS: {

@@ -163,7 +163,7 @@ describe('notices', () => {
     for (let at = 0; at < 1_000; at++) remove(`s${at}`, WEEK_MS, at < 990 ? 'script' : 'ann');
     const all = await messages(5 * MINUTE_MS);
     expect(all).toMatchObject([
-      { notices: [{ count: 1_000, streams: ['s995', 's996', 's997', 's998', 's999'] }] },
+      { notices: [{ count: 1_000, streams: ['s988', 's989', 's997', 's998', 's999'] }] },
     ]);
     expect(all[0]?.text.split('\n').slice(-7)).toEqual([
       'and 995 more. In all: 990 by script, 10 by ann',
@@ -174,6 +174,15 @@ describe('notices', () => {
       '```',
       'List: `sexton stream list --state deleted`',
     ]);
+  });
+
+  it("name one person's delete beside the many of another", async () => {
+    const { remove, messages } = start();
+    remove('web', WEEK_MS, 'bob');
+    for (let at = 0; at < 120; at++) remove(`s${at}`, WEEK_MS, 'carol');
+    expect((await messages(MINUTE_MS))[0]?.text).toContain(
+      '\n  sexton stream undelete web --incarnation 2\n',
+    );
   });
 
   it("undo the deletes of one of Parseable's users, and not all of the gateway", async () => {
@@ -201,7 +210,7 @@ describe('notices', () => {
     first.abort();
     elect(2);
     expect((await messages(5 * MINUTE_MS))[0]?.text).toMatch(
-      /may be repeated[^]*\nprecious: deleted by ann at 2023-11-14T22:18:20Z/,
+      /may be repeated[^]*\nprecious: deleted by ann at 2023-11-14T22:18:20Z[^]*--since \S+ --dry-run\n/,
     );
     remove('later');
     expect((await messages(5 * MINUTE_MS))[0]?.text).toMatch(/: 1 stream deleted\n\n```\nlater: /);

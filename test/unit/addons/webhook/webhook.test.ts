@@ -203,6 +203,17 @@ describe('a fault that comes and goes', () => {
     expect(await during(15 * MINUTE_MS, leading())).toEqual(['ended GATEWAY_GONE']);
   });
 
+  it('says when it was last seen, if it is absent at the time of the post', async () => {
+    const { during, texts } = start();
+    const posted: string[] = [];
+    for (let round = 0; round < 10; round++) {
+      await during(10 * SECOND_MS, down(2));
+      await during(MINUTE_MS, leading());
+      posted.push(texts());
+    }
+    expect(posted.join()).toMatch(/It was last seen \d+s ago/);
+  });
+
   it('is posted once beside a subject that lasts', async () => {
     const { during, repeat } = start();
     const blocked = (...subjects: number[]) => leading({ ...alarm('PURGE_BLOCKED'), subjects });
