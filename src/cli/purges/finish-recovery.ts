@@ -118,7 +118,8 @@ function fateOf(stream: Stream): string {
   if (stream.purge?.waitsFor.length === 0) return 'it MAY BE DUE AT ONCE';
   const grace = graceWaitOf(stream);
   const waits = waitsOf(stream).filter((wait) => wait !== grace && wait.kind !== 'RECOVERY');
-  const due = grace === undefined ? 'DUE AT ONCE' : `due at ${time(grace.endTimeMs)}`;
+  const overdue = stream.state === 'PURGING' ? 'its purge has begun, and CONTINUES AT ONCE' : 'DUE AT ONCE';
+  const due = grace === undefined ? overdue : `due at ${time(grace.endTimeMs)}`;
   const fate = waits.some(({ needsDecision }) => needsDecision) ? 'kept until a person decides' : due;
   return [fate, ...waits.map(({ message }) => message)].join('; ');
 }

@@ -5,6 +5,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { type Clearance, clearPass, type Denial } from '../../../service/gate/destruction-gate.js';
+import { ignoreReasons } from '../../../shared/errors.js';
 import type { Logger } from '../../../shared/logger.js';
 import { HttpFailure, type HttpAnswer } from '../http-call.js';
 import { nameOf, prefixOf, type StreamKey } from '../stream-key.js';
@@ -64,7 +65,10 @@ async function askGate(
   const { sessionId } = link;
   const prefix = prefixOf(stream);
   const question = { ...stream, prefix, as: 'ACTIVE', unlessThrowaway: true } as const;
-  const ask = async (): Promise<boolean> => (await client.adoptStream(question, { signal })).throwaway;
+  // A hold may have adopted the stream meanwhile.
+  const ask = async (): Promise<boolean> =>
+    (await client.adoptStream(question, { signal }).catch(ignoreReasons('STREAM_EXISTS')))?.throwaway ===
+    true;
   // The list of purges makes the leader check for a rollback. An answer from only before it, or only after it, could be unchecked.
   const wasThrowaway = await ask();
   const { summary } = await client.listPurgesPage({ ...stream, pageSize: 1 }, { signal });

@@ -15,6 +15,9 @@ import { answerWith, write } from '../streams/write.js';
 import { fromHoldStream } from './messages.js';
 
 const REPORTED_MAX = 1_000;
+/** The catalog cannot know whether Parseable has erased the stream and created it again before the call. */
+const ADOPTED_NOTE =
+  'this was a throwaway stream. The hold protects the events that it has now, and brings back none that an earlier delete has erased';
 
 export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
   const { streams, leader } = deps;
@@ -29,7 +32,7 @@ export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
       const stream = await write(streams, hold, call).catch((error: unknown) => {
         throw adopted === 'empty' ? withErasure(error, hold.command) : error;
       });
-      const answer = { ...answerWith(stream), note: '' };
+      const answer = { ...answerWith(stream), note: typeof adopted === 'object' ? ADOPTED_NOTE : '' };
       if (stream === undefined || hold.validateOnly || stream.state === 'PURGING') return answer;
       const folder = await exposedFolder(deps, stream.prefix, call);
       if (folder === undefined) return answer;

@@ -97,7 +97,10 @@ it('stream hold adopts a throwaway stream, but no other', async () => {
   for (const name of ['test-a', 'web']) create(name);
   expect(await sexton('stream hold test-a --reason=case --validate-only')).toMatchObject({ status: 0 });
   expect((await sexton('stream list')).stdout).not.toContain('test-a');
-  expect(await sexton('stream hold test-a --reason=case')).toMatchObject({ status: 0 });
+  expect(await sexton('stream hold test-a --reason=case')).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('brings back none that an earlier delete has erased'),
+  });
   expect((await sexton('stream delete test-a')).stderr).toContain('STREAM_HELD');
   for (const name of ['web', 'test-missing'])
     expect((await sexton(`stream hold ${name} --reason=case`)).stderr).toContain('STREAM_NOT_FOUND');

@@ -57,7 +57,7 @@ describe('a throwaway stream', () => {
 
   it.each([
     ['NO_LEADER', 503],
-    ['STREAM_EXISTS', 409],
+    ['STREAM_EXISTS', 503],
   ] as const)('stays if the catalog answers the last question with %s', async (reason, status) => {
     const { node, at, send, exists } = await world();
     node.create('test-a');
