@@ -113,7 +113,7 @@ function noneText({ location, backups }: Listing): string {
   const check = `${location} has no intact backup. Check that these are the members' settings, and that any volume is mounted`;
   return backups.length === 0
     ? check
-    : `${check}. No file is chosen, because a scheduled backup may be newer. Only if those are lost, repeat this command with --backup-to off`;
+    : `${check}. No file is chosen, because a scheduled backup may be newer. Only if those are lost, give --backup-to off to 'sexton backup list'`;
 }
 
 function listingText({ location, backups, failed, restore }: Listing): string {

@@ -2,7 +2,7 @@
 import { firstIndexAfterRestore } from '../../../service/catalog/cluster/after-restore.js';
 import { refusal } from '../failure.js';
 import { addressOf } from '../host.js';
-import { listedMembers } from '../member-env.js';
+import { BUCKET_REPLACES, listedMembers } from '../member-env.js';
 import { generationOf, nextName } from '../names.js';
 import { isRestoreUnfinished, newestClusterId } from './members.js';
 import { planApply, planForSilence, withFiles } from './plan-apply.js';
@@ -49,6 +49,7 @@ export function planRestore(facts: Facts, wanted: Wanted, backup: string | undef
         host: name,
         owners: expectedOwners(facts),
         needsStore: true,
+        needsMarker: !wanted.chosenFor(name)[BUCKET_REPLACES],
       })),
       // A mistyped name must not stop a cluster.
       ...hosts

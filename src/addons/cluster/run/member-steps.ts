@@ -51,8 +51,9 @@ export async function check(
     );
   if (needsMarker === true && owner === undefined)
     throw new ClusterFailure(
-      `${host}: these settings name a bucket without this cluster's marker, so no member was restarted. Check SEXTON_OBJECT_STORE in settings.env. ` +
-        `To move the bucket, copy ${OWNERSHIP_MARKER_KEY} with the data. To give up the old one, set ${BUCKET_REPLACES} to the bucket_id in that file`,
+      `${host}: these settings name a bucket without this cluster's marker, so no member was stopped or restarted. Check SEXTON_OBJECT_STORE in settings.env. ` +
+        `To move the bucket, copy ${OWNERSHIP_MARKER_KEY} with the data. To give up the old one, set ${BUCKET_REPLACES} to the bucket_id in that file. ` +
+        "If the file is lost, set it to 'unknown' first, and then to the id that 'sexton status' shows",
     );
   return result;
 }

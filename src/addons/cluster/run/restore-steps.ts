@@ -213,7 +213,7 @@ function choice(
         ({ name, clusterId, lastChangeTimeMs }) =>
           `  ${shellWord(localName(name))}: cluster ${clusterId}, last changed at ${new Date(lastChangeTimeMs).toISOString()}`,
       ),
-      'Check SEXTON_BACKUP_TO in settings.env. If it is right, name a backup',
+      'Check SEXTON_OBJECT_STORE and SEXTON_BACKUP_TO in settings.env. If they are right, name a backup',
     ].join('\n'),
     { next: 'sexton cluster restore --backup BACKUP' },
   );

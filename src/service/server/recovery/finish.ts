@@ -32,6 +32,13 @@ const WRITERS_MAX = 1_000;
 const INCOMPLETE_AUDIT = 'incomplete-audit';
 const UNREAD_BACKUPS = 'unread-backups';
 
+/** The audit of a mistyped bucket finds nothing, and would pass. */
+const OTHER_BUCKET: Objection = {
+  name: INCOMPLETE_AUDIT,
+  message:
+    "the bucket lacks this cluster's marker, so the streams that the catalog has lost may be in another one. 'sexton status' says what to check",
+};
+
 const WHOLE_BUCKET = { prefix: '', minimumAgeMs: 0, includeUsage: false, resumeToken: undefined };
 
 type FinishDeps = Pick<NodeApi, 'purges' | 'sessions' | 'cluster'> & Pick<WriterDeps, 'backups' | 'leader'>;
@@ -91,7 +98,9 @@ async function finishRecovery(
   for (const { name = UNREAD_BACKUPS, message } of missing?.doubts ?? [])
     if (name !== UNREAD_BACKUPS || doubts.every((each) => each.name !== undefined)) object({ name, message });
   for (const protection of missing?.protections ?? []) object(protectionBlocker(protection));
-  for (const memberId of await absentMembers(deps, call)) object(memberObjection(memberId));
+  const { members, alarms } = await statusOfLeader(deps, call);
+  for (const memberId of absentMembers(members)) object(memberObjection(memberId));
+  if (alarms.some(({ kind }) => kind === 'ALARM_KIND_FOREIGN_MARKER')) object(OTHER_BUCKET);
   await audits.limited('audits', () => findUnknownStreams(audits, object, call.signal));
   for (const each of await suspensionObjections(audits.deps, call.signal)) object(each);
   for await (const stream of pendingDeletes(audits, call.signal)) {
@@ -110,14 +119,12 @@ async function finishRecovery(
   return { ...answer, outdated: false, finished: true };
 }
 
+function statusOfLeader(deps: FinishDeps, call: CallScope): Promise<ResponseOf<'GetLeaderStatus'>> {
+  return deps.leader.call(SERVED_METHODS.GetLeaderStatus, {}, call, () => leaderStatus(deps));
+}
+
 /** A member that has found lost entries has exited. One that is away for another reason has not compared its log yet. */
-async function absentMembers(deps: FinishDeps, call: CallScope): Promise<readonly number[]> {
-  const { members } = await deps.leader.call<ResponseOf<'GetLeaderStatus'>>(
-    SERVED_METHODS.GetLeaderStatus,
-    {},
-    call,
-    () => leaderStatus(deps),
-  );
+function absentMembers(members: ResponseOf<'GetLeaderStatus'>['members']): readonly number[] {
   // A new leader takes every member for reachable at first.
   return members.flatMap(({ member, reachable, matchIndex }) =>
     member && (!reachable || matchIndex === 0) ? [member.memberId] : [],

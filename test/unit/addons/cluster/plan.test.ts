@@ -549,6 +549,18 @@ describe('restore', () => {
     expect(steps.find(({ kind }) => kind === 'check')).toMatchObject({ owners: ['logs-1'] });
   });
 
+  it.each([
+    [{}, true],
+    [{ SEXTON_BUCKET_REPLACES: 'unknown' }, false],
+  ])(
+    'demands the marker before it stops a member, unless the bucket is given up: %o',
+    (settings, needsMarker) => {
+      const world = changed((w) => (w.wipe('b', 'c').wanted.chosenFor = () => ({ ...CHOSEN, ...settings })));
+      const { steps } = planRestore(world.facts, world.wanted, undefined);
+      expect(steps.find(({ kind }) => kind === 'check' || kind === 'stop')).toMatchObject({ needsMarker });
+    },
+  );
+
   it('takes the bucket from its owner, under a name and with revisions that no cluster has used', () => {
     const { facts, wanted } = changed((w) => (w.host('a').directories = [restored('logs-3', 1)]));
     const chosen = { clusterId: 'logs-1', revision: 70 };

@@ -113,7 +113,7 @@ it.each([
   expect(await listed(args)).toMatchObject({ status: 1, chosen: [], backups: [{ name: file }] });
   const { stdout, stderr } = await run(['backup', 'list', ...args]);
   expect(stdout).not.toContain('Restore');
-  expect(stderr).toContain('repeat this command with --backup-to off');
+  expect(stderr).toContain("give --backup-to off to 'sexton backup list'");
   expect(await listed([...args, '--backup-to', 'off'])).toMatchObject({ status: 0, chosen: [file] });
 });
 

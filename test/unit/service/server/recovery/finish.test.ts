@@ -40,6 +40,17 @@ async function recovering(protections: readonly MissingProtection[]) {
   return { ...cluster, missingProtections };
 }
 
+it("a bucket without the cluster's marker is a blocker, and another alarm is not", async () => {
+  const { node, call } = await recovering([]);
+  const blockersWith = async (kind: 'FOREIGN_MARKER' | 'DISK_SLOW') => {
+    node.cluster.alarms = [{ kind, memberId: undefined, message: 'as ordered', raisedMs: undefined }];
+    const { objections } = await call('ann', FINISH, { validateOnly: true });
+    return objections.map(({ name }) => name);
+  };
+  expect(await blockersWith('FOREIGN_MARKER')).toContain('incomplete-audit');
+  expect(await blockersWith('DISK_SLOW')).not.toContain('incomplete-audit');
+});
+
 it('10,000 holds with the longest reasons need one search, although no message could have them all', async () => {
   const reason = "'".repeat(1_024);
   const { leader, bearer, missingProtections } = await recovering(lostHolds(10_000, reason));
