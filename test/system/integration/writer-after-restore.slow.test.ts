@@ -73,7 +73,8 @@ it('gets a session in the restored cluster, but neither in an unrelated one nor 
   await next.cluster.kill();
   old.cluster.start();
   await expect.poll(() => old.client.leaderStatus()).toMatchObject({ purges: { pauseReason: 'RESTORED' } });
-  await old.client.resumePurges('cluster');
-  await expect(open()).rejects.toThrow('does not own its bucket');
+  await expect(old.client.resumePurges('cluster')).rejects.toMatchObject(REPLACED);
+  await expect(old.client.guards.hold({ name: 'web', reason: 'too late' })).rejects.toMatchObject(REPLACED);
+  await expect(open(3_000)).rejects.toMatchObject({ reason: 'SESSION_NOT_READY' });
   expect(writer.clusterUid).toBe(next.client.clusterUid);
 });
