@@ -59,7 +59,7 @@ export function erasedError(stream: StreamRecord, erasure: Erasure): SextonError
   if (erasure === 'CREATED_AGAIN') return new SextonError('PURGE_STARTED', createdAgainText(stream));
   const message =
     `${standingOf(stream)}, but it is NOT SAFE: ${SIGNS[erasure]}. Its name is or was throwaway, and a delete may have come first. ` +
-    `Only events that it gets from now on are protected. To destroy the stream with those, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'. Its name is then free after the purge, which 'sexton purge now' starts early`;
+    `Only events that it gets from now on are protected. To destroy the stream with those, release any hold, and run 'sexton stream delete ${streamWord(stream)} --incarnation ${stream.incarnation}'. Its name is then free after the purge, which 'sexton purge now ${streamWord(stream)}' starts early`;
   return new SextonError('PURGE_STARTED', message);
 }
 
