@@ -47,8 +47,7 @@ type UndeleteFlags = ClientFlags<typeof UNDELETE_FLAGS>;
 
 export const undeleteCommand = clientCommand({
   name: 'undelete [stream]',
-  description:
-    'restore a deleted stream, or all that a principal deleted; possible until the purge begins',
+  description: 'restore a deleted stream, or all that a principal deleted; possible until the purge begins',
   flags: UNDELETE_FLAGS,
   help: HELP,
   validate: (command, _flags, name: string | undefined) =>
