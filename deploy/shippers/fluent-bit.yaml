@@ -5,6 +5,9 @@
 # The lines and sections with a comment protect your events, so add those to a configuration that you already have.
 # Give each stream its own output.
 #
+# While one stream is refused, all streams stop once about 16,000 chunks wait: after 4.5 hours at one chunk a second. Run a
+# separate Fluent Bit for the streams that must not wait.
+#
 # Do not use the output named opentelemetry. It sends protobuf, and drops what Parseable refuses: beside 3.2.10, a whole
 # request for one byte that is not UTF-8, and beside the open-source 2.9.5, every request. For OTLP, use the Collector.
 # If you change from that output to this one, choose a new stream, because a stream that has had OTLP refuses these events.

@@ -23,7 +23,17 @@ A held stream can neither be deleted nor get a retention.
 Run 'sexton parseable sync' as well, and make sure that deletes can reach the nodes only through the gateway.
 
 While the catalog does not answer, the gateway refuses creates and deletes. It still forwards events, except for streams
-that it knows to be deleted.
+that it knows to be deleted. With --unknown-streams refuse, it forwards only those of streams that it knows to be ACTIVE.
+If you set --stale-after at all, it refuses all events instead, and is not ready.
+
+If no node can be reached, a connection breaks or a node times out, events get 503, because that is the only status after
+which all shippers retry by default. Other requests get 503, 502 and 504 in those three cases, with the reason
+NODE_UNREACHABLE or NODE_TIMEOUT. If a saturated link causes that, raise --connect-timeout to 10s; the gateway then notices
+a hanging node later.
+
+A node's own errors are passed on. A node answers 500 if its P_STAGING_DIR is full, and also for some bad events, whose
+retry would stall their stream for ever. An ingest node of Parseable 3 answers 503 for a single stream if it cannot agree
+with the query node on a new column for three minutes.
 
 Several gateways can run at the same time, each with its own session.
 

@@ -50,6 +50,14 @@ With --discover, the helper finds the nodes itself, and only the gateway uses --
 
 Without SEXTON_ACCESS_FILE, it makes an access file and tokens in --data-dir, which only its own user and root can read.
 Their commands find the token if --data-dir is ${SERVICE_DIRECTORY}, ./${DEFAULT_DIRECTORY} or SEXTON_DATA_DIR.
+To let another person in, create a token, and give --entry-to the access.json of that directory. To replace all tokens,
+remove access.json and restart. After the first start you may move all tokens but parseable.token off the machine, and name
+them in --token-file. The member has no TLS, so after its crash another user of the machine could listen at its
+port and receive the tokens of your commands.
+
+In an env file, put a password with a backslash, a ' #' or outer spaces in single quotes. 'docker run' keeps those quotes,
+so it needs an env file of its own. An unreadable env file, a malformed address or a wrong setting of the gateway ends the
+whole command with status 3; --dry-run finds these.
 
 The systemd unit keeps the catalog in /var/lib/sexton-parseable. With that --data-dir, a trial can later become the service.
 

@@ -27,14 +27,21 @@ stay DELETED, and 'sexton status' shows both locations. If they are two names of
 At every --compare-every interval it compares the catalog with the streams that a query node or a standalone node lists.
 It adopts streams that were created only in Parseable. Streams that were deleted through Parseable's own API are shown as
 missing. With --follow-deletes they are also deleted in the catalog, and can be undeleted for the server's grace period.
+A missing stream also starts a scan, if the helper's token has no limits and scans are not off. Each comparison costs the query
+node one request to the bucket for each stream, so raise --compare-every if you have thousands. If the cluster runs with
+--reborn-streams alarm, set --adopt-new off.
 
 It suspends the retention of a held stream, and restores it after the last release. At the first delete, it gives Parseable's
 stream pstats a retention if that has none, because pstats keeps values of the events.
 
 Let a supervisor restart it. If two instances run, the one that started last works, and the other stands by.
+The other takes over after 20 s of silence.
 
 Credentials: P_USERNAME and P_PASSWORD in the environment, or as lines NAME=value in --credentials-file. The file may be
-replaced while the helper runs. The user needs Parseable's privilege admin; editor is enough without --discover.
+replaced while the helper runs. The user needs Parseable's privilege admin; editor is enough without --discover,
+but the helper then cannot notice that more nodes run than you have named.
+
+A proxy in front of a node must not replace error pages, because the helper believes only Parseable's own 404.
 
 Examples:
   sexton parseable sync --ingest-node ingest-1:8000,ingest-2:8000 --query-node query-1:8000
