@@ -117,7 +117,7 @@ parseable:
 memberIds: {}
 
 # The chart refuses an upgrade that would stop a second member while one is down. The refusal names the number to set here.
-# It counts only for that revision of the release.
+# It counts only for that revision of the release. Tools that use `helm template`, such as Argo CD, skip the check.
 allowOutageInRevision: 0
 
 # The user may be any but root. On OpenShift, set runAsUser, runAsGroup and fsGroup to null: the platform chooses them.
@@ -159,6 +159,7 @@ serviceMonitor:
   labels: {}
   # With accessSecret: an existing Secret whose key `token` has the token of a reader.
   tokenSecret: ''
+# The alerts. Without them, none can fire.
 prometheusRule:
   enabled: false
   labels: {}

@@ -35,9 +35,29 @@ export const auditCommand = clientCommand({
     'list objects in the bucket that no stream owns; changes nothing; exit status 1 if not complete',
   effect: 'reads',
   flags: AUDIT_FLAGS,
-  help:
-    '\nExamples:\n  sexton audit\n  sexton audit -o json --resume audit.state >> findings.jsonl' +
-    '\n\nA resumed audit repeats at most the findings since the last save. JSON output has one line for each finding.',
+  help: `
+Findings:
+  PURGED_PREFIX       objects below the prefix of a purged stream
+  RESIDUE             a folder with Parseable's files, but without a stream.json
+  UNFINISHED_UPLOAD   a multipart upload that was never finished
+  LATE_OBJECTS        a deleted stream has objects from after its delete; the last look decides whether they stop its purge
+  UNKNOWN_STREAM      a stream that is not in the catalog, for example after a restore; 'sexton adopt --all' adds it
+  GONE_NODE_METADATA  metadata of former Parseable nodes; keep it, because queries need it
+  MISSING_METADATA    an ACTIVE Parseable stream without a stream.json; if it still has data, check it before you delete it
+  FOREIGN             a folder without a known kind of log data, which is not counted
+  USAGE               the size of a stream; it appears only with --include-usage, as do Parseable's own streams
+
+The first three kinds are leftovers once they are older than --minimum-age, or at once below the prefix of a PURGED stream.
+A folder that is still being written can therefore have two findings. Stop that writer, and adopt the folder when all its data is old enough.
+The folder of a purged stream appears as FOREIGN once its receipt has expired, or is not among the newest 200,000. If nobody needs it,
+adopt it by name with --prefix, --as deleted and --force.
+Dot folders and objects at the root of the bucket are never reported, because no stream can own them.
+
+Examples:
+  sexton audit
+  sexton audit -o json --resume audit.state >> findings.jsonl
+
+A resumed audit repeats at most the findings since the last save. JSON output has one line for each finding.`,
   run,
 });
 

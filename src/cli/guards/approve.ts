@@ -20,7 +20,7 @@ import {
 import { counted } from '../terminal/format.js';
 
 const HELP = `
-With access control, the admin who approves must not be the one who deleted. An approval never shortens a grace period.
+With access control, the admin who approves must not be the one who deleted. An approval applies to one delete, and never shortens a grace period.
 With --yes, --deleted-by means only the principal, because a deleter can note any user.
 
 Examples:

@@ -21,6 +21,7 @@ const ADOPTIONS_TIMEOUT_MS = 10 * MINUTE_MS;
 
 const SET_HELP = `
 A rule that is not named stays as it is. The policy applies to later deletes.
+The minimum grace period also applies to a folder that is adopted as deleted. Receipts can be kept for 1 day to 10 years.
 A throwaway prefix applies only to new streams: the command first adopts the existing ones.
 SEXTON_DEFAULT_GRACE_PERIOD is the setting of a node, and is ignored here.
 

@@ -50,7 +50,12 @@ export const applyCommand = localCommand({
   help: `${EXIT_STATUS_HELP}
 
 It starts a new cluster, sends changed settings, tokens and certificates, adds new hosts, and upgrades. It restarts one member at a
-time, and puts back one that does not return. It never removes a member or its data.
+time, the leader last, and puts back one that does not return. It never removes a member or its data.
+The first start needs every host. Later, while a host is down or has lost its data, the others get tokens and certificates, but no
+running member is restarted, and the command exits with 1.
+
+The hosts get this program with its Node, so a new Node on this machine restarts the members. An archive of --program stays in use,
+also after you have upgraded this program, until you give another one or remove it from program/ in the cluster directory.
 
 Example:
   sexton cluster apply --dry-run`,
@@ -64,6 +69,7 @@ export const replaceCommand = localCommand({
   help: `${EXIT_STATUS_HELP}
 
 The new member gets a new id and a new data directory. The old directory stays.
+With a new host, the old machine may still run, and the command changes HOSTS in settings.env.
 
 Examples:
   sexton cluster replace sexton-3
@@ -95,6 +101,10 @@ export const restoreCommand = localCommand({
 
 It needs every host in HOSTS, so first put new machines there in place of lost ones. It stops all members, and chooses among the
 scheduled backups and the data directories that are left. The old directories stay.
+
+It chooses no backup while the backup location is empty, because a volume that is not mounted looks the same. Name one with --backup.
+If the location is gone for good, first change SEXTON_BACKUP_TO in settings.env.
+To take a healthy cluster back to a backup, first stop the member on every host.
 
 Example:
   sexton cluster restore`,

@@ -17,8 +17,23 @@ It changes no host: 'sexton cluster apply' does that. Each host needs Linux with
 whose sudo asks for no password. The hosts and your clients reach each other by the same names.
 
 The store's credentials come from the variables of this shell, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+It copies no AWS_PROFILE, and no keys that come with an AWS_SESSION_TOKEN.
 
---from takes over a cluster that was set up by hand, or whose directory is lost or stale.
+A cluster has up to 9 hosts, with one member on each, and only on port 7401. A port or a jump host for ssh belongs in ~/.ssh/config.
+These commands manage no helper or gateway, and no host of 'sexton parseable run'.
+
+--from takes over a cluster that was set up by hand, or whose directory is lost or stale. Without ca.key, you can neither renew
+certificates nor prepare a new host. Unless the directory has a valid admin.token, it gets a new one. Each file that changes is kept
+as FILE.before. A unit in /etc/systemd/system keeps your edits: a drop-in sets only its program and its working directory.
+
+The files of the directory:
+  settings.env          HOSTS, the cluster's first NAME, and the variables of the members
+  HOST.env              optional: the variables in which one host differs
+  ca.crt, ca.key        the certificate authority
+  access.json, *.token  the access file, and the first tokens
+  applied.json          what this copy has sent to the hosts, and the ids of revoked tokens
+  members.txt           the hosts that other commands call
+  program/, backups/    the archives for the hosts, and the backups that an upgrade or a restore has saved
 
 Examples:
   sexton cluster init sexton-1 sexton-2 sexton-3 --object-store s3://logs

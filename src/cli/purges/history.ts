@@ -18,6 +18,8 @@ const PAGE_RECEIPTS = 1_000;
 
 const HELP = `
 In the table, a count with >= is a lower bound. JSON and CSV have every field.
+The counts include every version of an object. In rare cases, a count is too high.
+CSV is UTF-8 with a byte order mark. An apostrophe precedes each text that a spreadsheet could mistake for a formula, a number or a date.
 LATE OBJECTS arrived after the purge. By default, Sexton checks for them an hour and a day later.
 
 Examples:

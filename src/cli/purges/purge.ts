@@ -42,10 +42,16 @@ import { hasStoredPause } from './stored-pause.js';
 const LIST_HELP = `
 OBJECTS and BYTES show what a purge has deleted. Before it begins, they show what the last scan found, marked with ~.
 NEXT TRY shows when the purge should take its next step.
+WAITING: the grace period is still running, or the purge waits for approval or for Parseable.
 DRAINING: the delete is final, and the purge waits for the stream's writers. NEXT TRY is the end of that wait.
 A running writer has no such time. After a failed or slow upload, it needs up to its upload deadline, usually 10 minutes.
+QUEUED, RUNNING, VERIFYING: the purge waits for a free slot or its last look, deletes objects, or checks that nothing is left.
+RETRYING: the store throttled, timed out or failed. Sexton tries again by itself.
+BLOCKED: the purge needs your decision, or a repair.
 STOPPED: the purge is due, but nothing is purged at the moment. JSON calls this phase HELD.
-Name a stream to see why its purge waits.
+PAUSED: an operator or an outdated catalog has paused the purge, or the stream has a hold.
+DONE: the stream is PURGED. Sweeps may still follow.
+Name a stream to see why its purge waits. In JSON, that answer is waitsFor.
 
 Examples:
   sexton purge list web

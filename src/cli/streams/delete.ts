@@ -50,7 +50,8 @@ export const deleteCommand = clientCommand({
   flags: DELETE_FLAGS,
   help:
     '\nOn a terminal, the command shows what it will delete and asks for confirmation.' +
-    '\nWithout a terminal, as in a script, it deletes a named stream without asking.\n' +
+    '\nWithout a terminal, as in a script, it deletes a named stream without asking.' +
+    '\nWith --name-prefix, it leaves held streams, and exits with 4 if the cluster has refused any delete.\n' +
     '\nExamples:\n  sexton stream delete web --grace-period 7d\n  sexton stream delete web --grace-period 0s --yes --wait' +
     '\n  sexton stream delete --name-prefix test-',
   validate: (command, _flags, name: string | undefined) =>

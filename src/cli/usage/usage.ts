@@ -70,7 +70,12 @@ export const usageCommand = localCommand({
   effect: 'reads',
   flags: USAGE_FLAGS,
   help: clientHelp(`
-CSV has all streams, unless --limit is given.
+CSV has all streams, unless --limit is given. The states and labels are those that the streams have now.
+A scan reports objects that no stream owns (residue) only when they are a day old. These lines say what else it has left out:
+  not counted         folders without known log data, which 'sexton audit' lists as FOREIGN
+  NOT CHECKED         streams whose verdict is INCOMPLETE
+  not fully compared  streams that were still changing (PARTIAL), or have no metadata to compare with (size only; COUNTED in JSON and CSV)
+  NOT COMPLETE        the scan was incomplete; a stream that no scan could list has no row
 
 Examples:
   sexton usage
