@@ -159,7 +159,7 @@ serviceMonitor:
   labels: {}
   # With accessSecret: an existing Secret whose key `token` has the token of a reader.
   tokenSecret: ''
-# The alerts. Without them, none can fire.
+# The alerting rules. Enable them together with serviceMonitor, or no alert can fire.
 prometheusRule:
   enabled: false
   labels: {}
