@@ -14,6 +14,8 @@ import { NodeCluster } from '../../../../support/node-cluster.js';
 import { create, markDeleted, TestCatalog } from '../../catalog/support/memory-catalog.js';
 
 const WINDOW_MS = 60_000;
+/** Longer than a test may take. */
+const NEVER_MS = 600_000;
 
 function member({ firstStartLevel = undefined as number | undefined, catalog = new TestCatalog() } = {}) {
   const clock = new VirtualClock();
@@ -88,9 +90,11 @@ it('needs no window in a cluster that this program has created', () => {
 
 it('commits the floor before the first call of a new cluster is applied', async () => {
   // Without a tick, only the start of the leader can raise the level.
-  const cluster = await NodeCluster.start(1, { tickMs: 60_000 });
+  const cluster = await NodeCluster.start(1, { tickMs: NEVER_MS });
   onTestFinished(() => cluster.stop());
-  const leader = await cluster.leader();
+  const leader = cluster.node(1);
+  // cluster.leader() would wait until the status shows the level, which takes a tick.
+  await cluster.until(() => leader.cluster.leaderView().catch(() => undefined));
   const call = { requestId: undefined, deadlineMs: 10_000, signal: new AbortController().signal };
   await leader.streams.propose(create('web'), call);
   const { stream } = await leader.streams.propose(markDeleted('web', { note: 'for bob' }), call);
@@ -98,7 +102,7 @@ it('commits the floor before the first call of a new cluster is applied', async 
 });
 
 it('needs no window in a new cluster that was restarted before it agreed on the newest level', async () => {
-  const cluster = await NodeCluster.start(1, { tickMs: 60_000 });
+  const cluster = await NodeCluster.start(1, { tickMs: NEVER_MS });
   onTestFinished(() => cluster.stop());
   const level = async () => (await (await cluster.leader()).cluster.leaderView())?.featureLevel;
   await cluster.stopAll();
