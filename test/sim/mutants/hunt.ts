@@ -14,6 +14,8 @@ export interface Quarry {
   readonly name: string;
   /** Mutants of one kind of world and one seed share the run without a mutant. */
   readonly world: string;
+  /** Changes with the mutant's edits, and with the files that they touch. */
+  readonly digest: string;
   readonly seeds: () => Iterable<number>;
   readonly withMutant: Play;
   readonly withoutMutant: Play;

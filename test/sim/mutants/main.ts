@@ -2,8 +2,9 @@
  * Proves that the simulations can find bugs: every known bug must fail a world that passes without it. `seeds.json` names that world.
  *
  *   npm run test:mutants [-- NAME…]       replays the seeds
+ *   npm run test:mutants -- --changed     only the mutants whose files have changed since a hunt last replayed them
  *   npm run test:mutants -- --no-controls plays each world only with its mutant, and not also without it
- *   npm run hunt [-- NAME…]               also searches a new seed after each miss, and writes it to that file
+ *   npm run hunt [-- NAME…]               also searches a new seed after each miss, and writes each hit to that file
  *   npm run hunt -- --cheaper [NAME…]     also tries to replace the costly seeds
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -16,10 +17,17 @@ import { clusterQuarries, reportQuarries } from './quarries.js';
 
 const SEEDS_FILE = join(import.meta.dirname, 'seeds.json');
 
+/** The world that shows a mutant, and the mutant's {@link Quarry.digest} when a hunt last saw that. */
+interface Recorded {
+  readonly seed: number;
+  readonly digest: string;
+}
+
 const { values: flags, positionals: names } = parseArgs({
   options: {
     hunt: { type: 'boolean' },
     cheaper: { type: 'boolean' },
+    changed: { type: 'boolean' },
     'no-controls': { type: 'boolean' },
     threads: { type: 'string' },
   },
@@ -36,40 +44,43 @@ const all = [...clusters, ...reports];
 const unknown = names.filter((name) => !all.some((quarry) => quarry.name === name));
 if (unknown.length > 0) throw new Error(`there is no mutant ${unknown.join(', ')}`);
 
-const seeds = JSON.parse(readFileSync(SEEDS_FILE, 'utf8')) as Record<string, number>;
+const seeds = JSON.parse(readFileSync(SEEDS_FILE, 'utf8')) as Record<string, Recorded>;
+const chosen = all.filter(
+  ({ name, digest }) =>
+    (names.length === 0 || names.includes(name)) && !(flags.changed && seeds[name]?.digest === digest),
+);
 const missed: string[] = [];
 let foundCount = 0;
 let brokenCount = 0;
 
 /** Writes after each hit, so that an interrupted hunt loses nothing. Drops the names of former mutants. */
 function save(): void {
-  const entries = all
-    .map(({ name }) => name)
-    .toSorted()
-    .map((name) => [name, seeds[name]]);
-  writeFileSync(SEEDS_FILE, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`);
+  const lines = Object.entries(seeds)
+    .filter(([name]) => all.some((quarry) => quarry.name === name))
+    .map(([name, { seed, digest }]) => `  "${name}": { "seed": ${seed}, "digest": "${digest}" }`);
+  writeFileSync(SEEDS_FILE, `{\n${lines.toSorted().join(',\n')}\n}\n`);
 }
 
 async function isFound(quarry: Quarry): Promise<boolean> {
-  const { name, world } = quarry;
-  const seed = seeds[name];
+  const { name, world, digest } = quarry;
+  const seed = seeds[name]?.seed;
   if (flags['no-controls']) return seed !== undefined && failsWithMutant(quarry, seed);
   const others = all.filter((other) => other !== quarry && other.world === world);
-  const shared = new Set(others.flatMap((other) => seeds[other.name] ?? []));
+  const shared = new Set(others.flatMap((other) => seeds[other.name]?.seed ?? []));
   const known = seed === undefined ? undefined : await replay(quarry, seed, shared);
-  if (!flags.hunt || (known !== undefined && !flags.cheaper)) return known !== undefined;
+  if (!flags.hunt) return known !== undefined;
   if (known === undefined) console.log(`${name}: missed, searching`);
-  const hit = await hunt(quarry, shared, known);
-  if (hit === undefined || hit === known) return hit !== undefined;
-  console.log(`${name}: found with the seed ${hit.seed}`);
-  seeds[name] = hit.seed;
+  const hit = known === undefined || flags.cheaper ? await hunt(quarry, shared, known) : known;
+  if (hit === undefined) return false;
+  if (hit !== known) console.log(`${name}: found with the seed ${hit.seed}`);
+  seeds[name] = { seed: hit.seed, digest };
   save();
   return true;
 }
 
 async function work(queue: Iterable<Quarry>): Promise<void> {
   for (const quarry of queue) {
-    if (names.length > 0 && !names.includes(quarry.name)) continue;
+    if (!chosen.includes(quarry)) continue;
     try {
       if (await isFound(quarry)) foundCount += 1;
       else missed.push(quarry.name);
@@ -89,8 +100,12 @@ await Promise.all([
 
 const { user, system } = process.cpuUsage();
 console.log(
-  `${foundCount} mutants found, ${missed.length} missed, ${brokenCount} broken, in ${Math.round((user + system) / 1e6)} s of processor time`,
+  `Of ${all.length} mutants, ${foundCount} found, ${missed.length} missed, ${brokenCount} broken, in ${Math.round((user + system) / 1e6)} s of processor time`,
 );
+if (flags.changed && !flags.hunt && foundCount > 0)
+  console.log(
+    'The code of these mutants has changed. To spare later runs their replay: npm run hunt -- --changed',
+  );
 if (missed.length > 0) {
   const words = missed.map((name) => (name.includes(' ') ? `'${name}'` : name)).join(' ');
   console.error(
