@@ -32,7 +32,7 @@ interface Level {
 
 /** Parseable refuses a statement with more than about 50 levels. Beyond this limit every name counts, and no more levels are kept. */
 const LEVELS_MAX = 1_000;
-const TOKENS_BEHIND = 4;
+const TOKENS_BEHIND = 6;
 const TOKENS_AHEAD = 2;
 const NO_TOKEN: SqlToken = { kind: 'other', text: '' };
 
@@ -43,7 +43,7 @@ const SET_OPERATORS = words('union except intersect minus');
 const BEFORE_QUERY = words('( union except intersect minus all distinct name');
 const BEFORE_BY = words('group order cluster distribute sort');
 /** After these words, `is` is a column or a window. Parseable does not execute the other forms that its parser knows, such as TOP. */
-const BEFORE_OPERAND = words('select all distinct not and or xor like ilike rlike regexp to from div over');
+const BEFORE_OPERAND = words('all distinct not and or xor like ilike rlike regexp to div over');
 
 /** A table may occur several times. The search goes only as far as the caller reads. */
 export function* tablesOf(sql: string): Generator<string, void, undefined> {
@@ -129,7 +129,10 @@ class TableFinder {
       if (!this.#beginsTables()) return true;
       level.clause = 'from';
       this.#expectsTable = true;
-    } else if (word === 'join' || (word === 'apply' && !expectsTable && level.clause === 'from'))
+    } else if (
+      (word === 'join' && before !== ',') ||
+      (word === 'apply' && !expectsTable && level.clause === 'from')
+    )
       this.#expectsTable = true;
     else if (word === 'with' && (isBeforeQuery || before === '(')) level.clause = 'with';
     else if (level.clause === 'start' && this.#outer.length === 0 && STATEMENTS_ABOUT_A_TABLE.has(word))
@@ -152,7 +155,16 @@ class TableFinder {
   #endsOperand(offset: number): boolean {
     const word = this.#word(offset);
     if (word === ')') return this.#level.isAfterDistinctOn !== true;
+    if (word === 'select' || word === 'from') return this.#mustBeName(offset);
     return this.#token(offset).kind === 'other' ? /[\d\]}]/.test(word) : !BEFORE_OPERAND.has(word);
+  }
+
+  /** At the start of a selected item, or after a dot, neither a query nor the end of IS DISTINCT FROM can stand. */
+  #mustBeName(offset: number): boolean {
+    const before = this.#word(offset - 1);
+    return before === 'distinct'
+      ? this.#word(offset - 2) === 'select'
+      : [',', '.', 'select'].includes(before);
   }
 
   #open(expectsTable: boolean): void {

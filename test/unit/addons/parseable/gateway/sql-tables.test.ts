@@ -12,6 +12,10 @@ it.each(QUERIES_OF_API)('finds only api in %s', (sql) => {
   expect(new Set(tablesOf(sql))).toEqual(new Set(['api']));
 });
 
+it('does not take the operand after a column named from for a table', () => {
+  expect([...tablesOf('select n, from is not distinct from web from api')]).not.toContain('web');
+});
+
 it.each(["explain copy web to 'x'", 'show create table web', 'insert into web values (1)', 'drop table web'])(
   'finds web in the statement %s',
   (sql) => {
