@@ -47,6 +47,10 @@ it('gets a session in the restored cluster, but neither in an unrelated one nor 
   unrelated.cluster.start();
   await untilOwner(unrelated);
   expect(await first.ended).toMatchObject({ error: REPLACED });
+  // The client does not look for a successor before its caller knows that the watches are outdated.
+  const firstRefusal = await open().catch((error: unknown) => error);
+  expect(firstRefusal).toMatchObject(REPLACED);
+  expect(String(firstRefusal)).not.toContain('cannot safely continue');
   await expect(open()).rejects.toThrow('has not taken its bucket over');
   await expect(writer.createStream({ name: 'stray' })).rejects.toMatchObject(REPLACED);
   expect((await unrelated.client.sessions.listPage()).sessions).toEqual([]);
@@ -75,6 +79,7 @@ it('gets a session in the restored cluster, but neither in an unrelated one nor 
   await expect.poll(() => old.client.leaderStatus()).toMatchObject({ purges: { pauseReason: 'RESTORED' } });
   await expect(old.client.resumePurges('cluster')).rejects.toMatchObject(REPLACED);
   await expect(old.client.guards.hold({ name: 'web', reason: 'too late' })).rejects.toMatchObject(REPLACED);
+  await expect(open(3_000)).rejects.toMatchObject(REPLACED);
   await expect(open(3_000)).rejects.toMatchObject({ reason: 'SESSION_NOT_READY' });
   expect(writer.clusterUid).toBe(next.client.clusterUid);
 });
