@@ -139,7 +139,8 @@ export class RetryPlan {
 
   /** Returns the error of a call that ends because its time or its tries are used up. */
   outOfTime(limit: string): SextonError {
-    const refusal = this.#definiteRefusal === this.#last ? undefined : this.#definiteRefusal;
+    const answered = this.#definiteRefusal ?? this.#refusal;
+    const refusal = answered === this.#last ? undefined : answered;
     const last =
       (refusal === undefined ? '' : `; last refusal: ${refusal.message}`) +
       (this.#last === undefined ? '' : `; last error: ${this.#last.message}`);

@@ -168,6 +168,14 @@ describe('RetryPlan near the deadline', () => {
     });
   });
 
+  it('keeps what the server said of an unknown outcome, if the last try was cut short', () => {
+    const retries = plan(WRITE);
+    retries.decide({ kind: 'refused', error: new SextonError('OUTCOME_UNKNOWN', 'is held') }, true, 5_000);
+    expect(retries.decide(unanswered('timeout'), true, 0, true)).toMatchObject({
+      error: { reason: 'OUTCOME_UNKNOWN', message: expect.stringContaining('is held') },
+    });
+  });
+
   it('says that a write had no effect if the nodes refused it and then went away', () => {
     const retries = plan(WRITE);
     retries.decide(refused('NO_LEADER'), true, 5_000);
