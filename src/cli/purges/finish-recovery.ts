@@ -75,7 +75,7 @@ function inheritedText({ inherited, inheritedCount }: RecoveryAnswer): string {
   if (inheritedCount === 0) return 'No earlier delete waits for the end of the recovery.\n';
   const more = inheritedCount - inherited.length;
   return (
-    `The end of the recovery releases ${counted(inheritedCount, 'earlier delete', 'earlier deletes')}:\n` +
+    `The end of the recovery releases ${counted(inheritedCount, 'earlier delete', 'earlier deletes')}. A purge that this catalog does not know of may have erased some already:\n` +
     renderFields(
       inherited.map((stream) => [
         printable(qualifiedName(stream)),

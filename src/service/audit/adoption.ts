@@ -58,7 +58,10 @@ export async function inspectForAdoption(
   if (internal !== undefined) throw notResidue(internal, prefix);
   const deletion = facts.deletions?.noteOn(prefix);
   if (request.as === 'ACTIVE' && deletion !== undefined)
-    throw notResidue(`'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Wait until it has ended`, prefix);
+    throw notResidue(
+      `'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Its events are lost. Wait until that has ended`,
+      prefix,
+    );
   try {
     for (let looks = 1; looks <= LOOKS_MAX; looks++) {
       const before = await deps.catalog.lookUp(prefix, signal);

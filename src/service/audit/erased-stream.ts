@@ -10,12 +10,13 @@ export type Erasure = 'IN_PROGRESS' | 'EMPTY' | 'NO_METADATA' | 'CREATED_AGAIN';
 
 /**
  * What shows that the stream is erased. Undefined: it is not. `folder`: the folder of Parseable's that is the stream's prefix, or
- * contains it. Rejects with STORAGE_NOT_READY.
+ * contains it. `askedMs`: when the call arrived that wants the stream safe. Rejects with STORAGE_NOT_READY.
  */
 export async function signOfErasure(
   deps: AuditDeps,
   stream: StreamRecord,
   folder: string,
+  askedMs: number,
   signal: AbortSignal,
 ): Promise<Erasure | undefined> {
   const { description } = deps.store;
@@ -27,7 +28,7 @@ export async function signOfErasure(
   try {
     // A deleted stream may be adopted residue, which has never had metadata.
     if (hasMetadata && stream.prefix === folder && stream.state === 'ACTIVE')
-      return await signInMetadata(lister, stream);
+      return await signInMetadata(lister, stream, askedMs);
     const isEmptied = stream.origin === 'ADOPTED' && (await lister.peek(stream.prefix, 1)).length === 0;
     return isEmptied ? 'EMPTY' : undefined;
   } catch (error) {
@@ -35,13 +36,17 @@ export async function signOfErasure(
   }
 }
 
-async function signInMetadata(lister: Lister, stream: StreamRecord): Promise<Erasure | undefined> {
+async function signInMetadata(
+  lister: Lister,
+  stream: StreamRecord,
+  askedMs: number,
+): Promise<Erasure | undefined> {
   const contents = new Contents(stream.prefix);
   await contents.noteStreamJson(lister);
   const bytes = contents.streamJsonKey === undefined ? undefined : await lister.get(contents.streamJsonKey);
   if (bytes === undefined) return 'NO_METADATA';
   // The next event creates an erased stream again.
   const createdMs = CAUTIOUS_KEYS.parseMetadata(bytes)?.createdMs ?? 0;
-  const isYounger = stream.origin === 'ADOPTED' && createdMs > stream.createTimeMs;
+  const isYounger = stream.origin === 'ADOPTED' && createdMs > Math.min(stream.createTimeMs, askedMs);
   return isYounger ? 'CREATED_AGAIN' : undefined;
 }

@@ -46,7 +46,7 @@ export const THROWAWAY_MUTANTS: readonly Mutant[] = [
     'A hold succeeds because a client has created the erased stream again.',
     {
       file: ERASED,
-      find: 'createdMs > stream.createTimeMs',
+      find: 'createdMs > Math.min(stream.createTimeMs, askedMs)',
       replace: 'false',
     },
   ),

@@ -47,12 +47,13 @@ export async function findErasure(
   deps: PassedDeletesDeps,
   stream: StreamRecord,
   folder: string,
+  askedMs: number,
   call: CallScope,
 ): Promise<Erasure | undefined> {
   // The wait must not keep other urgent calls waiting.
   call.leaveWindow?.('early');
   await awaitGateways(deps, stream, call);
-  return signOfErasure(deps.audits.recentlyProbedDeps, stream, folder, call.signal);
+  return signOfErasure(deps.audits.recentlyProbedDeps, stream, folder, askedMs, call.signal);
 }
 
 export function erasedError(stream: StreamRecord, erasure: Erasure): SextonError {
@@ -75,22 +76,31 @@ async function awaitGateways(
   const endMs = clock.monotonicMs() + storeWaitMs(call);
   for (;;) {
     const leader = sessions.asLeader();
-    const behind = leader === undefined ? 'a gateway' : gatewayBehind(leader, stream);
+    const behind = leader === undefined ? unconfirmedBy('a gateway') : gatewayBehind(leader, stream);
     if (behind === undefined) return;
     if (clock.monotonicMs() >= endMs) {
-      const message = `${standingOf(stream)}, but it may not be safe yet: ${behind} has not confirmed that no delete of it is on its way. Repeat the call`;
+      const message = `${standingOf(stream)}, but it may not be safe yet: ${behind}`;
       throw new SextonError('OUTCOME_UNKNOWN', message);
     }
     await delay(clock, POLL_MS, call.signal);
   }
 }
 
-/** The incarnation is the revision from which the catalog has refused to pass a delete. */
+/** What the call waits for. The incarnation is the revision from which the catalog has refused to pass a delete. */
 function gatewayBehind(leader: LeaderSessions, stream: StreamRecord): string | undefined {
   const behind = leader
     .list({ isWanted: (record) => holderOf(record) === 'gateway' })
     .find(({ record, drainedRevision = record.openedRevision }) => drainedRevision < stream.incarnation);
-  return behind && JSON.stringify(behind.record.nodeId);
+  if (behind === undefined) return undefined;
+  const { nodeId, settledAfterMs } = behind.record;
+  const gateway = JSON.stringify(nodeId);
+  if (settledAfterMs === undefined) return unconfirmedBy(gateway);
+  const end = new Date(settledAfterMs).toISOString();
+  return `a session of ${gateway} has ended, as after a crash or a restore, and an earlier delete could still arrive. Repeat the call about a minute after ${end}`;
+}
+
+function unconfirmedBy(gateway: string): string {
+  return `${gateway} has not confirmed that no delete of it is on its way. Repeat the call`;
 }
 
 function standingOf(stream: StreamRecord): string {

@@ -17,7 +17,7 @@ import { fromHoldStream } from './messages.js';
 const REPORTED_MAX = 1_000;
 /** The catalog cannot know whether Parseable has erased the stream and created it again before the call. */
 const ADOPTED_NOTE =
-  'this was a throwaway stream. The hold protects the events that it has now, and brings back none that an earlier delete has erased';
+  'its name is or was throwaway. The hold protects the events that it has now, and brings back none that an earlier delete has erased';
 
 export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
   const { streams, leader } = deps;
@@ -25,6 +25,7 @@ export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
   const reported = new Map<number, string | undefined>();
   return {
     HoldStream: async (request, call) => {
+      const askedMs = deps.clock.wallMs();
       const hold = fromHoldStream(request);
       const adopted = await adoptIfThrowaway(deps, hold, call);
       if (hold.validateOnly && adopted !== undefined && adopted !== 'empty')
@@ -32,15 +33,16 @@ export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
       const stream = await write(streams, hold, call).catch((error: unknown) => {
         throw adopted === 'empty' ? withErasure(error, hold.command) : error;
       });
-      const answer = { ...answerWith(stream), note: typeof adopted === 'object' ? ADOPTED_NOTE : '' };
+      const answer = { ...answerWith(stream), note: '' };
       if (stream === undefined || hold.validateOnly || stream.state === 'PURGING') return answer;
       const folder = await exposedFolder(deps, stream.prefix, call);
       if (folder === undefined) return answer;
       // Only the leader has the reports of the gateways. To place the hold again there changes nothing.
       return leader.call(SERVED_METHODS.HoldStream, request, call, async () => {
         if (!leader.isLeader) return undefined;
-        const erasure = await findErasure(deps, stream, folder, call);
-        if (erasure === undefined) return answer;
+        const erasure = await findErasure(deps, stream, folder, askedMs, call);
+        if (erasure === undefined)
+          return { ...answer, note: stream.origin === 'ADOPTED' ? ADOPTED_NOTE : '' };
         // The new stream is safe, so the loss fails only one request. A retry of that request may not have seen the failure.
         const isKnown =
           reported.has(stream.incarnation) &&

@@ -91,16 +91,32 @@ it('a hold reports once that a delete came first, and then succeeds for the new 
   });
 });
 
+it('a hold reports a stream that was created again between its arrival and its adoption', async () => {
+  const { sexton, bucket, create } = await deployment();
+  await sexton('policy set --throwaway-prefix test-');
+  create('test-a');
+  bucket.onRequest = () => {
+    bucket.onRequest = () => undefined;
+    // The times differ in their milliseconds.
+    const createdMs = Date.now() + 1;
+    while (Date.now() < createdMs);
+    bucket.put('test-a/.stream/.stream.json', JSON.stringify({ 'created-at': new Date(createdMs) }));
+  };
+  expect((await sexton('stream hold test-a --reason=case')).stderr).toContain('earlier events are lost');
+});
+
 it('stream hold adopts a throwaway stream, but no other', async () => {
   const { sexton, create } = await deployment();
   await sexton('policy set --throwaway-prefix test-');
   for (const name of ['test-a', 'web']) create(name);
   expect(await sexton('stream hold test-a --reason=case --validate-only')).toMatchObject({ status: 0 });
   expect((await sexton('stream list')).stdout).not.toContain('test-a');
-  expect(await sexton('stream hold test-a --reason=case')).toMatchObject({
-    status: 0,
-    stderr: expect.stringContaining('brings back none that an earlier delete has erased'),
-  });
+  // The answer to the first attempt may be lost.
+  for (let attempt = 1; attempt <= 2; attempt++)
+    expect(await sexton('stream hold test-a --reason=case')).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('brings back none that an earlier delete has erased'),
+    });
   expect((await sexton('stream delete test-a')).stderr).toContain('STREAM_HELD');
   for (const name of ['web', 'test-missing'])
     expect((await sexton(`stream hold ${name} --reason=case`)).stderr).toContain('STREAM_NOT_FOUND');
