@@ -151,22 +151,30 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       warn(`the catalog is damaged. ${restoreAdvice(member, directory, clusterId)}`);
   }
 
-  /** The first start. All parts run before the adoption, which can take long. */
-  async function setUp(client: SextonClient, clusterId: string, isCatalogNew: boolean): Promise<void> {
-    begin(keepMember(clusterId));
+  /**
+   * The first start. All parts run before the adoption, which can take long. `catalog`: `elsewhere` if the other members have it.
+   * They may refuse this member, which has lost its disk, so the gateway must not depend on it.
+   */
+  async function setUp(
+    client: SextonClient,
+    clusterId: string,
+    catalog: 'new' | 'here' | 'elsewhere',
+  ): Promise<void> {
+    if (catalog !== 'elsewhere') begin(keepMember(clusterId));
     const leader = await client.leaderStatus({ signal });
     if (leader.clusterId !== clusterId)
       throw invalidArgument(
         '--members',
-        `names a member of the cluster ${leader.clusterId}, not of ${clusterId}`,
+        `names a member of the cluster ${leader.clusterId}, not of ${clusterId}, which is this member's --cluster-id`,
       );
     begin(keep('gateway', clusterId));
+    if (catalog === 'elsewhere') begin(keepMember(clusterId));
     await setPolicyIfNone(client, settings.defaultGracePeriodMs, hooks, signal);
     // A purge would not wait for Parseable without the helper's sessions.
     begin(keep('helper', clusterId));
     say(`Looking for streams in ${store.description} ...`);
     await adoptStreams(client, hooks, signal);
-    if (isCatalogNew) await finishTakeOver(client, hooks, signal);
+    if (catalog === 'new') await finishTakeOver(client, hooks, signal);
     await markSetUp(directory);
     say(STATISTICS_NOTE);
   }
@@ -240,7 +248,10 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
     for (const [flag, address] of Object.entries(listeners))
       if (setsUp || flag === '--gateway-listen') await requireFree(flag, address);
     if (owner !== undefined && settings.hasLogFiles) await createDataDirectory(directory);
-    const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId));
+    const mayJoin = isFirstStart && otherMembers.length > 0 && lacksCatalog(directory);
+    const formed = mayJoin ? await store.readOwner(signal) : undefined;
+    const clusterId = owner ?? (await clusterIdOf(directory, settings.clusterId ?? formed));
+    const existing = formed === clusterId ? 'elsewhere' : 'here';
     client = await clientOrProblem(settings, hooks, { setsUp, hasCatalog: !beginsEmpty });
     if (client instanceof SextonError) {
       if (setsUp) throw client;
@@ -253,7 +264,8 @@ export async function runBesideParseable(settings: RunSettings, hooks: RunHooks)
       );
       begin(keep('gateway', clusterId, WITHOUT_CATALOG));
       if (isAboutFile) begin(resumeWhenReadable(clusterId, !beginsEmpty));
-    } else await (setsUp ? setUp(client, clusterId, beginsEmpty) : resume(client, clusterId, !beginsEmpty));
+    } else if (setsUp) await setUp(client, clusterId, beginsEmpty ? 'new' : existing);
+    else await resume(client, clusterId, !beginsEmpty);
     const problem = await awaitGateway(listeners['--gateway-listen'], signal);
     if (problem !== undefined)
       warn(
