@@ -150,10 +150,10 @@ function occupantOf(
   if (nature === 'COMPLETE_STREAM')
     return `'${prefix}' is a complete stream, because '${contents.streamJsonKey}' exists. If nobody needs it, adopt it by name with --as deleted --force`;
   const doubt = aliveNote(contents, view, facts) ?? futureNote(prefix, view);
-  if (doubt !== undefined) return `'${prefix}': ${doubt} Use force if it may be purged`;
+  if (doubt !== undefined) return `'${prefix}': ${doubt} Use --force if it may be purged`;
   const mixed = mixedNote(contents);
   if (mixed !== undefined)
-    return `'${prefix}': ${mixed}. A purge would delete that, too. Use force to permit this`;
+    return `'${prefix}': ${mixed}. A purge would delete that, too. Use --force to permit this`;
   return nature === 'FOREIGN' ? `'${prefix}' contains no known log data` : undefined;
 }
 

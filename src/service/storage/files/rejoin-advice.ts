@@ -5,6 +5,7 @@
  */
 import type { MemberId } from '../../raft/types.js';
 import { FatalError } from '../../../shared/fatal.js';
+import { hostOf } from '../../../shared/host-port.js';
 import { shellWord } from '../../../shared/text.js';
 
 /** The owner of a directory, for messages about it. */
@@ -71,6 +72,7 @@ export function rejoinAdvice(owner: DirectoryOwner): string {
       ];
   return [
     ...intent,
+    `(If 'sexton cluster' manages this machine, run 'sexton cluster replace ${shellWord(hostOf(address))}' instead.)`,
     '(In Kubernetes, where you delete the claim, follow docs/operating/kubernetes.md, "Replace a member", instead.)',
     '',
     '1. On any machine, with the TLS and token flags that your cluster needs:',
