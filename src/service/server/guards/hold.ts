@@ -14,7 +14,7 @@ import { SERVED_METHODS } from '../methods.js';
 import { answerWith, write } from '../streams/write.js';
 import { fromHoldStream } from './messages.js';
 
-const REPORTED_MAX = 1_000;
+const REMEMBERED_MAX = 1_000;
 /** The catalog cannot know whether Parseable has erased the stream and created it again before the call. */
 const ADOPTED_NOTE =
   'its name is or was throwaway. The hold protects the events that it has now, and brings back none that an earlier delete has erased';
@@ -23,10 +23,18 @@ export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
   const { streams, leader } = deps;
   /** By incarnation: the id of the request that has failed because a delete came first. A new leader reports such a loss once more. */
   const reported = new Map<number, string | undefined>();
+  /** By request id. A retry is about the stream that its first try has meant. */
+  const arrivals = new Map<string, number>();
+  const firstArrivalMs = (requestId: string | undefined): number => {
+    if (requestId === undefined) return deps.clock.wallMs();
+    const arrivalMs = arrivals.getOrInsert(requestId, deps.clock.wallMs());
+    keepNewest(arrivals, REMEMBERED_MAX);
+    return arrivalMs;
+  };
   return {
     HoldStream: async (request, call) => {
-      const askedMs = deps.clock.wallMs();
       const hold = fromHoldStream(request);
+      const askedMs = firstArrivalMs(hold.requestId);
       const adopted = await adoptIfThrowaway(deps, hold, call);
       if (hold.validateOnly && adopted !== undefined && adopted !== 'empty')
         return { ...answerWith({ ...adopted, incarnation: 0 }), note: '' };
@@ -51,7 +59,7 @@ export function holdHandler(deps: AdoptionDeps): HandlersOf<'HoldStream'> {
         // A caller that has left does not get the failure.
         call.signal.throwIfAborted();
         reported.set(stream.incarnation, hold.requestId);
-        keepNewest(reported, REPORTED_MAX);
+        keepNewest(reported, REMEMBERED_MAX);
         throw erasedError(stream, erasure);
       });
     },

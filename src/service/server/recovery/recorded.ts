@@ -1,4 +1,5 @@
 /** P10: a call that protects data is answered when a rollback would no longer lose it silently (`service/backup/recorder.ts`). */
+import { joinNotes } from '../../../shared/text.js';
 import { storeWaitMs } from '../grpc/call-scope.js';
 import type { UnaryHandler } from '../grpc/handlers.js';
 import type { LeaderRouter } from '../grpc/leader-router.js';
@@ -29,8 +30,10 @@ export function recordedCall(
       call.leaveWindow?.('early');
       const isFull = backups.isRecordFullFor(call.principal.name);
       const obstacle = await backups.recorded(leader.isLeader ? storeWaitMs(call) : 0);
-      if (isFull && obstacle === undefined) return { ...(answer as object), note: FULL_NOTE };
-      return obstacle === undefined ? answer : { ...(answer as object), note: noteOf(obstacle) };
+      if (obstacle === undefined && !isFull) return answer;
+      const { note } = answer as { readonly note?: string };
+      const added = obstacle === undefined ? FULL_NOTE : noteOf(obstacle);
+      return { ...(answer as object), note: joinNotes([note || undefined, added]) };
     });
   };
 }

@@ -2,6 +2,7 @@
 import { onTestFinished } from 'vitest';
 import type { NodeKind } from '../../../../src/service/catalog/types.js';
 import type { SessionReport } from '../../../../src/service/node/api/session-api.js';
+import type { BackupEvidence } from '../../../../src/service/server/recovery/backup-evidence.js';
 import { systemClock } from '../../../../src/shared/clock.js';
 import { systemRandom } from '../../../../src/shared/random.js';
 import { FakeNode } from '../../../support/fake-node/node.js';
@@ -12,7 +13,10 @@ import { openSession } from '../../service/catalog/support/memory-catalog.js';
 import { report } from '../../service/node/leader/session-world.js';
 import { run } from '../run.js';
 
-export async function served({ backupPrefix }: { readonly backupPrefix?: string } = {}) {
+export async function served({
+  backupPrefix,
+  ...more
+}: { readonly backupPrefix?: string; readonly backups?: BackupEvidence } = {}) {
   const node = new FakeNode({ memberId: 1 });
   node.raiseFeatureLevel();
   const bucket = new MemoryObjectStore({ clock: systemClock });
@@ -22,7 +26,7 @@ export async function served({ backupPrefix }: { readonly backupPrefix?: string 
     backupPrefix,
     metrics: { auditFinished: () => undefined },
   };
-  const grpc = await startGrpc(node, { audits, scans: () => new FakeScans() });
+  const grpc = await startGrpc(node, { audits, scans: () => new FakeScans(), ...more });
   const leading = new AbortController();
   await node.sessions.serve(leading.signal);
   onTestFinished(async () => {

@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { SextonClient } from '../../../../src/client/index.js';
 import { NEWEST_LEVEL } from '../../../../src/service/catalog/features.js';
+import { ObjectStoreError } from '../../../../src/service/objectstore/object-store.js';
 import { served } from './served.js';
 
 const POLICY = {
@@ -17,7 +18,13 @@ async function deployment(settings?: Parameters<typeof served>[0]) {
   node.apply({ kind: 'raiseFeatureLevel', level: NEWEST_LEVEL, programVersion: 'test' });
   bucket.put('.parseable/.parseable.json', '{"deployment_id":"D","server_mode":"All"}');
   const create = (name: string) => bucket.put(`${name}/.stream/.stream.json`, '{}');
-  return { ...world, create };
+  const createNow = (name: string) => {
+    // It is younger than all that has happened so far.
+    const createdMs = Date.now() + 1;
+    while (Date.now() < createdMs);
+    bucket.put(`${name}/.stream/.stream.json`, JSON.stringify({ 'created-at': new Date(createdMs) }));
+  };
+  return { ...world, create, createNow };
 }
 
 it('policy set protects the streams that exist, and the other commands know the later ones', async () => {
@@ -92,17 +99,36 @@ it('a hold reports once that a delete came first, and then succeeds for the new 
 });
 
 it('a hold reports a stream that was created again between its arrival and its adoption', async () => {
-  const { sexton, bucket, create } = await deployment();
+  const { sexton, bucket, create, createNow } = await deployment();
   await sexton('policy set --throwaway-prefix test-');
   create('test-a');
   bucket.onRequest = () => {
     bucket.onRequest = () => undefined;
-    // The times differ in their milliseconds.
-    const createdMs = Date.now() + 1;
-    while (Date.now() < createdMs);
-    bucket.put('test-a/.stream/.stream.json', JSON.stringify({ 'created-at': new Date(createdMs) }));
+    createNow('test-a');
   };
   expect((await sexton('stream hold test-a --reason=case')).stderr).toContain('earlier events are lost');
+});
+
+it('a hold reports a stream that was created again between two of its tries', async () => {
+  const { sexton, bucket, createNow } = await deployment();
+  await sexton('policy set --throwaway-prefix test-');
+  const hold = `stream hold test-a --reason=case --request-id=${crypto.randomUUID()}`;
+  createNow('test-a');
+  bucket.onRequest = () => ({ error: new ObjectStoreError('ACCESS_DENIED', undefined, 'not now') });
+  expect((await sexton(hold)).stderr).toContain('STORAGE_NOT_READY');
+  bucket.onRequest = () => undefined;
+  createNow('test-a');
+  expect((await sexton(hold)).stderr).toContain('earlier events are lost');
+  createNow('test-b');
+  expect(await sexton('stream hold test-b --reason=case')).toMatchObject({ status: 0 });
+});
+
+it('a hold keeps its warning beside that of the backup location', async () => {
+  const backups = { recorded: () => Promise.resolve('it is away'), isRecordFullFor: () => false } as never;
+  const { sexton, create } = await deployment({ backups });
+  await sexton('policy set --throwaway-prefix test-');
+  create('test-a');
+  expect((await sexton('stream hold test-a --reason=case')).stderr).toMatch(/throwaway.*not recorded yet/);
 });
 
 it('stream hold adopts a throwaway stream, but no other', async () => {
