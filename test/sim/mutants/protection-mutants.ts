@@ -29,8 +29,8 @@ export const PROTECTION_MUTANTS: readonly Mutant[] = [
     'unrecorded-without-a-note',
     'The answer does not say that the change is not recorded.',
     RECORDED,
-    'obstacle === undefined ? answer',
-    'true ? answer',
+    'if (obstacle === undefined && !isFull) return answer;',
+    'if (!isFull) return answer;',
   ),
   mutant(
     'caller-joins-an-earlier-round',
