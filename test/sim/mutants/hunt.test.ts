@@ -12,7 +12,7 @@ const failsAt =
 const quarry = (changes: Partial<Quarry> = {}): Quarry => ({
   name: 'bug',
   world: 'cluster',
-  digest: '',
+  code: new Map(),
   seeds: () => Array.from({ length: 100 }, (_, at) => at + 1),
   withMutant: failsAt({ 3: 100 }),
   withoutMutant: failsAt({}),

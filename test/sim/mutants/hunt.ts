@@ -1,5 +1,7 @@
 /** The search for a world that fails with a known bug, and passes without it. */
 
+import type { Sources } from './mutant.js';
+
 export interface Outcome {
   /** Undefined: the world has passed. */
   readonly failure: string | undefined;
@@ -14,8 +16,8 @@ export interface Quarry {
   readonly name: string;
   /** Mutants of one kind of world and one seed share the run without a mutant. */
   readonly world: string;
-  /** Changes with the mutant's edits, and with the files that they touch. */
-  readonly digest: string;
+  /** The files that it touches, with its edits. */
+  readonly code: Sources;
   readonly seeds: () => Iterable<number>;
   readonly withMutant: Play;
   readonly withoutMutant: Play;

@@ -7,6 +7,7 @@
  *   npm run hunt [-- NAME…]               also searches a new seed after each miss, and writes each hit to that file
  *   npm run hunt -- --cheaper [NAME…]     also tries to replace the costly seeds
  */
+import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -17,11 +18,14 @@ import { clusterQuarries, reportQuarries } from './quarries.js';
 
 const SEEDS_FILE = join(import.meta.dirname, 'seeds.json');
 
-/** The world that shows a mutant, and the mutant's {@link Quarry.digest} when a hunt last saw that. */
+/** The world that shows a mutant, and the {@link digestOf} both when a hunt last saw that. */
 interface Recorded {
   readonly seed: number;
   readonly digest: string;
 }
+
+const digestOf = ({ code }: Quarry, seed: number | undefined): string =>
+  hash('sha256', JSON.stringify([seed, ...code])).slice(0, 8);
 
 const { values: flags, positionals: names } = parseArgs({
   options: {
@@ -45,9 +49,10 @@ const unknown = names.filter((name) => !all.some((quarry) => quarry.name === nam
 if (unknown.length > 0) throw new Error(`there is no mutant ${unknown.join(', ')}`);
 
 const seeds = JSON.parse(readFileSync(SEEDS_FILE, 'utf8')) as Record<string, Recorded>;
+const isUnchanged = (quarry: Quarry): boolean =>
+  seeds[quarry.name]?.digest === digestOf(quarry, seeds[quarry.name]?.seed);
 const chosen = all.filter(
-  ({ name, digest }) =>
-    (names.length === 0 || names.includes(name)) && !(flags.changed && seeds[name]?.digest === digest),
+  (quarry) => (names.length === 0 || names.includes(quarry.name)) && !(flags.changed && isUnchanged(quarry)),
 );
 const missed: string[] = [];
 let foundCount = 0;
@@ -62,7 +67,7 @@ function save(): void {
 }
 
 async function isFound(quarry: Quarry): Promise<boolean> {
-  const { name, world, digest } = quarry;
+  const { name, world } = quarry;
   const seed = seeds[name]?.seed;
   if (flags['no-controls']) return seed !== undefined && failsWithMutant(quarry, seed);
   const others = all.filter((other) => other !== quarry && other.world === world);
@@ -73,7 +78,7 @@ async function isFound(quarry: Quarry): Promise<boolean> {
   const hit = known === undefined || flags.cheaper ? await hunt(quarry, shared, known) : known;
   if (hit === undefined) return false;
   if (hit !== known) console.log(`${name}: found with the seed ${hit.seed}`);
-  seeds[name] = { seed: hit.seed, digest };
+  seeds[name] = { seed: hit.seed, digest: digestOf(quarry, hit.seed) };
   save();
   return true;
 }

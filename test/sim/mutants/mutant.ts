@@ -1,5 +1,4 @@
 /** What a mutant is, and how it changes the source. */
-import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { packagePath } from '../../../src/shared/package-path.js';
 import type { WorldKind } from '../kinds.js';
@@ -38,10 +37,6 @@ export function mutatedSources({ edits }: Mutant): Sources {
       mutate(sources.get(edit.file) ?? readFileSync(packagePath(edit.file), 'utf8'), edit),
     );
   return sources;
-}
-
-export function digestOf(sources: Sources): string {
-  return hash('sha256', JSON.stringify([...sources])).slice(0, 8);
 }
 
 /** Throws if the source has changed and the edit does not apply. */

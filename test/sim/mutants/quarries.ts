@@ -6,7 +6,7 @@ import { failureText } from '../report.js';
 import { seedsFrom, Simulator } from '../runner.js';
 import type { Outcome, Play, Quarry } from './hunt.js';
 import { MUTANTS } from './index.js';
-import { digestOf, mutatedSources, worldOf, type Mutant } from './mutant.js';
+import { mutatedSources, worldOf, type Mutant } from './mutant.js';
 import { seedsFor } from './needs.js';
 import { switchesFor } from './switches.js';
 
@@ -28,7 +28,7 @@ export async function clusterQuarries(resources: AsyncDisposableStack): Promise<
     return {
       name: mutant.name,
       world,
-      digest: digestOf(mutatedSources(mutant)),
+      code: mutatedSources(mutant),
       seeds: () => seedsFor(mutant.name, 1, WORLDS_MAX.cluster),
       withMutant: async (seed) => play(await build(), seed, mutant, mutant.name),
       withoutMutant: (seed) =>
@@ -73,7 +73,7 @@ export async function reportQuarries(): Promise<Quarry[]> {
     return mutants.map((mutant) => ({
       name: mutant.name,
       world,
-      digest: digestOf(mutatedSources(mutant)),
+      code: mutatedSources(mutant),
       seeds: () => seedsFrom(1, WORLDS_MAX[world]),
       withMutant: playWith(mutant),
       withoutMutant: playWith(),
