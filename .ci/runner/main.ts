@@ -88,9 +88,11 @@ function objection(steps: readonly Step[]): string | undefined {
   return openFailures().length > 0 ? 'a failure has no explanation' : undefined;
 }
 
-function demandConsent(steps: readonly Step[]): void {
+function demandConsent(steps: readonly Step[], version: string, command: string): void {
+  if (RegExp(`^## ${RegExp.escape(version)}, .* commit `, 'm').test(readFileSync('CHANGELOG.md', 'utf8')))
+    refuse(`Version ${version} is already released. Choose a new one with .ci/set-version`);
   const reason = objection(steps);
-  if (reason !== undefined) refuse(`Commit ${commit} may not be released: ${reason}. Run .ci/release`);
+  if (reason !== undefined) refuse(`Commit ${commit} may not be released: ${reason}. Run ${command}`);
 }
 
 /** Sets the exit status, and prints the verdict. */
@@ -120,11 +122,11 @@ if (mode === 'run' || mode === '--before-version' || mode === '--status') {
   explain(words);
   conclude(true);
 } else if (mode === '--may-set-version') {
-  demandConsent(versionless);
+  demandConsent(versionless, words[0] ?? '', '.ci/release --before-version');
 } else if (mode === '--tag') {
-  demandConsent(STEPS);
-  if (changes.length > 0) refuse(`Commit ${RECORDS_FILE} first.`);
   const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
+  demandConsent(STEPS, version, '.ci/release');
+  if (changes.length > 0) refuse(`Commit ${RECORDS_FILE} first.`);
   const tag = ['tag', '--annotate', `v${version}`, `--message=Sexton ${version}`];
   process.exitCode = spawnSync('git', tag, { stdio: 'inherit' }).status ?? 1;
 } else refuse(`There is no flag '${mode}'. The opening comment of .ci/release lists them.`);

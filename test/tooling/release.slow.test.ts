@@ -219,14 +219,15 @@ describe.runIf(IS_LINUX)('an exploration', () => {
 
 describe.runIf(IS_LINUX)('a release', () => {
   it('gets its version and its tag only with the consent of the steps', () => {
-    copy('deploy/compose.yaml', 'docs/client.md');
+    copy('deploy/compose.yaml', 'docs/client.md', 'CHANGELOG.md');
     define({ blind: {}, seeing: { seesVersion: true } });
     expect(bash('.ci/set-version', '98.7.6')).toMatchObject({
       status: 2,
-      output: saying('not passed: blind.'),
+      output: saying('not passed: blind. Run .ci/release --before-version'),
     });
     expect(git('status', '--porcelain')).toBe('');
     expect(release('--before-version')).toMatchObject({ status: 0, ran: ['blind'] });
+    expect(bash('.ci/set-version', '3.0.0')).toMatchObject({ status: 2, output: saying('already released') });
     expect(bash('.ci/set-version', '98.7.6').status).toBe(0);
     commit();
     expect(release('--tag')).toMatchObject({ status: 2, output: saying('not passed: seeing.') });
