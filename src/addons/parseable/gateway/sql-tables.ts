@@ -32,7 +32,7 @@ interface Level {
 
 /** Parseable refuses a statement with more than about 50 levels. Beyond this limit every name counts, and no more levels are kept. */
 const LEVELS_MAX = 1_000;
-const TOKENS_BEHIND = 6;
+const TOKENS_BEHIND = 7;
 const TOKENS_AHEAD = 2;
 const NO_TOKEN: SqlToken = { kind: 'other', text: '' };
 
@@ -120,6 +120,7 @@ class TableFinder {
   #takeKeyword(word: string, expectsTable: boolean): boolean {
     const level = this.#level;
     const before = this.#word(-1);
+    if ((word === 'from' || word === 'join') && this.#endsComparison(-1)) return false;
     const isBeforeQuery = level.clause === 'start' || level.clause === 'statement';
     if (word === 'select' || (word === 'values' && this.#word(1) === '(')) {
       if (level.clause !== 'from' || BEFORE_QUERY.has(before)) level.clause = 'rest';
@@ -146,10 +147,14 @@ class TableFinder {
     const isFirst = this.#word(-1) === '(' || this.#token(-1) === NO_TOKEN;
     if (this.#level.clause === 'start' && !isFirst) return false;
     if (this.#token(1).kind === 'other' && this.#word(1) !== '(') return false;
-    const is = this.#word(-2) === 'not' ? -3 : -2;
-    const isComparison =
-      this.#word(-1) === 'distinct' && this.#word(is) === 'is' && this.#endsOperand(is - 1);
-    return !isComparison;
+    return !this.#endsComparison(0);
+  }
+
+  /** Whether this token is the last word of IS DISTINCT FROM. */
+  #endsComparison(offset: number): boolean {
+    if (this.#word(offset) !== 'from' || this.#word(offset - 1) !== 'distinct') return false;
+    const is = offset - (this.#word(offset - 2) === 'not' ? 3 : 2);
+    return this.#word(is) === 'is' && this.#endsOperand(is - 1);
   }
 
   #endsOperand(offset: number): boolean {
