@@ -59,7 +59,7 @@ export async function inspectForAdoption(
   const deletion = facts.deletions?.noteOn(prefix);
   if (request.as === 'ACTIVE' && deletion !== undefined)
     throw notResidue(
-      `'${prefix}' cannot be adopted as ACTIVE: ${deletion}. Its events are lost. Wait until that has ended`,
+      `'${prefix}' cannot be adopted as ACTIVE: ${deletion}. That erases its events. Wait until it has ended`,
       prefix,
     );
   try {
