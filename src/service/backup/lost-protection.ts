@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPausedInRecovery, recoveryPhaseOf } from '../catalog/cluster/recovery.js';
 import { GUARDS, readGuards } from '../catalog/guards/state.js';
+import { draftOf, readDecision, readHistory, revisionsOf } from '../catalog/history/stored.js';
 import { KEY_SPACE } from '../catalog/keys.js';
 import { readCurrent, readMeta } from '../catalog/queries.js';
 import { type CatalogMeta, decodeStream } from '../catalog/record-codec.js';
@@ -17,6 +18,7 @@ import {
   holdsAndPauseOf,
   pauseProtections,
   policyProtection,
+  type PolicyRules,
   protectedStream,
   type ProtectedStream,
   type Protection,
@@ -77,13 +79,24 @@ export function isLacking(protection: Protection, catalog: CatalogReader): boole
       // Revisions repeat after a rollback, so the times decide.
       return target.deleteTimeMs <= protection.timeMs;
     case 'policy':
-      return !isDeepStrictEqual(
-        wholePolicy(readGuards(catalog)),
-        protection.rules && rulesOf(protection.rules),
+      // Whoever has replaced these rules since has seen them.
+      return (
+        !isDeepStrictEqual(wholePolicy(readGuards(catalog)), protection.rules && rulesOf(protection.rules)) &&
+        !setTimesMs(protection.rules, catalog).some((timeMs) => timeMs >= protection.timeMs)
       );
     case 'unnamed':
       return true;
   }
+}
+
+/** When the catalog's history has set these rules. Without rules: when it has removed the policy. */
+export function setTimesMs(rules: PolicyRules | undefined, catalog: CatalogReader): readonly number[] {
+  const history = draftOf(readHistory(catalog, undefined), undefined);
+  return revisionsOf(history)
+    .map((revision) => readDecision(catalog, history, revision))
+    .filter(({ kind }) => kind === 'SET_POLICY' || kind === 'REMOVE_POLICY')
+    .filter((decision) => isDeepStrictEqual(wholePolicy(decision), rules && rulesOf(rules)))
+    .map(({ timeMs }) => timeMs);
 }
 
 /** A hold also stands in for a pause, because a stream has only one pause, and none before its delete. */

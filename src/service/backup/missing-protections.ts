@@ -12,7 +12,7 @@ import { withTimeLimit } from '../../shared/time-limit.js';
 import { isScheduledBackup, savedAtMs, witnessOf } from './backup-names.js';
 import type { BackupPlace } from './backup-place.js';
 import type { BackupDoubt, Compared } from './better-backup.js';
-import { isLacking, protectionsInBackup, targetOf } from './lost-protection.js';
+import { isLacking, protectionsInBackup, setTimesMs, targetOf } from './lost-protection.js';
 import { decodeProtections, keyOf, type Protection } from './protections.js';
 import { readBackup } from './read-backup.js';
 
@@ -70,12 +70,15 @@ export async function findMissingProtections(
 function missingAmong(found: readonly Protection[], catalog: CatalogReader): readonly MissingProtection[] {
   const orderOf = (each: Protection): number =>
     each.kind === 'undelete' && each.isTimeUnknown ? 0 : each.timeMs;
-  // By key: the latest one, and the latest policy of a later recovery. The second must not hide the first.
+  const isOwnPolicy = (each: Protection): boolean =>
+    each.kind === 'policy' && setTimesMs(each.rules, catalog).includes(each.timeMs);
+  // By key: the latest one, and the latest lost policy of a later recovery. The second must not hide the first.
   const latest = new Map<string, readonly [outside?: Protection | undefined, inside?: Protection]>();
   for (const each of withoutEndedInRecovery(found).toSorted((a, b) => orderOf(a) - orderOf(b))) {
     const key = keyOf(each);
-    if ('isInRecovery' in each) latest.set(key, [latest.get(key)?.[0], each]);
-    else if (each.kind !== 'undelete' || isLacking(each, catalog)) latest.set(key, [each]);
+    if ('isInRecovery' in each) {
+      if (!isOwnPolicy(each)) latest.set(key, [latest.get(key)?.[0], each]);
+    } else if (each.kind !== 'undelete' || isLacking(each, catalog)) latest.set(key, [each]);
   }
   const clusterPause = readMeta(catalog).pause;
   return [...latest.values()]

@@ -250,6 +250,59 @@ it.each<[string, Command, readonly Command[], string]>([
   },
 );
 
+describe('the commands end with the policy that was chosen last', () => {
+  const budget = (purgesPerHourMax: number) => setPolicy({ purgesPerHourMax });
+
+  /** Runs the command of each blocker until none is left, and returns their budgets. */
+  async function follow(leader: Leader, backup?: string) {
+    const budgets = [];
+    while (budgets.length < 5) {
+      const [command] = await commands(leader, backup);
+      if (command === undefined) break;
+      budgets.push(Number(/per-hour (\d+)/.exec(command)![1]));
+      await leader.run(budget(budgets.at(-1)!));
+    }
+    return budgets;
+  }
+
+  it('and do not name an older one that the catalog has had', async () => {
+    await right.run(budget(1));
+    snapshot = right.snapshot();
+    await right.run(create('other'));
+    const first = await rolledBack();
+    await first.run(budget(2));
+    expect(await commands(first)).toEqual([]);
+    await first.run(budget(3));
+    expect(await follow(await rolledBack())).toEqual([3]);
+  });
+
+  it('if the repetition of a lost one and its successor are lost too', async () => {
+    await right.run(budget(1));
+    const first = await rolledBack();
+    expect(await follow(first)).toEqual([1]);
+    await first.run(budget(2));
+    expect(await commands(first)).toEqual([]);
+    expect(await follow(await rolledBack())).toEqual([1, 2]);
+  });
+
+  it('although the catalog has had the same rules before the lost change', async () => {
+    await right.run(budget(1), budget(2));
+    snapshot = right.snapshot();
+    await right.run(budget(1));
+    expect(await follow(await rolledBack())).toEqual([1]);
+  });
+
+  it('if that is a removal', async () => {
+    await right.run(budget(1));
+    snapshot = right.snapshot();
+    await right.run(setPolicy(undefined));
+    const old = await rolledBack();
+    expect(await commands(old)).toEqual(['sexton policy remove']);
+    await old.run(setPolicy(undefined), budget(2));
+    expect(await commands(old)).toEqual([]);
+  });
+});
+
 it('a policy that was repeated and lost again is named once', async () => {
   await right.run(setPolicy({ purgesPerHourMax: 0 }));
   await (await rolledBack()).run(setPolicy({ purgesPerHourMax: 0 }));
