@@ -42,15 +42,16 @@ const store = (lane: Step['lane'], name: string, needs = name, ...skips: string[
     }),
   );
 
-// Their six deployments need more than one core. Beside another step, they miss their time limits.
-const parseable = (name: string, variable: string): Step =>
-  system(name, 'last', 'parseable', {
-    command: `SEXTON_TEST_PARSEABLE=$${variable} tsx test/system/parseable/main.ts`,
-    isRandom: true,
-    needs: `${variable} minio nginx curl jq faketime hostname mount ${NAMESPACES}`,
-    files: ['deploy/nginx/parseable-gateway.conf'],
-    codeBlocks: ['docs/parseable/setup.md'],
-  });
+const parseable = (name: string, lane: Step['lane'], variable: string): Step[] =>
+  ['shared', 'distributed', 'standalone', 'random'].map((part) =>
+    system(`${name}-${part}`, lane, 'parseable', {
+      command: `SEXTON_TEST_PARSEABLE=$${variable} tsx test/system/parseable/main.ts ${part}`,
+      isRandom: part === 'random',
+      needs: `${variable} minio nginx curl jq faketime hostname mount ${NAMESPACES}`,
+      files: ['deploy/nginx/parseable-gateway.conf'],
+      codeBlocks: ['docs/parseable/setup.md'],
+    }),
+  );
 
 const worlds = (name: string, flags: string): Step =>
   step(name, 'background', `tsx test/sim/main.ts --keep-going ${flags}`, {
@@ -105,8 +106,9 @@ export const STEPS: readonly Step[] = [
     }),
   ),
 
-  parseable('parseable-3', 'SEXTON_TEST_PARSEABLE'),
-  parseable('parseable-2', 'SEXTON_TEST_PARSEABLE_2'),
+  ...parseable('parseable-3', 'a', 'SEXTON_TEST_PARSEABLE'),
+  ...parseable('parseable-2', 'b', 'SEXTON_TEST_PARSEABLE_2'),
+
   step('ci', 'last', '.ci/run --no-install --all', {
     seesVersion: true,
     needs: 'python3.15 helm kubernetes-validate kubeconform CRD_CATALOG promtool systemd-analyze jq openssl',

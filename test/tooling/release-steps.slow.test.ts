@@ -34,7 +34,7 @@ describe.runIf(IS_LINUX)('the real steps', () => {
   it('depend on a file only if they can load it', () => {
     const all = inputs();
     const seeing = (file: string) => all.filter(({ files }) => files.includes(file)).map(({ name }) => name);
-    const some = ['store-minio', 'chaos', 'parseable-3', 'shippers', 'seeds-gateway', 'ci'];
+    const some = ['store-minio', 'chaos', 'parseable-3-shared', 'shippers', 'seeds-gateway', 'ci'];
     const among = (file: string) => some.filter((name) => seeing(file).includes(name));
     expect(among('src/service/raft/core.ts')).toEqual(some);
     expect(among('src/addons/parseable/gateway/decide.ts')).toEqual(some.slice(2));

@@ -11,6 +11,12 @@ export interface Group {
   readonly scenarios: Scenario[];
 }
 
+/** A release runs each part as one step, so that a failure repeats only that part. */
+export function partOf({ isRandom, kind, turn }: Scenario): string {
+  if (isRandom) return 'random';
+  return turn === 'alone' ? kind : 'shared';
+}
+
 /** `list` has names with commas between them. An empty one chooses all. */
 export function choose(scenarios: readonly Scenario[], list: string): readonly Scenario[] {
   const names = list.split(/[\s,]+/).filter((name) => name !== '');

@@ -19,9 +19,10 @@ export interface RunOptions {
   readonly directory: string;
   /** Of the chosen scenarios. */
   readonly names: readonly string[];
+  /** How many deployments run side by side. */
+  readonly lanes: number;
 }
 
-const LANES = 6;
 /** Deployments and scenarios need the most CPU time at their start. */
 const STARTS_APART_MS = 10_000;
 
@@ -82,7 +83,7 @@ async function playAll(network: Network): Promise<void> {
   const groups = groupsOf(SCENARIOS.filter(({ name }) => options.names.includes(name)));
   const waiting = groups.values();
   await Promise.all(
-    Array.from({ length: Math.min(LANES, groups.length) }, async (_, lane) => {
+    Array.from({ length: Math.min(options.lanes, groups.length) }, async (_, lane) => {
       await sleep(lane * STARTS_APART_MS);
       for (const group of waiting) await playGroup(network, group);
     }),

@@ -17,6 +17,8 @@ export interface Scenario {
   readonly kind: 'distributed' | 'standalone';
   /** `first` and `alone` have the deployment to themselves: they change what others would see. */
   readonly turn: 'first' | 'beside others' | 'alone';
+  /** Each run differs: a seed draws its requests, or they race with restarts. */
+  readonly isRandom?: true;
   /** Default: `USUAL` if it runs alone, and otherwise `SHARED`. */
   readonly settings?: Settings;
   /** Throws what is wrong. */

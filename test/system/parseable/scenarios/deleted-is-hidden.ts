@@ -4,11 +4,13 @@ import { HOUR_MS, MINUTE_MS } from '../../../../src/shared/time-units.js';
 import { KEYWORD_COLUMNS, QUERIES_OF_API, QUERIES_OF_WEB } from '../../../support/parseable/queries.js';
 import { SEED } from '../../../support/suite/random-cases.js';
 import { answerTo, basic, queryOf, RANGE, type Call } from '../api-calls.js';
+import { dataKeys } from '../bucket.js';
 import { generatedSql } from '../generated-sql.js';
 import type { Scenario, Stage } from '../stage.js';
 import { untilTrue } from '../waiting.js';
 
 const STATEMENTS = 300;
+const UPLOADED_WITHIN_MS = 4 * MINUTE_MS;
 /** If Parseable executes fewer, the comparison shows too little. */
 const EXECUTED_SHARE_MIN = 0.25;
 
@@ -87,6 +89,11 @@ async function run(stage: Stage): Promise<void> {
     stage.must((await gateway.node.create(name)) === 200, `${name} must be created`);
     stage.must((await gateway.node.ingest(name, [event])) === 200, `${name} must accept events`);
   }
+  // Parseable can answer 500 to a query whose staging file it uploads meanwhile.
+  for (const name of ['web', 'api']) {
+    const isUploaded = async () => dataKeys(await stage.world.bucket.keys(`${name}/`)).length > 0;
+    await untilTrue(`${name} is uploaded`, UPLOADED_WITHIN_MS, isUploaded);
+  }
   // The gateway's own grace period would end before the comparison does.
   await stage.world.client.deleteStream({ name: 'web', gracePeriodMs: HOUR_MS });
   await untilTrue('the gateway hides web', MINUTE_MS, async () => !(await gateway.node.holds('web')));
@@ -114,5 +121,6 @@ export const deletedIsHidden: Scenario = {
   about: 'queries do not find a deleted stream, and a caller without a login cannot tell that it is deleted',
   kind: 'standalone',
   turn: 'alone',
+  isRandom: true,
   run,
 };

@@ -23,6 +23,7 @@ export const routineWork: Scenario = {
   about: 'events pass through nginx and two gateways, while every part is restarted, frozen or replaced',
   kind: 'distributed',
   turn: 'alone',
+  isRandom: true,
   run: async (stage) => {
     const site = await Site.create(stage.world);
     const trickles: Trickle[] = [];
@@ -122,7 +123,9 @@ async function play(
     `${step.name}: ${events.length} events (${refused.length} refused; ${failed.length} failed) and a purge of ${seconds(wait.waitedMs)} s with ${alarms}`,
   );
   const unexcused = failed.filter(({ sentAtMs }) => Math.abs(sentAtMs - frozenAtMs) > FROZEN_NOTICED_MS);
-  mustBeNone(stage, unexcused, `failed in '${step.name}'`);
+  // A node that stops closes its idle connections, and an event may just be on its way on one. The shipper is told to repeat it.
+  const mayHaveCrossed = unexcused.length <= step.stops && unexcused.every(({ status }) => status === 503);
+  if (!mayHaveCrossed) mustBeNone(stage, unexcused, `failed in '${step.name}'`);
   if (refused.length > step.stops * REFUSED_FOR_EACH_STOP_MAX)
     mustBeNone(stage, refused, `were refused in '${step.name}'`);
 }

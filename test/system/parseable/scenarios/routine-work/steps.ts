@@ -76,12 +76,13 @@ function freeze(url: string): Step {
 }
 
 function replace(old: string, spare: string): Step {
-  // The new node runs before the helper has it. That alarm ends only when the restarted helper has counted the nodes again.
+  // The new node runs before the helper has it. Those alarms end only when the restarted helper has counted the nodes again.
   const unknownNode = 'reaches 1 more ingest node than the helper has';
+  const unlistedNode = "belongs to the deployment, but is not in the helper's flags";
   return {
     name: 'replace a node',
     stops: 0,
-    causes: [old, unknownNode],
+    causes: [old, unknownNode, unlistedNode],
     run: async ({ stage, site, deleteStream, untilAlarm }) => {
       await site.startNode(spare);
       const ingestUrls = site.deployment.ingestUrls.map((url) => (url === old ? spare : url));

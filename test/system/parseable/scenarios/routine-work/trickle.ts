@@ -11,6 +11,8 @@ export interface SentEvent {
   readonly sentAtMs: number;
   /** `refused`: it was certainly not stored. `failed`: the shipper cannot know. */
   readonly outcome: 'accepted' | 'refused' | 'failed';
+  /** Absent: no answer came. */
+  readonly status?: number;
   readonly answer: string;
 }
 
@@ -48,8 +50,9 @@ export class Trickle {
     try {
       const { status, text } = await this.#target.ingestWithin(this.stream, [{ number }], GIVES_UP_AFTER_MS);
       const answer = `${status} ${text.slice(0, 100)}`;
-      if (status === 200) return { ...event, outcome: 'accepted', answer };
-      return { ...event, outcome: status === 503 && text === SHUTTING_DOWN ? 'refused' : 'failed', answer };
+      if (status === 200) return { ...event, outcome: 'accepted', status, answer };
+      const isRefused = status === 503 && text === SHUTTING_DOWN;
+      return { ...event, outcome: isRefused ? 'refused' : 'failed', status, answer };
     } catch (error) {
       const answer = (error as { cause?: { code?: string } }).cause?.code ?? String(error);
       return { ...event, outcome: answer === 'ECONNREFUSED' ? 'refused' : 'failed', answer };
