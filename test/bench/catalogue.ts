@@ -64,4 +64,10 @@ export const PROGRAMS: readonly Program[] = [
     file: 'scan-memory/main.ts',
     nodeArguments: [],
   },
+  {
+    name: 'throwaway',
+    summary: 'a throwaway name is created and deleted, through the gateway and with Parseable alone',
+    file: 'throwaway/main.ts',
+    nodeArguments: [],
+  },
 ];
