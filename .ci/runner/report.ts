@@ -6,7 +6,7 @@ const minutes = (seconds: number): string =>
   `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
 
 const row = (step: string, result: string, ...figures: string[]): string =>
-  (step.padEnd(20) + result.padEnd(7) + figures.map((figure) => figure.padStart(9)).join('')).trimEnd();
+  (step.padEnd(25) + result.padEnd(7) + figures.map((figure) => figure.padStart(9)).join('')).trimEnd();
 
 export function openFailures(): [string, Failure][] {
   return Object.entries(readRecords().failures).filter(([, { cause }]) => cause === undefined);
