@@ -246,6 +246,11 @@ function isBeforeResume({ kind }: { readonly kind: string }): boolean {
 
 /** The client repeats a call for longer than any fault lasts, so every outcome is known. */
 function unlessRefused(error: unknown): undefined {
+  // After a lost answer, the client cannot tell whether a role has changed between its tries. Here none does.
+  if (error instanceof SextonError && error.reason === 'OUTCOME_UNKNOWN') {
+    const { cause } = error;
+    if (cause instanceof SextonError && cause.reason === 'PERMISSION_DENIED') return undefined;
+  }
   const isRefusal =
     error instanceof SextonError && (error.advice === 'never' || error.reason === 'STORAGE_NOT_READY');
   if (!isRefusal || error.reason === 'INTERNAL') throw error;
