@@ -1,11 +1,12 @@
 /**
  * Strangers attack the ports of a leader while clients use the cluster: `npm run test:hostile [-- --seconds 5 --tls --only NAME]`. After each attack the
- * output shows the latency of the clients' calls, and the CPU and memory of the node. The exit status is 1 if a call failed, a node ended or changed the leader, or
+ * output shows the latency of the clients' calls, and the CPU and memory of the node. The exit status is 1 if a call failed, a node ended, the leader changed during an attack, or
  * memory grew beyond its bound. Needs a built program; memory is measured on Linux only.
  *
  * The attackers run in a process of their own, so that they do not take the clients' time.
  */
 import { fork } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
@@ -122,7 +123,7 @@ async function endure(
     for (let call = 0; performance.now() < endMs; call++) {
       const startedMs = performance.now();
       try {
-        if (call % 2 === 0) await client.createStream({ name: `s-${Math.random().toString(36).slice(2)}` });
+        if (call % 2 === 0) await client.createStream({ name: randomUUID() });
         else await client.getStream({ name: 'first' });
         latenciesMs.push(performance.now() - startedMs);
       } catch (error) {
@@ -132,14 +133,16 @@ async function endure(
     }
   });
   const cpu = ((cpuSecondsOf(pids) ?? NaN) - cpuBefore) / seconds;
+  const after = (await client.leaderStatus()).leader;
+  if (after.memberId !== before.memberId) problems.push(`member ${before.memberId} leads no more`);
   // The next row must not have these attackers too.
   if (attackers !== undefined) {
     const ended = once(attackers, 'exit');
     attackers.kill('SIGKILL');
     await ended;
+    // Thousands of connections that close at once can stall a slow leader for a second. That may cost an election, but no call.
+    await client.createStream({ name: randomUUID() }).catch((error) => problems.push(errorText(error)));
   }
-  const after = (await client.leaderStatus()).leader;
-  if (after.memberId !== before.memberId) problems.push(`member ${before.memberId} leads no more`);
   for (const { id, isRunning } of cluster.members) if (!isRunning) problems.push(`member ${id} has ended`);
   const grownMiB = (peakMiB ?? NaN) - startMiB;
   if (grownMiB > GROWTH_MIB_MAX) problems.push(`its memory grew by more than ${GROWTH_MIB_MAX} MiB`);
