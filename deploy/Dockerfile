@@ -1,7 +1,7 @@
 # The Sexton image: one node, or the command line. Build it from the repository's root:
 #
-#   docker build -f deploy/Dockerfile -t sexton:3.0.0 .
-#   docker run --rm sexton:3.0.0 --help
+#   docker build -f deploy/Dockerfile -t sexton:4.0.0 .
+#   docker run --rm sexton:4.0.0 --help
 #
 # Settings are SEXTON_* variables (see sexton.env.example). The data directory is a volume and belongs to
 # uid 1000 and group 0. Any other uid works too, with group 0. What you mount there must have one of these owners.

@@ -45,7 +45,7 @@ services:
 
   sexton:
     <<: *service
-    image: sexton:3.0.0
+    image: sexton:4.0.0
     pull_policy: never
     read_only: true
     command: [parseable, run]
@@ -71,7 +71,7 @@ services:
 
   # Builds the image, runs once and exits. A new volume belongs to root.
   create-folders:
-    image: sexton:3.0.0
+    image: sexton:4.0.0
     pull_policy: build
     build:
       context: ..

@@ -17,7 +17,7 @@ name: sexton
 
 # `create-secrets` builds the image. Several services that build one tag at the same time can fail.
 x-image: &image
-  image: sexton:3.0.0
+  image: sexton:4.0.0
   pull_policy: never
 
 x-node: &node

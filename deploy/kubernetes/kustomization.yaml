@@ -19,4 +19,4 @@ resources:
   # - parseable.yaml
 images:
   - name: sexton
-    newTag: 3.0.0
+    newTag: 4.0.0
