@@ -141,7 +141,9 @@ async function endure(
     attackers.kill('SIGKILL');
     await ended;
     // Thousands of connections that close at once can stall a slow leader for a second. That may cost an election, but no call.
-    await client.createStream({ name: randomUUID() }).catch((error) => problems.push(errorText(error)));
+    await client
+      .createStream({ name: randomUUID() })
+      .catch((error: unknown) => problems.push(errorText(error)));
   }
   for (const { id, isRunning } of cluster.members) if (!isRunning) problems.push(`member ${id} has ended`);
   const grownMiB = (peakMiB ?? NaN) - startMiB;
