@@ -28,4 +28,5 @@ export const RELEASES: readonly Release[] = [
   { name: '460e767b', commit: '460e767bc15bf625091902795d28adbd3e2e302f', featureLevel: 44 },
   { name: '50a40294', commit: '50a402949655a1630645fe92ddbf8f17bcfc2da7', featureLevel: 45 },
   { name: 'c72f2590', commit: 'c72f259028e4ee3c794460380f66739635b1f654', featureLevel: 46 },
+  { name: 'a921f505', commit: 'a921f505b6dc9f3a7a915432032f90987258f627', featureLevel: 47 },
 ];
