@@ -44,13 +44,14 @@ export interface CommandCallsDeps {
 
 export class CommandCalls implements CommandsApi {
   readonly #deps: CommandCallsDeps;
+  #hasSeenFloor = false;
 
   constructor(deps: CommandCallsDeps) {
     this.#deps = deps;
   }
 
   async propose(command: Command, options: ProposeOptions): Promise<ProposeResult> {
-    if (!isAtFloor(this.running().catalogReads.current)) await this.#awaitFloor(options);
+    if (!this.#isAtFloor()) await this.#awaitFloor(options);
     if (!needsChoice(command)) return this.#submit(command, options);
     // This refusal comes before those about the name.
     this.#checked(command);
@@ -82,7 +83,7 @@ export class CommandCalls implements CommandsApi {
 
   async validate(command: Command, context: CallContext): Promise<StreamRecord | undefined> {
     this.#checked(command);
-    if (!isAtFloor(this.running().catalogReads.current)) await this.#awaitFloor(context);
+    if (!this.#isAtFloor()) await this.#awaitFloor(context);
     const reads = await this.readable('linearizable', context);
     const chosen = needsChoice(command) ? await withIncarnation(reads, command) : command;
     const { catalogReads, clusterClock } = this.running();
@@ -112,6 +113,12 @@ export class CommandCalls implements CommandsApi {
       read: () => this.readable('linearizable', options),
       submit: (command, requestId) => this.#submit(command, { span, deadlineMs, signal, requestId }),
     };
+  }
+
+  /** The level never falls, and each read of it is a lookup in LevelDB. */
+  #isAtFloor(): boolean {
+    const { catalogReads } = this.running();
+    return (this.#hasSeenFloor ||= isAtFloor(catalogReads.current));
   }
 
   /** S9: an entry ahead of the floor would be applied at an old level. Only a leader with the previous program can take long to commit it. */
